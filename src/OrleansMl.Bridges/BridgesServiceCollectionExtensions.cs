@@ -6,7 +6,6 @@ using OrleansMl.Core.Events;
 
 namespace OrleansMl.Bridges;
 
-/// <summary>Wires the bridges to brokers.</summary>
 public static class BridgesServiceCollectionExtensions
 {
     /// <summary>Adds the configured bridges, if any. They need the event publisher, the consumer groups and the silo's event consumers.</summary>

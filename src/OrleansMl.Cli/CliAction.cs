@@ -6,17 +6,17 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Gives commands their bodies, and turns what these throw into a message and an exit code.</summary>
+/// <summary>Attaches handlers to commands and maps their exceptions to messages and exit codes.</summary>
 internal static class CliAction
 {
-    /// <summary>Gives a command a body that says what to exit with.</summary>
+    /// <summary>Sets a handler that returns the exit code.</summary>
     public static Command Runs(this Command command, Func<CliSession, Task<int>> body)
     {
         command.SetAction((arguments, stopping) => RunAsync(arguments, body, stopping));
         return command;
     }
 
-    /// <summary>Gives a command a body that is done when it returns.</summary>
+    /// <summary>Sets a handler that succeeds unless it throws.</summary>
     public static Command Runs(this Command command, Func<CliSession, Task> body) =>
         command.Runs(async session =>
         {
@@ -24,7 +24,7 @@ internal static class CliAction
             return ExitCodes.Done;
         });
 
-    /// <summary>Makes a command get a value and show it, with --json as JSON.</summary>
+    /// <summary>Sets a handler that fetches a value and prints it, as JSON with --json.</summary>
     public static Command Shows<T>(
         this Command command,
         Func<CliSession, Task<T>> get,
@@ -36,7 +36,7 @@ internal static class CliAction
             session.Result(value, () => show(session, value));
         });
 
-    /// <summary>Makes a command list what it gets as a table, with --json as JSON.</summary>
+    /// <summary>Sets a handler that prints items as a table, or as JSON with --json.</summary>
     public static Command Lists<T>(
         this Command command,
         Func<CliSession, IAsyncEnumerable<T>> get,
@@ -73,7 +73,7 @@ internal static class CliAction
         }
     }
 
-    /// <summary>What an error is called and exits with; null: it is a defect of this program.</summary>
+    /// <summary>Maps an exception to an error code and exit code. Returns null if it indicates a bug in this program.</summary>
     private static (string Code, int ExitCode)? Known(Exception error) =>
         error switch
         {

@@ -1,6 +1,6 @@
 namespace OrleansMl.Cli;
 
-/// <summary>What a command sees of the process around it; tests put their own in its place.</summary>
+/// <summary>A command's process environment, which tests can replace.</summary>
 internal sealed class CliEnvironment
 {
     public required TextWriter Out { get; init; }
@@ -9,7 +9,7 @@ internal sealed class CliEnvironment
 
     public required TextReader In { get; init; }
 
-    /// <summary>Whether standard output is a terminal: live progress and tables with lines, else plain lines.</summary>
+    /// <summary>Whether standard output is a terminal, which enables live progress and table borders.</summary>
     public required bool IsTerminal { get; init; }
 
     public required Func<string, string?> Variable { get; init; }

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Brings the process around it to a command's body.</summary>
+/// <summary>Passes the process environment to a command handler.</summary>
 internal sealed class CliInvocation(CliEnvironment environment) : InvocationConfiguration
 {
     public CliEnvironment Environment => environment;

@@ -6,10 +6,10 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli;
 
-/// <summary>One run of one command: its client and its output.</summary>
+/// <summary>The client and output of one command invocation.</summary>
 internal sealed class CliSession : IDisposable
 {
-    // What isn't a terminal has no width of its own; a table there must not be broken into lines.
+    // Redirected output has no width, and its tables must not wrap.
     private const int PlainWidth = 1_000_000;
 
     private OrleansMlClient? _client;
@@ -27,13 +27,13 @@ internal sealed class CliSession : IDisposable
 
     public ParseResult Arguments { get; }
 
-    /// <summary>Cancelled when the command is to end.</summary>
+    /// <summary>Cancelled when the command should stop.</summary>
     public CancellationToken Stopping { get; }
 
-    /// <summary>JSON instead of text.</summary>
+    /// <summary>Whether to print JSON instead of text.</summary>
     public bool Json { get; }
 
-    /// <summary>Progress that redraws itself is wanted.</summary>
+    /// <summary>Whether to show live progress.</summary>
     public bool Live { get; }
 
     // Created on first use, because loading it slows the start of commands that print only lines.
@@ -74,26 +74,26 @@ internal sealed class CliSession : IDisposable
             ApiKey =
                 Arguments.GetValue(GlobalOptions.ApiKey) ?? Environment.Variable("OML_API_KEY"),
             TimeProvider = Environment.TimeProvider,
-            // A person waits: a silo that isn't there is told in seconds, one that is being replaced is still waited for.
+            // Interactive use: report an unreachable silo within seconds, but still wait for one that is being replaced.
             MaxRetries = 6,
             OnRetry = Json ? null : NoteRetry,
         };
 
     public void Dispose() => _client?.Dispose();
 
-    /// <summary>What was given for an argument, else its default.</summary>
+    /// <summary>Returns the argument's value or its default.</summary>
     public T Get<T>(Argument<T> argument) => Arguments.GetValue(argument)!;
 
-    /// <summary>What was given for an option, else its default.</summary>
+    /// <summary>Returns the option's value or its default.</summary>
     public T Get<T>(Option<T> option) => Arguments.GetValue(option)!;
 
-    /// <summary>Writes a line of text, as it is.</summary>
+    /// <summary>Writes a line verbatim to standard output.</summary>
     public void Line(string text) => Environment.Out.WriteLine(text);
 
     /// <summary>Writes a line to standard error.</summary>
     public void Note(string text) => Environment.Error.WriteLine(text);
 
-    /// <summary>Writes the value as JSON with --json, else what <paramref name="text"/> writes.</summary>
+    /// <summary>Writes the value as JSON with --json; otherwise calls <paramref name="text"/>.</summary>
     public void Result<T>(T value, Action text)
     {
         if (Json)
@@ -111,13 +111,13 @@ internal sealed class CliSession : IDisposable
         params (string Name, Func<T, string> Cell)[] columns
     ) => Result(items, () => Table(items, columns));
 
-    /// <summary>Writes items as they come whole: as JSON with --json, else as a table.</summary>
+    /// <summary>Collects all items, then writes them as a table, or as JSON with --json.</summary>
     public async Task ListAsync<T>(
         IAsyncEnumerable<T> items,
         params (string Name, Func<T, string> Cell)[] columns
     ) => List(await items.ToListAsync(Stopping), columns);
 
-    /// <summary>Writes a table of items, a row each.</summary>
+    /// <summary>Writes a table with one row per item.</summary>
     public void Table<T>(
         IEnumerable<T> items,
         params (string Name, Func<T, string> Cell)[] columns
@@ -127,7 +127,7 @@ internal sealed class CliSession : IDisposable
             items.Select(item => Array.ConvertAll(columns, column => column.Cell(item)))
         );
 
-    /// <summary>Writes a table: with lines on a terminal, else columns alone.</summary>
+    /// <summary>Writes a table, with borders only on a terminal.</summary>
     public void Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows)
     {
         var table = new Table
@@ -163,7 +163,7 @@ internal sealed class CliSession : IDisposable
 
     private void NoteRetry(RetryNotice notice)
     {
-        // The first tries after a failure go to another endpoint or wait a moment: nothing to tell.
+        // The first retries switch endpoints or wait briefly and are not worth reporting.
         if (notice.Retry >= 3)
             Note($"waiting for the cluster: {notice.Reason}");
     }

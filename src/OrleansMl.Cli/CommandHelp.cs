@@ -31,7 +31,6 @@ internal sealed class CommandHelp(HelpAction standard, IReadOnlyList<CommandGrou
         return code;
     }
 
-    /// <summary>Remembers a command's examples.</summary>
     public static void Add(Command command, string[] examples)
     {
         lock (Examples)

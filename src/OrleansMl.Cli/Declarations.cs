@@ -3,10 +3,10 @@ using System.CommandLine.Parsing;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Adds to commands what they take, and examples.</summary>
+/// <summary>Adds arguments, options and examples to commands.</summary>
 internal static class Declarations
 {
-    /// <summary>Adds an argument; <paramref name="arity"/> says how many values it may have where its type doesn't.</summary>
+    /// <summary>Adds an argument. <paramref name="arity"/> overrides the arity implied by its type.</summary>
     public static Argument<T> Argument<T>(
         this Command command,
         string name,
@@ -21,10 +21,7 @@ internal static class Declarations
         return argument;
     }
 
-    /// <summary>Adds an option.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="usage">Its name, and what the help calls its value where its type doesn't say it: <c>--config FILE</c>.</param>
-    /// <param name="description">For the help.</param>
+    /// <param name="usage">The option's name, optionally followed by a value placeholder for the help: <c>--config FILE</c>.</param>
     public static Option<T> Option<T>(this Command command, string usage, string description)
     {
         var words = usage.Split(' ');
@@ -37,7 +34,7 @@ internal static class Declarations
         return option;
     }
 
-    /// <summary>Adds an option that has a value when it isn't given.</summary>
+    /// <summary>Adds an option with a default value.</summary>
     public static Option<T> Option<T>(
         this Command command,
         string usage,

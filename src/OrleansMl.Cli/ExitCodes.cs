@@ -13,7 +13,7 @@ internal static class ExitCodes
     public const int Unavailable = 5;
     public const int Interrupted = 130;
 
-    /// <summary>The code for an error of the cluster.</summary>
+    /// <summary>Maps a cluster error to an exit code.</summary>
     public static int Of(OrleansMlException error) =>
         error.Code switch
         {

@@ -4,16 +4,14 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Follows changes to their end: a progress bar on a terminal, lines elsewhere, JSON on request.</summary>
+/// <summary>Displays a stream of changes as a progress bar on a terminal, lines elsewhere, or JSON on request.</summary>
 internal static class Follower
 {
-    /// <summary>Follows.</summary>
-    /// <param name="session">The command's.</param>
-    /// <param name="changes">They end with what is followed.</param>
-    /// <param name="asJson">With --json: whether each change is written.</param>
-    /// <param name="tell">Writes what lines say of a change.</param>
+    /// <param name="changes">The stream of changes, which ends when the followed operation does.</param>
+    /// <param name="asJson">Whether --json prints every change.</param>
+    /// <param name="tell">Prints a change as plain lines.</param>
     /// <param name="draw">Shows a change on the progress bar.</param>
-    /// <returns>The last change; null: there was none.</returns>
+    /// <returns>The last change, or null if there was none.</returns>
     public static async Task<T?> FollowAsync<T>(
         this CliSession session,
         IAsyncEnumerable<T> changes,

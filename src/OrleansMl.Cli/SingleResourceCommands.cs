@@ -2,9 +2,9 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Commands that take one thing, such as <c>oml runs show RUN</c>, and differ in what they do with it.</summary>
-/// <param name="group">The command that they belong to, as typed.</param>
-/// <param name="argument">Adds the argument that names the thing.</param>
+/// <summary>Builds commands that act on a single resource, such as <c>oml runs show RUN</c>.</summary>
+/// <param name="group">The parent command, as typed.</param>
+/// <param name="argument">Adds the argument that identifies the resource.</param>
 /// <param name="example">A name or id for the examples.</param>
 internal sealed class SingleResourceCommands(
     string group,
@@ -12,14 +12,14 @@ internal sealed class SingleResourceCommands(
     string example
 )
 {
-    /// <summary>A command with a body that says what to exit with.</summary>
+    /// <summary>Creates a command whose handler returns the exit code.</summary>
     public Command Runs(string verb, string description, Func<CliSession, string, Task<int>> body)
     {
         var (command, one) = Make(verb, description);
         return command.Runs(session => body(session, session.Get(one)));
     }
 
-    /// <summary>A command that gets a value and shows it.</summary>
+    /// <summary>Creates a command that fetches and prints a value.</summary>
     public Command Shows<T>(
         string verb,
         string description,

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Options that say how a table's file is to be read, for each command that reads one; none given leaves all to the reader.</summary>
+/// <summary>Parsing options shared by commands that read table files. If none is given, the reader decides.</summary>
 internal static class TableFlags
 {
-    /// <summary>Adds them to a command; gives what reads them.</summary>
+    /// <summary>Adds the options to a command and returns a function that reads their values.</summary>
     public static Func<CliSession, TableOptions?> AddTo(Command command)
     {
         var encoding = command.Option<string?>(

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Turns the first Ctrl+C or SIGTERM into a cancellation, so that a command ends in order; the second ends the process at once.</summary>
+/// <summary>Turns the first Ctrl+C or SIGTERM into a cancellation for a graceful stop. The second terminates the process immediately.</summary>
 internal sealed class TerminationSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

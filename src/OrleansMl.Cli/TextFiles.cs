@@ -4,12 +4,12 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Files that people write in editors of all kinds, as text; no letter is replaced.</summary>
+/// <summary>Decodes user-edited text files in common encodings without substituting characters.</summary>
 internal static class TextFiles
 {
     private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>Reads a file, or standard input for <c>-</c>. One that is neither UTF-8 nor UTF-16 is Windows-1252, and that is noted.</summary>
+    /// <summary>Reads a file, or standard input for <c>-</c>. Falls back to Windows-1252, with a note, if the file is neither UTF-8 nor UTF-16.</summary>
     public static async Task<string> ReadAsync(CliSession session, string path)
     {
         if (path == "-")
@@ -20,10 +20,9 @@ internal static class TextFiles
         return text;
     }
 
-    /// <summary>What JSON says.</summary>
-    /// <param name="read">Reads it.</param>
-    /// <param name="wrong">What to say where it can't be read.</param>
-    /// <exception cref="InvalidInputException">It can't be read, or is null.</exception>
+    /// <summary>Runs a JSON deserializer and reports failures as invalid input.</summary>
+    /// <param name="wrong">The error message for invalid JSON.</param>
+    /// <exception cref="InvalidInputException">The JSON is invalid or null.</exception>
     public static T ReadJson<T>(Func<T?> read, string wrong)
     {
         try
@@ -36,9 +35,8 @@ internal static class TextFiles
         }
     }
 
-    /// <summary>The text, without a byte order mark.</summary>
-    /// <param name="bytes">The file.</param>
-    /// <param name="guessed">Whether it was taken for Windows-1252, in which every byte means something.</param>
+    /// <summary>Decodes text and strips the byte order mark.</summary>
+    /// <param name="guessed">Whether decoding fell back to Windows-1252, in which every byte is valid.</param>
     public static string Decode(ReadOnlySpan<byte> bytes, out bool guessed)
     {
         guessed = false;
@@ -48,7 +46,7 @@ internal static class TextFiles
             return Encoding.Unicode.GetString(bytes[2..]);
         else if (bytes is [0xfe, 0xff, ..])
             return Encoding.BigEndianUnicode.GetString(bytes[2..]);
-        // A text of keys begins with ASCII, of which UTF-16 makes every other byte 0.
+        // These files start with ASCII keys, so in UTF-16 every other byte is 0.
         else if (bytes is [not 0, 0, not 0, 0, ..])
             return Encoding.Unicode.GetString(bytes);
         else if (bytes is [0, not 0, 0, not 0, ..])

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Values as people read them.</summary>
+/// <summary>Formats values for display.</summary>
 internal static class TextFormat
 {
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
@@ -27,7 +27,7 @@ internal static class TextFormat
     /// <summary><c>8.3 s</c>, <c>1:37</c>, <c>2:05:09</c> or <c>1 d 2:05:09</c>.</summary>
     public static string Seconds(double seconds)
     {
-        // What would be rounded to 60.0 s is a minute.
+        // Show values that would round to 60.0 s as a minute.
         if (seconds < 59.95)
             return string.Create(CultureInfo.InvariantCulture, $"{seconds:0.0} s");
         var time = TimeSpan.FromSeconds(Math.Round(seconds));

@@ -13,7 +13,7 @@ internal sealed class ClientMetrics(string transport)
         "s",
         "Duration of model calls, including retries.",
         tags: null,
-        // As fine as the silos' own: who compares the two sees the network.
+        // Matches the silos' bucket resolution, so comparing the two reveals network latency.
         new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBuckets.Between(-5, 2) }
     );
 

@@ -17,7 +17,7 @@ public static class CommandId
     {
         ArgumentNullException.ThrowIfNull(timeProvider);
         Span<byte> random = stackalloc byte[10];
-        // Ids must not collide between processes, whatever their seeds: the system's generator, not an injected one.
+        // Use the system RNG, not an injected one: IDs must not collide across processes, whatever their seeds.
         RandomNumberGenerator.Fill(random);
         var milliseconds = (UInt128)(ulong)timeProvider.GetUtcNow().ToUnixTimeMilliseconds();
         var low =

@@ -120,7 +120,7 @@ internal sealed class EventStream : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
-            // The caller connects again, or gives up with this reason.
+            // The caller reconnects or fails with this reason.
             _failure = e.Message;
             return null;
         }

@@ -43,7 +43,7 @@ internal sealed class FileContent : HttpContent
             {
                 Access = FileAccess.Read,
                 Share = FileShare.Read,
-                // Larger reads than the default, and no buffer of its own: this copy has one.
+                // Disable the stream's buffer; the copy loop uses its own, larger one.
                 BufferSize = 0,
                 Options = FileOptions.Asynchronous | FileOptions.SequentialScan,
             }

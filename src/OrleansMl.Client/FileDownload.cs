@@ -61,7 +61,7 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
             }
             catch (Exception e) when (e is IOException or HttpRequestException)
             {
-                // Reported by the caller when it gives up; an error of the target is not caught here.
+                // The caller reports this when it gives up. Errors writing the target are not caught here.
                 return (total, "", e.Message);
             }
             if (read == 0)

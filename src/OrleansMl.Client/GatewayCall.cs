@@ -4,7 +4,6 @@ namespace OrleansMl.Client;
 /// One gateway call, which may take several attempts. The call is read-only or carries an idempotency key, unless
 /// <see cref="IsRepeatable"/> is false.
 /// </summary>
-/// <param name="Method">The method.</param>
 /// <param name="Path">The path and query relative to the endpoint, without a leading slash.</param>
 internal sealed record GatewayCall(HttpMethod Method, string Path)
 {

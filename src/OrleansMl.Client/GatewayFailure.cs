@@ -94,7 +94,7 @@ internal static class GatewayFailure
         }
         catch (JsonException)
         {
-            // Not the gateway's error shape; the caller says so with the status.
+            // Not the gateway's error format; the caller reports that with the status code.
             return null;
         }
     }

@@ -124,7 +124,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
                         $"The gateway's list response contains no summary for item '{item.Key}'."
                     );
             }
-            // A page that doesn't go forward would be asked for again and again.
+            // Stop if the offset does not advance, to avoid requesting the same page forever.
             offset = page.Next > from ? page.Next : null;
         }
     }
@@ -140,7 +140,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         yield return seen;
         while (!hasEnded(seen))
         {
-            // The gateway answers when something has changed, or after a while with what was seen already.
+            // Long poll: the gateway responds on a change, or with the unchanged state after a timeout.
             var next = await transport.SendAsync<T>(
                 Copy().With("seen", revisionOf(seen)).Get() with
                 {

@@ -35,7 +35,7 @@ internal sealed class GatewayTransport : IDisposable
             disposeHandler: options.MessageHandler is null
         )
         {
-            // The pipeline limits the time, by the injected clock.
+            // The pipeline enforces timeouts using the injected clock.
             Timeout = System.Threading.Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = options.MaxResponseBytes,
         };
@@ -151,7 +151,7 @@ internal sealed class GatewayTransport : IDisposable
             return response;
         using (response)
         {
-            // An earlier try of this delete was carried out though its answer was lost, as far as anybody can tell.
+            // Assume that an earlier attempt deleted the resource and its response was lost.
             if (
                 call.Method == HttpMethod.Delete
                 && response.StatusCode == HttpStatusCode.NotFound
@@ -233,7 +233,7 @@ internal sealed class GatewayTransport : IDisposable
         request.Headers.Accept.ParseAdd(call.Accept);
         if ((call.Token ?? _options.ApiKey) is { Length: > 0 } token)
             request.Headers.Authorization = new("Bearer", token);
-        // A refusal then comes before the upload, not as a connection torn in the middle of it.
+        // Lets the server reject the request before the upload instead of resetting the connection midway.
         if (call is { Transfer: true, Content: not null })
             request.Headers.ExpectContinue = true;
         if (call.Offset > 0)
@@ -314,7 +314,7 @@ internal sealed class GatewayTransport : IDisposable
         {
             { Exception: TimeoutRejectedException } => true,
             { Exception: HttpRequestException e } => GatewayFailure.IsTransient(e),
-            // Another silo may have room on its disk; here somebody must free some, whom the caller tells.
+            // Another silo may have disk space. Retrying this one is pointless until someone frees some.
             { Result.StatusCode: HttpStatusCode.InsufficientStorage } => !state.Asked.Contains(
                 _endpoints.Current
             ),
@@ -328,7 +328,7 @@ internal sealed class GatewayTransport : IDisposable
         };
 
     private TimeSpan? Delay(GatewayCallState state, HttpResponseMessage? response) =>
-        // An endpoint that wasn't asked yet: no reason to wait. The list may have changed meanwhile.
+        // No delay before an untried endpoint. The endpoint list may have changed.
         !state.Asked.Contains(_endpoints.Current) ? TimeSpan.Zero
         : response is null ? null
         : RetryAfter(response);

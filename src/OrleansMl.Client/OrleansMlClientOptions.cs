@@ -164,7 +164,7 @@ public sealed class OrleansMlClientOptions
     internal SocketsHttpHandler NewHandler(DecompressionMethods decompression) =>
         new()
         {
-            // A name that moves to another address is noticed within this time.
+            // Picks up DNS changes within this time.
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             ConnectTimeout = AttemptTimeout,
             AutomaticDecompression = decompression,

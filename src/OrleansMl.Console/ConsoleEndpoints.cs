@@ -25,16 +25,11 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console;
 
-/// <summary>Maps the console.</summary>
 public static class ConsoleEndpoints
 {
-    /// <summary>Where the pages are.</summary>
     public const string Root = "/console";
 
-    /// <summary>
-    /// Adds the pages. They declare who may see them as the API's routes do, and the gateway's middleware, which must be there
-    /// already, holds them to it.
-    /// </summary>
+    /// <summary>Maps the console's pages. They declare permissions like API routes do; the gateway's middleware enforces them and must already be registered.</summary>
     public static void MapConsolePages(this IEndpointRouteBuilder routes)
     {
         ArgumentNullException.ThrowIfNull(routes);
@@ -86,7 +81,7 @@ public static class ConsoleEndpoints
         Deletion.TrashPages.Map(pages);
         Audit.AuditPages.Map(pages);
         ConsoleAssets.Map(pages);
-        // Live parts of pages: their connection is authenticated as any request, and each part checks its viewer again.
+        // The live components' connection is authenticated like any request, and each component rechecks its viewer.
         pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RefuseWhenStopping);
         pages
             .MapGet(
@@ -99,8 +94,8 @@ public static class ConsoleEndpoints
             .FiltersByProject();
     }
 
-    // A page whose connection a stopping silo has closed tries again at once. Were it taken, the page would look live while nothing
-    // comes any more, and the server would wait for it as long as stopping may take.
+    // A page reconnects as soon as a stopping silo closes its connection. Accepting it would make the page look live without updates and delay
+    // shutdown until its timeout.
     private static void RefuseWhenStopping(EndpointBuilder endpoint)
     {
         var take =

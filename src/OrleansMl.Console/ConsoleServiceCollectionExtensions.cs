@@ -27,7 +27,6 @@ using OrleansMl.Services.Features;
 
 namespace OrleansMl.Console;
 
-/// <summary>Registers the console.</summary>
 public static class ConsoleServiceCollectionExtensions
 {
     /// <summary>
@@ -118,7 +117,7 @@ public static class ConsoleServiceCollectionExtensions
         services.ConfigureOptions<OpenIdConnectPostConfigureOptions>();
     }
 
-    // What pages and cookies carry is protected by keys that all silos of the cluster have: any of them takes what another gave.
+    // Page state and cookies are protected with cluster-wide keys, so any silo accepts those issued by another.
     private static void AddTrust(IServiceCollection services)
     {
         services.AddSingleton<ClusterKeyRepository>();
@@ -139,7 +138,7 @@ public static class ConsoleServiceCollectionExtensions
             antiforgery.Cookie.Name = "oml-console-form";
             antiforgery.Cookie.SameSite = SameSiteMode.Strict;
             antiforgery.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
-            // The pages' own policy says who may frame them.
+            // The pages' Content Security Policy controls framing.
             antiforgery.SuppressXFrameOptionsHeader = true;
         });
     }

@@ -93,7 +93,6 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
 
     /// <summary>Checks the artifact store. In S3 it writes, reads and deletes one object of random bytes.</summary>
     /// <param name="scratch">A temporary folder.</param>
-    /// <param name="cancellationToken">Cancels the check.</param>
     public async Task<string> CheckArtifactsAsync(
         string scratch,
         CancellationToken cancellationToken

@@ -48,7 +48,7 @@ public static class StorageServiceCollectionExtensions
     /// <see cref="IDatabaseMigrator.MigrateAsync"/> before the silo starts. A <see cref="TimeProvider"/> may be registered
     /// before; the system's clock is the default.
     /// </summary>
-    /// <exception cref="InvalidInputException">An option is wrong; the message names each key.</exception>
+    /// <exception cref="InvalidInputException">An option is invalid. The message names each invalid key.</exception>
     public static IServiceCollection AddOrleansMlStorage(
         this IServiceCollection services,
         StorageOptions options

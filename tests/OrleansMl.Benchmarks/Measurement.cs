@@ -10,7 +10,6 @@ internal static class Measurement
     /// <param name="program">What to start.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="environment">Set on top of this process's.</param>
-    /// <param name="cancellationToken">Kills it.</param>
     /// <exception cref="InvalidOperationException">It failed; the message holds its last lines.</exception>
     public static async Task<JsonElement> RunAsync(
         string program,

@@ -9,22 +9,21 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// Topic → JetStream: publishes each event with a <c>Nats-Msg-Id</c> from <see cref="NatsEventIds"/>; the group's position is committed once the stream has
-/// acknowledged. What was published before that is a duplicate to JetStream for two minutes or what the stream's duplicate window is;
-/// <see cref="NatsSentEvents"/> knows it later, too. An event that the broker never takes, for its size, is the group's dead letter.
+/// Forwards a topic to JetStream. Publishes each event with a <c>Nats-Msg-Id</c> from <see cref="NatsEventIds"/> and commits the group's
+/// position after the stream acknowledges. JetStream deduplicates republished events within its duplicate window (two minutes by default);
+/// <see cref="NatsSentEvents"/> detects older duplicates. Events too large for the broker are dead-lettered.
 /// </summary>
 internal sealed class NatsForwarder : IEventHandler
 {
-    /// <summary>Header of an event's key.</summary>
     public const string KeyHeader = "Oml-Key";
 
-    /// <summary>Header that says that the values of the others are percent-encoded: a header takes no other than plain characters.</summary>
+    /// <summary>Marks the other headers' values as percent-encoded, since headers accept only plain characters.</summary>
     public const string EncodedHeader = "Oml-Encoded";
 
-    /// <summary>Header that JetStream knows messages by.</summary>
+    /// <summary>JetStream's deduplication header.</summary>
     public const string IdHeader = "Nats-Msg-Id";
 
-    // While the connection is away a publish would wait for it without end.
+    // Without a timeout, a publish would wait indefinitely while disconnected.
     private static readonly TimeSpan PublishTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(20);
@@ -39,7 +38,7 @@ internal sealed class NatsForwarder : IEventHandler
     private readonly NatsSentEvents _sent;
     private readonly Dictionary<GroupId, NatsRoute> _routes;
 
-    // Where each partition goes on after what this process has published.
+    // Per partition, the position after the last event that this process published.
     private readonly ConcurrentDictionary<(GroupId Group, int Partition), long> _next = new();
 
     public NatsForwarder(
@@ -74,7 +73,7 @@ internal sealed class NatsForwarder : IEventHandler
         var id = new GroupId(group.Topic, group.Group);
         var route = _routes[id];
         var partition = (id, events[0].Partition);
-        // Anything else than the next events may have been published before: by a silo that died, or by this one while the database was away.
+        // Events out of sequence may already have been published, by a silo that died or by this one during a database outage.
         var isNext = _next.TryRemove(partition, out var next) && next == events[0].Position;
         var sent = isNext
             ? new HashSet<string>()
@@ -118,7 +117,7 @@ internal sealed class NatsForwarder : IEventHandler
         catch (UnavailableException)
             when (_link.JetStream.Connection.ConnectionState == NatsConnectionState.Open)
         {
-            // The bridge's user may only publish: then JetStream's own window is all there is.
+            // The NATS user has only publish permission, so rely on JetStream's duplicate window.
             return new HashSet<string>();
         }
     }
@@ -143,7 +142,7 @@ internal sealed class NatsForwarder : IEventHandler
             headers[KeyHeader] = Uri.EscapeDataString(message.Key);
         if (message.Type.Length > 0)
             headers[BridgedEvents.TypeHeader] = Uri.EscapeDataString(message.Type);
-        // Of the whole message; the server ends connections that send more.
+        // The limit covers the whole message; the server closes connections that exceed it.
         var limit = _link.JetStream.Connection.ServerInfo?.MaxPayload ?? 0;
         var bytes =
             message.Data.Length
@@ -171,13 +170,13 @@ internal sealed class NatsForwarder : IEventHandler
             throw new InvalidInputException(
                 $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream that stores the subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
             );
-        // The stream is full, or not itself: events wait.
+        // The stream is full or unhealthy, so the events stay pending.
         throw new UnavailableException(
             $"JetStream rejected event '{message.Id}' on '{subject}': {error.Description}"
         );
     }
 
-    /// <summary>Asks the broker; while it is away, or no stream takes the subject, events wait.</summary>
+    /// <summary>Calls the broker with a timeout. Events stay pending while it is unavailable or no stream matches the subject.</summary>
     private async Task<T> LimitAsync<T>(
         string failure,
         TimeSpan timeout,

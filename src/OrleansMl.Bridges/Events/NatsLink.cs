@@ -3,7 +3,7 @@ using NATS.Client.JetStream;
 
 namespace OrleansMl.Bridges.Events;
 
-/// <summary>The connection to NATS, one for all bridges; it comes back by itself.</summary>
+/// <summary>The NATS connection shared by all bridges. Reconnects automatically.</summary>
 internal sealed class NatsLink : IAsyncDisposable
 {
     private readonly NatsConnection _connection;

@@ -9,8 +9,8 @@ using OrleansMl.Core.Events;
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// JetStream → topic, on whichever silo has the bridge's lease: messages become events in one transaction with the stream's
-/// sequence, checked by the fencing token, and are acknowledged afterwards. What is delivered again is passed over by its sequence.
+/// Copies JetStream messages to a topic, on the silo that holds the bridge's lease. Stores the events and the stream sequence in one
+/// transaction guarded by the fencing token, then acknowledges. Redeliveries are skipped by sequence number.
 /// </summary>
 internal sealed partial class NatsReceiver(
     NatsRoute route,
@@ -28,7 +28,7 @@ internal sealed partial class NatsReceiver(
 
     private readonly BridgeInbox _inbox = new(route.Topic, groups, logger);
 
-    // JetStream numbers its deliveries: this is the last that was stored or waited for.
+    // JetStream's sequence number of the last delivery that was stored or waited for.
     private long _delivery = -1;
     private long? _waitsSince;
 
@@ -47,7 +47,8 @@ internal sealed partial class NatsReceiver(
             }
             catch (Exception e)
             {
-                // The broker or the database is away, the lease was lost, the topic is full, or a message is not for it: it stays in the stream.
+                // The broker or database is unavailable, the lease was lost, or the topic is full or rejected a message. Messages stay in the
+                // stream.
                 LogFailed(logger, e, route.Name, Turn);
                 await Task.Delay(Turn, time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -55,14 +56,14 @@ internal sealed partial class NatsReceiver(
         }
     }
 
-    // One batch; false when another silo has the bridge, or when messages have to come again first.
+    // Processes one batch. Returns false if another silo holds the lease or redeliveries are pending.
     private async Task<bool> TurnAsync(CancellationToken cancellationToken)
     {
         var stream = await link.JetStream.GetStreamAsync(
             route.Stream,
             cancellationToken: cancellationToken
         );
-        // A stream that was deleted and made again counts anew: it is another source.
+        // A recreated stream restarts its sequence numbers, so treat it as a new source.
         var made = stream.Info.Created.ToUnixTimeMilliseconds();
         var source = new GroupId($"nats:{route.Stream}:{made}", route.Name);
         await groups.EnsureSourceAsync(source, cancellationToken);
@@ -85,8 +86,8 @@ internal sealed partial class NatsReceiver(
             _delivery = delivery;
             _waitsSince = consumer.Info.NumAckPending > 0 ? time.GetTimestamp() : null;
         }
-        // What the silo before had in hand, what was refused and what got lost on its way is delivered again first; until then what is newer
-        // would overtake it. Each turn renews the lease, which may be shorter.
+        // Wait for redelivery of messages that were held by the previous silo, rejected or lost in transit, so newer ones cannot overtake
+        // them. Each iteration renews the lease, which may be shorter than this wait.
         if (
             _waitsSince is { } since
             && time.GetElapsedTime(since) <= TimeSpan.FromSeconds(options.AckWaitSeconds + 1)

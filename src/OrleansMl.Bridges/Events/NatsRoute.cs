@@ -2,11 +2,8 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Bridges.Events;
 
-/// <summary>What a bridge connects.</summary>
-/// <param name="Name">The bridge.</param>
-/// <param name="Topic">The topic.</param>
-/// <param name="Stream">Incoming: the stream.</param>
-/// <param name="Subject">Incoming: the subject that is taken, null: all. Outgoing: where events go.</param>
+/// <param name="Stream">The source stream of an incoming bridge.</param>
+/// <param name="Subject">Incoming: the subject filter, or null for all subjects. Outgoing: the destination subject.</param>
 internal sealed record NatsRoute(string Name, string Topic, string Stream, string? Subject)
 {
     public static NatsRoute? ParseIncoming(string name, string route) =>

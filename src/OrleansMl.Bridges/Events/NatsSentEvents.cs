@@ -4,19 +4,18 @@ using NATS.Client.JetStream.Models;
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// Finds out which events a stream has already. JetStream itself knows a message again only within the stream's duplicate window,
-/// two minutes unless it was set, and a database or a cluster can be away for longer.
+/// Finds the events that a stream already contains. JetStream deduplicates only within its duplicate window (two minutes by default), and a
+/// database or cluster outage can last longer.
 /// </summary>
-/// <param name="jetStream">The broker.</param>
-/// <param name="limit">The most messages looked at, the last ones: what was interrupted is among them unless others publish a lot on the subject.</param>
+/// <param name="limit">The maximum number of recent messages to scan. They include the interrupted batch unless others publish heavily on the subject.</param>
 internal sealed class NatsSentEvents(INatsJSContext jetStream, int limit = 50_000)
 {
     private const int Page = 5_000;
 
-    // Clocks differ.
+    // Allows for clock skew.
     private static readonly TimeSpan Skew = TimeSpan.FromMinutes(1);
 
-    /// <summary>The ids, as in their headers, of what was published on a subject since some time.</summary>
+    /// <summary>Returns the header IDs of the messages published on a subject since the given time.</summary>
     public async Task<IReadOnlySet<string>> FindAsync(
         string subject,
         DateTimeOffset since,
@@ -27,7 +26,7 @@ internal sealed class NatsSentEvents(INatsJSContext jetStream, int limit = 50_00
         await foreach (var name in jetStream.ListStreamNamesAsync(subject, cancellationToken))
         {
             var stream = await jetStream.GetStreamAsync(name, cancellationToken: cancellationToken);
-            // A queue's messages are gone once they are taken, and nobody else may look at them.
+            // Work-queue streams delete consumed messages and allow no second consumer.
             if (stream.Info.Config.Retention == StreamConfigRetention.Workqueue)
                 continue;
             var consumer = await stream.CreateOrUpdateConsumerAsync(
@@ -50,7 +49,7 @@ internal sealed class NatsSentEvents(INatsJSContext jetStream, int limit = 50_00
         return ids;
     }
 
-    /// <summary>A consumer for one search, which the server forgets soon after it.</summary>
+    /// <summary>Configures a short-lived consumer for one scan.</summary>
     private static ConsumerConfig Search(
         string subject,
         ConsumerConfigDeliverPolicy policy,

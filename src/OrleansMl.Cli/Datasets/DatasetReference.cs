@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Datasets;
 /// <summary>A dataset on the command line: <c>name</c> (its newest version) or <c>name@version</c>.</summary>
 internal sealed record DatasetReference(string Name, int? Version)
 {
-    /// <exception cref="InvalidInputException">The text is neither.</exception>
+    /// <exception cref="InvalidInputException">The text matches neither form.</exception>
     public static DatasetReference Parse(string text)
     {
         if (DatasetVersionId.TryParse(text, null, out var id))

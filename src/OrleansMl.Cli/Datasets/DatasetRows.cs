@@ -10,7 +10,7 @@ namespace OrleansMl.Cli.Datasets;
 /// <summary>Rows of a dataset on the cluster, read through the gateway.</summary>
 internal static class DatasetRows
 {
-    /// <summary>All rows of a split, in order, of one version.</summary>
+    /// <summary>Reads a split's rows in order, all from the same version.</summary>
     public static async IAsyncEnumerable<DatasetPreviewRow> ReadAsync(
         OrleansMlClient client,
         DatasetReference dataset,
@@ -29,7 +29,7 @@ internal static class DatasetRows
                 DatasetsClient.MaxPreviewRows,
                 cancellationToken
             );
-            // A version that appears meanwhile must not mix its rows in.
+            // Pin the version so that rows of a newer one are not mixed in.
             version = page.Dataset.Version;
             if (page.Rows.Count == 0)
                 yield break;
@@ -40,8 +40,8 @@ internal static class DatasetRows
         }
     }
 
-    /// <summary>A row's value in a column, or in one of another name where that isn't there.</summary>
-    /// <exception cref="InvalidInputException">There is neither.</exception>
+    /// <summary>Returns a row's value in a column, falling back to a second column name.</summary>
+    /// <exception cref="InvalidInputException">Neither column exists.</exception>
     public static JsonElement Value(DatasetPreviewRow row, string column, string? other = null) =>
         row.Values.TryGetValue(column, out var value)
         || row.Values.TryGetValue(other ?? column, out value)

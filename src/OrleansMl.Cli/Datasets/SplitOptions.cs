@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary>Options that say how rows are split; none given leaves the policy to the gateway.</summary>
+/// <summary>Options for splitting rows. If none is given, the gateway chooses the policy.</summary>
 internal static class SplitOptions
 {
     /// <summary>Adds the split options to a command, and returns a function that reads their values.</summary>

@@ -31,7 +31,6 @@ internal static class RemoveCommand
     }
 
     /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
-    /// <param name="command">The command.</param>
     /// <param name="kind">The kind of resource.</param>
     /// <param name="name">The argument that names the resource.</param>
     /// <param name="withoutOptions">Calls the kind's own route, which also works during an upgrade and keeps its output.</param>

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Cli.Events;
 
-/// <summary><c>oml topic dead</c>.</summary>
 internal static class DeadCommand
 {
     public static Command Build()

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Cli.Events;
 
-/// <summary>Groups as text.</summary>
 internal static class GroupText
 {
     public static void Table(CliSession session, IReadOnlyList<ConsumerGroupSnapshot> groups) =>

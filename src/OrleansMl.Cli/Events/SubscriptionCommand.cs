@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Cli.Events;
 
-/// <summary><c>oml subscription</c>.</summary>
 internal static class SubscriptionCommand
 {
     public static Command Build() =>

@@ -8,7 +8,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Events;
 
-/// <summary><c>oml topic</c>.</summary>
 internal static class TopicCommand
 {
     public static Command Build() =>
@@ -28,7 +27,6 @@ internal static class TopicCommand
             "oml topic dead clicks score --retry"
         );
 
-    /// <summary>The argument that names a topic.</summary>
     public static Argument<string> Topic(Command command) =>
         command.Argument<string>("TOPIC", "The topic's name.");
 
@@ -96,7 +94,7 @@ internal static class TopicCommand
             async session =>
             {
                 var name = session.Get(topic);
-                // Deleting what isn't there is no error for the cluster, which may be asked again; a wrong name is one for a person.
+                // The cluster's delete is idempotent, so check first in order to report a mistyped name.
                 _ = await session.Client.Topics.GetAsync(name, session.Stopping);
                 await session.Client.Topics.DeleteAsync(name, session.Stopping);
                 session.Result(new { topic = name }, $"deleted topic {name}");

@@ -8,7 +8,6 @@ using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Features;
 
-/// <summary><c>oml feature</c>.</summary>
 internal static class FeatureCommand
 {
     private const string Example = "carriers";

@@ -3,7 +3,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Features;
 
-/// <summary>Feature views as text.</summary>
 internal static class FeatureText
 {
     private const int MostNamed = 6;

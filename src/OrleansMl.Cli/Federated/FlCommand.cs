@@ -8,7 +8,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Federated;
 
-/// <summary><c>oml fl</c>.</summary>
 internal static class FlCommand
 {
     private static readonly SingleResourceCommands One = new("oml fl", Job, "fashion-phones");

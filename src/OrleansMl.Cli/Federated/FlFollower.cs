@@ -6,17 +6,14 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Federated;
 
-/// <summary>Watches a federated job to its end: a progress bar on a terminal, a line a round elsewhere, JSON on request.</summary>
+/// <summary>Follows a federated job until it ends. Shows a progress bar on a terminal, one line per round elsewhere, or JSON on request.</summary>
 internal static class FlFollower
 {
-    // Rounds may pass faster than they are asked for.
+    // Rounds may finish faster than they are polled.
     private const int RoundsAtOnce = 1_000;
 
-    /// <summary>Watches.</summary>
-    /// <param name="session">The command's.</param>
-    /// <param name="job">The job.</param>
-    /// <param name="eachChange">With --json: a line a change; else the final state alone.</param>
-    /// <param name="cancellationToken">Ends the watch; the job goes on.</param>
+    /// <param name="eachChange">Whether --json prints every change or only the final state.</param>
+    /// <param name="cancellationToken">Stops following; the job continues.</param>
     /// <returns>0 when the job succeeded, else 1.</returns>
     public static async Task<int> FollowAsync(
         CliSession session,
@@ -75,7 +72,7 @@ internal static class FlFollower
 
             while (change.LastRound is { } newest && newest.Round > told)
             {
-                // Where several have passed since the last look, all are told.
+                // Report every round that finished since the last poll.
                 var rounds =
                     newest.Round == told + 1
                         ? [newest]
@@ -95,7 +92,7 @@ internal static class FlFollower
         }
     }
 
-    /// <summary>The job as it is, then after each change, the last time when it is over.</summary>
+    /// <summary>Yields the job's current state, then each change until it ends.</summary>
     private static async IAsyncEnumerable<FederatedJobSnapshot> ChangesAsync(
         CliSession session,
         string job,

@@ -2,7 +2,6 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli.Federated;
 
-/// <summary><c>oml fl submit</c>.</summary>
 internal static class FlSubmitCommand
 {
     public static Command Build()

@@ -4,7 +4,6 @@ using OrleansMl.Core.Federated.Configuration;
 
 namespace OrleansMl.Cli.Federated;
 
-/// <summary>Federated jobs and rounds as text.</summary>
 internal static class FlText
 {
     public static string Phase(FederatedJobPhase phase) => phase.ToString().ToLowerInvariant();
@@ -93,7 +92,7 @@ internal static class FlText
             ("error", r => r.Error ?? "")
         );
 
-    /// <summary>A round that is over, in a line.</summary>
+    /// <summary>Formats a finished round as one line.</summary>
     public static string Round(RoundRecord round)
     {
         if (round.Phase == RoundPhase.Failed)
@@ -123,14 +122,14 @@ internal static class FlText
             + (job.RoundDeadline is null ? "" : $", deadline {TextFormat.Time(job.RoundDeadline)}");
     }
 
-    /// <summary>Devices at each step, in order.</summary>
+    /// <summary>Formats the device count at each step, in order.</summary>
     private static string Steps(IReadOnlyDictionary<string, int> steps) =>
         string.Join(
             ", ",
             RoundSteps.InOrder.Where(steps.ContainsKey).Select(step => $"{step} {steps[step]}")
         );
 
-    /// <summary>What went to devices and came from them; nothing where nobody counted.</summary>
+    /// <summary>Formats the bytes sent to and received from devices. Empty if none were counted.</summary>
     private static string Traffic(long down, long up) =>
         down + up == 0 ? "" : $"{TextFormat.Bytes(down)} down, {TextFormat.Bytes(up)} up";
 
@@ -144,7 +143,7 @@ internal static class FlText
                     .Select(static reason => $"{reason.Value} {reason.Key}")
             );
 
-    /// <summary>What a round registered: a version, or one of each of the job's models.</summary>
+    /// <summary>Formats the versions that a round registered, one per model of the job.</summary>
     public static string Versions(RoundRecord round) =>
         round.Versions.Count > 0 ? string.Join(", ", round.Versions) : $"{round.Version}";
 

@@ -18,7 +18,6 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Flows;
 
-/// <summary><c>oml flow</c>.</summary>
 internal static class FlowCommand
 {
     private const string Example = "nightly";
@@ -169,7 +168,7 @@ internal static class FlowCommand
             : run.Dataset.Name;
     }
 
-    // 'oml auto FILE' learns from all rows, and appended ones are parted as those before.
+    // 'oml auto FILE' trains on all rows, and appended rows inherit that split policy.
     private static async Task RequireTestRowsAsync(CliSession session, string dataset)
     {
         var data = await session.Client.Datasets.GetVersionAsync(

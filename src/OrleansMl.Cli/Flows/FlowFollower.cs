@@ -8,13 +8,13 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Cli.Flows;
 
-/// <summary>Watches a flow's run to its end, a line for each step.</summary>
+/// <summary>Follows a flow run until it ends, printing one line per step.</summary>
 internal static class FlowFollower
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits for a firing's turn, and watches its run.</summary>
-    /// <returns>0 when it succeeded; 1 when it did not, or has no run.</returns>
+    /// <summary>Waits for a firing to start, then follows its run.</summary>
+    /// <returns>0 if the run succeeded; 1 if it did not or the firing has no run.</returns>
     public static async Task<int> FollowAsync(
         CliSession session,
         OrleansMlClient client,
@@ -29,7 +29,7 @@ internal static class FlowFollower
             await Task.Delay(Pause, session.Environment.TimeProvider, session.Stopping);
             var flow = await client.Flows.GetAsync(name, session.Stopping);
             var run = firing.Job;
-            // Beside a firing that is just being submitted, one that waits is not shown.
+            // A waiting firing is not listed while another one is being submitted.
             firing =
                 flow.Firings.FirstOrDefault(other => other.Job == run)
                 ?? (

@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Flows;
 
-/// <summary>Sets a flow on a silo that was just started, and runs it.</summary>
+/// <summary>Saves and runs a flow on a newly started silo.</summary>
 internal static class FlowStart
 {
     private const int MaxName = 40;

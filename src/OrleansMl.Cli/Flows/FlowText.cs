@@ -5,7 +5,6 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Flows;
 
-/// <summary>Flows as text.</summary>
 internal static class FlowText
 {
     private const int Shown = 20;
@@ -31,7 +30,7 @@ internal static class FlowText
             );
     }
 
-    /// <summary>What will run, when and why.</summary>
+    /// <summary>Prints what will run, when and why.</summary>
     public static void Next(CliSession session, FlowSnapshot flow)
     {
         session.Line(
@@ -62,7 +61,7 @@ internal static class FlowText
         + (firing.Job is null ? "" : $", run {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
-    /// <summary>The next times, also by the clock that the schedule was written for, and what becomes of those that nobody is there for.</summary>
+    /// <summary>Prints the next run times, also in the schedule's time zone, and the misfire policy.</summary>
     private static void Times(CliSession session, FlowSnapshot flow)
     {
         var schedule = FlowDocument.TryParse(flow.Document, out var plan, out _)

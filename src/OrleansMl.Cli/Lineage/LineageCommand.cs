@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Lineage;
 
 namespace OrleansMl.Cli.Lineage;
 
-/// <summary><c>oml lineage</c>.</summary>
 internal static class LineageCommand
 {
     public static Command Build()
@@ -61,7 +60,7 @@ internal static class LineageCommand
     {
         var made = lineage.Steps.FirstOrDefault(step => step.Made == thing);
         session.Line($"{indent}{thing}{(made is null ? "" : $"  {How(made)}")}");
-        // What stands above in full is not told again.
+        // Do not expand a node that was already printed in full.
         if (!shown.Add(thing))
             return;
         var next = forwards

@@ -4,7 +4,6 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model alias</c>.</summary>
 internal static class ModelAliasCommand
 {
     public static Command Build()

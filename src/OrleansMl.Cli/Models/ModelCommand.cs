@@ -11,7 +11,6 @@ using OrleansMl.Core.Models;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model</c>.</summary>
 internal static class ModelCommand
 {
     public static Command Build() =>

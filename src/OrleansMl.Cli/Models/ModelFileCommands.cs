@@ -141,7 +141,7 @@ internal static class ModelFileCommands
     private static string[] Split(string? text) =>
         text?.Split(',', StringSplitOptions.TrimEntries) ?? [];
 
-    // A shell sorts what 'folder/*' stands for.
+    // The shell sorts the expansion of 'folder/*', so the model may not come first.
     private static (string Model, string[] Weights) ModelFirst(string[] files)
     {
         var models = Array.FindAll(

@@ -5,7 +5,6 @@ using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model history</c>: what new data did to a model.</summary>
 internal static class ModelHistoryCommand
 {
     public static Command Build()
@@ -38,7 +37,7 @@ internal static class ModelHistoryCommand
         session.Line(
             $"{history.Metric} of {history.Model}'s versions, overall and by dataset version"
         );
-        // A part of several versions stands for those that are too old to have parts of their own.
+        // A slice that spans several dataset versions groups those too old to have their own.
         int[] brought =
         [
             .. history

@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Models;
 /// <summary>A model on the command line: <c>name</c> or <c>name@reference</c>, the reference a number, an alias or <c>latest</c>.</summary>
 internal sealed record ModelReference(string Name, string? Reference)
 {
-    /// <exception cref="InvalidInputException">The text is neither.</exception>
+    /// <exception cref="InvalidInputException">The text matches neither form.</exception>
     public static ModelReference Parse(string text)
     {
         var at = text.IndexOf('@', StringComparison.Ordinal);

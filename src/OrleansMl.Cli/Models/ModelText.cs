@@ -4,7 +4,6 @@ using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary>Models as text.</summary>
 internal static class ModelText
 {
     private const int ShownMoves = 10;
@@ -134,7 +133,7 @@ internal static class ModelText
     private static string Classes(IReadOnlyList<string> labels)
     {
         var shown = labels.Take(ShownClasses).ToList();
-        // Names with commas would run into each other.
+        // A comma separator would be ambiguous if names contain commas.
         var text = string.Join(shown.Exists(label => label.Contains(',')) ? " | " : ", ", shown);
         return labels.Count > ShownClasses
             ? $"{text} and {labels.Count - ShownClasses:N0} more"
@@ -164,7 +163,7 @@ internal static class ModelText
                 : string.Join('×', tensor.Shape.Select((_, d) => Size(tensor, d))),
         ];
 
-    // Several open dimensions are told apart by the names that the model's file gives them.
+    // Distinguish multiple dynamic dimensions by their names in the model file.
     private static string Size(TensorSignature tensor, int dimension) =>
         tensor.Shape[dimension] >= 0 ? $"{tensor.Shape[dimension]}"
         : tensor.Dimensions?[dimension] is { Length: > 0 } name ? name

@@ -8,8 +8,8 @@ namespace OrleansMl.Cli.Models;
 /// <summary>A serving policy in a file: JSON, one member a section, as in examples/serving/serving-canary.json; or the body that the API takes, with it under <c>policy</c>.</summary>
 internal static class PolicyFile
 {
-    /// <summary>Reads one; <c>-</c> is standard input.</summary>
-    /// <exception cref="InvalidInputException">It is none.</exception>
+    /// <summary>Reads a policy from a file, or from standard input for <c>-</c>.</summary>
+    /// <exception cref="InvalidInputException">The text is not a valid policy.</exception>
     public static async Task<ServingPolicy> ReadAsync(CliSession session, string path)
     {
         var text = await TextFiles.ReadAsync(session, path);
@@ -19,7 +19,7 @@ internal static class PolicyFile
         );
     }
 
-    // What else the API's body has is said by options here, and a policy that was shown has its revision beside it.
+    // Ignore sibling members: command options replace the rest of the API body, and a printed policy also carries its revision.
     private static string Policy(string text)
     {
         using var document = JsonDocument.Parse(text);

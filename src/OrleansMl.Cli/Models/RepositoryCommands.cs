@@ -102,7 +102,7 @@ internal static class RepositoryCommands
             ("total", s => Mean(s.Success))
         );
 
-    // A call's, in milliseconds.
+    // Mean duration per call, in milliseconds.
     private static string Mean(DurationStatistics duration) =>
         duration.Count == 0
             ? ""

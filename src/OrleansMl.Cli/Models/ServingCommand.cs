@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model serving</c>.</summary>
 internal static class ServingCommand
 {
     public static Command Build()
@@ -39,7 +38,7 @@ internal static class ServingCommand
             if (session.Get(file) is not { } path)
             {
                 var shown = await session.Client.Models.GetServingAsync(name, session.Stopping);
-                // The text is a file that can be changed and given back.
+                // The output is a policy file that can be edited and resubmitted.
                 session.Result(
                     shown,
                     JsonSerializer.Serialize(shown.Policy, ContractsJson.Options)

@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model traffic</c>.</summary>
 internal static class TrafficCommand
 {
     public static Command Build() =>
@@ -109,7 +108,7 @@ internal static class TrafficCommand
                         ?? throw new InvalidInputException($"'{path}' has no section 'traffic'.")
                 : session.Get(none) ? null
                 : new TrafficPolicy { Split = [.. session.Get(split).Select(Share)] };
-            // Whoever changed another section meanwhile is not overwritten: exit 4.
+            // A concurrent change to another section causes exit code 4 instead of being overwritten.
             var now = await session.Client.Models.GetServingAsync(name, session.Stopping);
             if (traffic is not null && session.Get(file) is null)
             {

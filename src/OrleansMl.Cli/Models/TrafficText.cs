@@ -4,7 +4,6 @@ using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary>A model's traffic as text.</summary>
 internal static class TrafficText
 {
     private const int ShownDecisions = 10;

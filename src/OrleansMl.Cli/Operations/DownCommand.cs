@@ -5,7 +5,7 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary><c>oml down</c>: stops the silo of a data folder in order.</summary>
+/// <summary><c>oml down</c>: gracefully stops the silo that uses a data folder.</summary>
 internal static class DownCommand
 {
     public static Command Build()
@@ -52,7 +52,7 @@ internal static class DownCommand
         try
         {
             var process = Process.GetProcessById(id);
-            // Ids are used again: another program must not get the signal.
+            // Process IDs are reused, so avoid signaling an unrelated program.
             if (IsSilo(process, data))
                 return process;
             process.Dispose();
@@ -60,7 +60,7 @@ internal static class DownCommand
         }
         catch (Exception e) when (e is ArgumentException or InvalidOperationException)
         {
-            // No process has the id: the silo has ended.
+            // No such process: the silo has exited.
             return null;
         }
     }

@@ -2,13 +2,13 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary>Finds the silo's program: where OML_SILO says, where packages put it, or in the source tree that this one was built in.</summary>
+/// <summary>Finds the silo executable through OML_SILO, the package layout, or the source tree in which the CLI was built.</summary>
 internal static class SiloLocator
 {
     private const string Name = "OrleansMl.Silo";
 
-    /// <summary>The command that starts a silo, program first.</summary>
-    /// <exception cref="InvalidInputException">There is none; the message says where it was sought.</exception>
+    /// <summary>Returns the command line that starts a silo, executable first.</summary>
+    /// <exception cref="InvalidInputException">No executable was found. The message lists the locations searched.</exception>
     public static IReadOnlyList<string> Find(string baseDirectory, Func<string, string?> variable)
     {
         var candidates = Candidates(baseDirectory, variable).ToList();
@@ -46,7 +46,7 @@ internal static class SiloLocator
             );
             yield return Path.GetFullPath(Path.Combine(baseDirectory, folder, $"{Name}.dll"));
         }
-        // …/src/OrleansMl.Cli/bin/Release/net10.0: the silo of the same configuration first.
+        // …/src/OrleansMl.Cli/bin/Release/net10.0: prefer the silo built with the same configuration.
         var framework = new DirectoryInfo(baseDirectory.TrimEnd(Path.DirectorySeparatorChar));
         var root = framework.Parent?.Parent?.Parent?.Parent?.Parent;
         if (root is null || !File.Exists(Path.Combine(root.FullName, "OrleansMl.sln")))

@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Operations;
 /// <summary>Starts silo processes.</summary>
 internal static class SiloProcess
 {
-    /// <summary>The address with a free port in place of port 0.</summary>
+    /// <summary>Replaces port 0 with a free port.</summary>
     public static Uri WithPort(Uri url)
     {
         if (url.Port != 0)
@@ -18,7 +18,7 @@ internal static class SiloProcess
         return new UriBuilder(url) { Port = port }.Uri;
     }
 
-    /// <summary>A child whose output is this process's.</summary>
+    /// <summary>Starts a child process that inherits this process's output.</summary>
     public static Process StartAttached(IReadOnlyList<string> command) =>
         Process.Start(command[0], command.Skip(1));
 }

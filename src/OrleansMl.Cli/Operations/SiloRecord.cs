@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary>What a running silo writes into its data folder.</summary>
+/// <summary>The record that a running silo writes to its data folder.</summary>
 internal sealed record SiloRecord
 {
     public const string FileName = "silo.json";
@@ -15,7 +15,7 @@ internal sealed record SiloRecord
     public required string Url { get; init; }
 
     /// <summary>Reads a data folder's record.</summary>
-    /// <exception cref="InvalidInputException">There is none, or it can't be read.</exception>
+    /// <exception cref="InvalidInputException">The record is missing or unreadable.</exception>
     public static SiloRecord Read(string dataDirectory)
     {
         var path = Path.Combine(dataDirectory, FileName);

@@ -2,9 +2,9 @@ using System.Text.Json;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary>What a silo's configuration file and the environment say of where it listens and keeps its data; the silo itself reads, and judges, the whole.</summary>
-/// <param name="Url">Where HTTP listens; null: not said.</param>
-/// <param name="DataDirectory">Its folder; null: not said.</param>
+/// <summary>A silo's listen address and data folder, from its configuration file and the environment. The silo itself reads and validates the full configuration.</summary>
+/// <param name="Url">The HTTP listen address, or null if not configured.</param>
+/// <param name="DataDirectory">The data folder, or null if not configured.</param>
 internal sealed record SiloSettings(string? Url, string? DataDirectory)
 {
     private const string Section = "Silo";
@@ -15,11 +15,11 @@ internal sealed record SiloSettings(string? Url, string? DataDirectory)
         AllowTrailingCommas = true,
     };
 
-    /// <summary>The address with another port: what else it says, such as '+' for every address, stays.</summary>
+    /// <summary>Replaces the port and preserves the rest of the address, such as the '+' wildcard host.</summary>
     public static string WithPort(string url, int port) =>
         $"{url[..(url.LastIndexOf(':') + 1)]}{port}";
 
-    /// <summary>Reads them. Of a file that can't be read nothing is known: the silo says what is wrong with it.</summary>
+    /// <summary>Reads the settings. Ignores an unreadable file, which the silo itself reports.</summary>
     public static SiloSettings Read(string file, Func<string, string?> variable)
     {
         var silo = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);

@@ -4,7 +4,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary><c>oml status</c>.</summary>
 internal static class StatusCommand
 {
     public static Command Build()

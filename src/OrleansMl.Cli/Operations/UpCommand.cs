@@ -8,7 +8,7 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary><c>oml up</c>: starts a silo process and waits until it answers.</summary>
+/// <summary><c>oml up</c>: starts a silo process and waits until it responds.</summary>
 internal static class UpCommand
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
@@ -73,7 +73,7 @@ internal static class UpCommand
 
     private static async Task<int> RunAsync(CliSession session, Plan plan)
     {
-        // A configuration file has its own addresses and folder, unless the command line names them.
+        // The configuration file's addresses and folder apply unless the command line overrides them.
         var settings = plan.Config is { } file
             ? SiloSettings.Read(file, session.Environment.Variable)
             : null;
@@ -92,7 +92,7 @@ internal static class UpCommand
         );
         if (plan.Config is not null)
             command.AddRange(["--config", Path.GetFullPath(plan.Config)]);
-        // Whoever else answers there would be taken for the new silo.
+        // Another server on that address would be mistaken for the new silo.
         RequireFree(url, "--url");
         if (isNamed)
             command.AddRange(["--url", url.GetLeftPart(UriPartial.Authority)]);
@@ -132,7 +132,7 @@ internal static class UpCommand
             {
                 if (plan.Detach)
                     await PrintErrorsAsync(session, log, logged);
-                // Of a silo that refused to start nothing is left but what was said.
+                // A silo that rejected its configuration should leave nothing behind but the printed errors.
                 var isGone = isNew && silo.ExitCode == ExitCodes.BadInput && TryRemove(log);
                 session.Note(
                     isGone ? "error: the silo exited before it was ready."
@@ -170,7 +170,7 @@ internal static class UpCommand
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
             HostPlatform.Processes.RequestStop(silo);
-            // The silo checkpoints and hands over: it ends by itself, or at the second Ctrl+C.
+            // The silo checkpoints, hands over and exits on its own; a second Ctrl+C ends it early.
             await silo.WaitForExitAsync(CancellationToken.None);
             return silo.ExitCode == 0 ? ExitCodes.Done : ExitCodes.Failed;
         }
@@ -211,7 +211,7 @@ internal static class UpCommand
             ListenAddress.RequireFree(address, url.Port, option);
     }
 
-    // What the silo says is wrong, out of what it has written since it was started.
+    // Prints the errors that the silo has logged since it started.
     private static async Task PrintErrorsAsync(CliSession session, string log, long from)
     {
         if (!File.Exists(log))
@@ -253,7 +253,7 @@ internal static class UpCommand
         return false;
     }
 
-    // '+' is every address of the machine; the silo refuses what is none.
+    // '+' means all interfaces. The silo itself rejects invalid addresses.
     private static Uri Configured(string url) =>
         Uri.TryCreate(
             url.Replace("://+", "://127.0.0.1", StringComparison.Ordinal),

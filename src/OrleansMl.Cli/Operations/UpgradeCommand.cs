@@ -2,7 +2,6 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary><c>oml upgrade</c>.</summary>
 internal static class UpgradeCommand
 {
     public static Command Build()

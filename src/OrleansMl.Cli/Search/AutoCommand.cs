@@ -10,7 +10,6 @@ using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
 
-/// <summary><c>oml auto</c>.</summary>
 internal static class AutoCommand
 {
     private const int LeastSeconds = 5;

@@ -17,7 +17,6 @@ internal sealed class AutoEncoders(CliSession session)
 {
     /// <summary>Returns the encoders for a dataset's image-file and free-text inputs.</summary>
     /// <param name="named">The values of <c>--encoder</c>. If there are any, the registry is not searched.</param>
-    /// <param name="dataset">The dataset.</param>
     /// <param name="excluded">The columns that are not inputs.</param>
     /// <param name="model">A name in the project that the search runs in.</param>
     /// <exception cref="InvalidInputException">There are image files, but no image encoder.</exception>

@@ -198,7 +198,7 @@ internal sealed class AutoImport(
             session.Line(line);
     }
 
-    /// <summary>A file's name as a dataset's: <c>My Customers.csv</c> is my-customers.</summary>
+    /// <summary>Derives a dataset name from a file name: <c>My Customers.csv</c> becomes my-customers.</summary>
     private static string NameOf(string file)
     {
         var text = new StringBuilder();

@@ -10,7 +10,6 @@ using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
 
-/// <summary><c>oml search</c>.</summary>
 internal static class SearchCommand
 {
     private const string Kind = "search";

@@ -3,10 +3,9 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Search;
 
-/// <summary>Watches a search to its end.</summary>
 internal static class SearchFollower
 {
-    /// <summary>The search as it ended. Who interrupts it stops it: what it found stays, and it can go on.</summary>
+    /// <summary>Follows a search and returns its final state. An interrupt stops the search, which keeps its results and can be resumed.</summary>
     public static async Task<WorkSnapshot> FollowAsync(CliSession session, string id)
     {
         try

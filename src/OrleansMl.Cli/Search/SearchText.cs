@@ -6,12 +6,11 @@ using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
 
-/// <summary>Searches as people read them.</summary>
 internal static class SearchText
 {
     private const int Shown = 10;
 
-    /// <summary>One line on how far it is.</summary>
+    /// <summary>Formats the search's progress as one line.</summary>
     public static string Line(WorkSnapshot work)
     {
         if (CodeLeaderboard.Read(work) is { } code)

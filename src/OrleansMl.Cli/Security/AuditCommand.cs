@@ -3,7 +3,6 @@ using System.Globalization;
 
 namespace OrleansMl.Cli.Security;
 
-/// <summary><c>oml audit</c>.</summary>
 internal static class AuditCommand
 {
     public static Command Build()

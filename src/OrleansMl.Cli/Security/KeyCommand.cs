@@ -5,7 +5,6 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Cli.Security;
 
-/// <summary><c>oml key</c>.</summary>
 internal static class KeyCommand
 {
     public static Command Build() =>

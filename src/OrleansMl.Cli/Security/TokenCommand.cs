@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Cli.Security;
 
-/// <summary><c>oml token</c>.</summary>
 internal static class TokenCommand
 {
     public static Command Build() =>

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml batch</c>.</summary>
 internal static class BatchCommand
 {
     public static Command Build()

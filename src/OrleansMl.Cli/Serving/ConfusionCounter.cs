@@ -13,7 +13,7 @@ internal sealed class ConfusionCounter
             Index(label);
     }
 
-    /// <summary>The model's classes in their order, then labels that it doesn't know.</summary>
+    /// <summary>The model's classes in order, followed by labels unknown to the model.</summary>
     public IReadOnlyList<string> Labels => _labels;
 
     public long Examples { get; private set; }

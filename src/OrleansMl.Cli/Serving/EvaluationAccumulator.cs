@@ -10,7 +10,7 @@ using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Scores answers with the metrics of training.</summary>
+/// <summary>Scores predictions with the same metrics as training.</summary>
 /// <param name="output">The output that is scored.</param>
 /// <param name="trained">What training stored about it; null for an imported model or one from an earlier release.</param>
 /// <param name="keys">Collects the groups and times of the scored rows.</param>
@@ -63,7 +63,7 @@ internal sealed class EvaluationAccumulator(
     };
     private readonly UnknownLabels _unmatched = new();
 
-    /// <summary>Classifiers: true against predicted classes, unknown ones among them.</summary>
+    /// <summary>A classifier's confusion counts, including unknown classes.</summary>
     public ConfusionCounter? Confusion { get; } =
         output.Type is FeatureType.Number
             ? null
@@ -72,7 +72,7 @@ internal sealed class EvaluationAccumulator(
     /// <summary>Examples that were scored.</summary>
     public long Examples => Confusion?.Examples ?? _number.Total;
 
-    /// <summary>Examples whose true value is missing or can't be the output's.</summary>
+    /// <summary>The number of examples whose ground truth is missing or invalid for the output.</summary>
     public long WithoutTruth { get; private set; }
 
     /// <summary>The output that is scored.</summary>
@@ -96,7 +96,7 @@ internal sealed class EvaluationAccumulator(
         {
             FeatureType.Number => _number,
             FeatureType.Binary => _binary,
-            // Rows of a class that the model doesn't know are errors, which the metrics of known classes would leave out.
+            // Rows of a class unknown to the model are errors, which metrics over known classes would omit.
             _ => Category?.Confusion.Total == Examples ? Category : null,
         };
 
@@ -115,7 +115,7 @@ internal sealed class EvaluationAccumulator(
             WithoutTruth++;
     }
 
-    /// <summary>Every metric by its name.</summary>
+    /// <summary>Computes all metrics, keyed by name.</summary>
     public IReadOnlyDictionary<string, double> Compute() =>
         Metrics?.Compute() ?? AccuracyOnly(Confusion!.Accuracy);
 

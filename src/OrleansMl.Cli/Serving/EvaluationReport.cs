@@ -9,10 +9,10 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>A served model's scores beside those that training reported on a split, and beside what a model that ignores its inputs reaches.</summary>
+/// <summary>Compares a served model's metrics with those that training reported for a split, and with a baseline that ignores its inputs.</summary>
 internal sealed class EvaluationReport
 {
-    // Served answers are rounded otherwise than those of training, in the last digits of a float.
+    // Serving and training predictions differ slightly because of floating-point rounding.
     private const double Tolerance = 1e-3;
 
     private readonly ModelVersionId _version;
@@ -48,11 +48,11 @@ internal sealed class EvaluationReport
     /// <summary>The output that was scored, if the model has several; null if it has one.</summary>
     private string? Output { get; init; }
 
-    /// <summary>Whether every score that training reported is reached as it was; false where it reported none.</summary>
+    /// <summary>Whether every metric that training reported was reproduced. False if none was reported.</summary>
     public bool MatchesReported =>
         _reported.Count > 0 && _reported.All(metric => Matches(metric.Key, metric.Value));
 
-    /// <summary>Asks the model for every example.</summary>
+    /// <summary>Requests a prediction for every example and builds the report.</summary>
     /// <exception cref="InvalidInputException">There is nothing to score.</exception>
     public static async Task<EvaluationReport> MakeAsync(
         CliSession session,
@@ -72,7 +72,7 @@ internal sealed class EvaluationReport
             PositiveClass = PositiveClasses.FindRecorded(version, output.Output.Name),
         };
 
-        // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
+        // Pin the version so that an alias move cannot mix two versions' predictions.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
         var tally = new EvaluationAccumulator(
@@ -104,7 +104,6 @@ internal sealed class EvaluationReport
         };
     }
 
-    /// <summary>Writes it.</summary>
     public void Show(CliSession session)
     {
         var confusion = _tally.Confusion;
@@ -141,7 +140,7 @@ internal sealed class EvaluationReport
         );
     }
 
-    /// <summary>The exit code, with a line for each demand that isn't met.</summary>
+    /// <summary>Prints each unmet requirement and returns the exit code.</summary>
     public int Judge(CliSession session, bool check, double? minimumAccuracy)
     {
         var code = ExitCodes.Done;

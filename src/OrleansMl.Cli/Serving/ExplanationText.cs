@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Shows explained predictions: a line a feature, the largest contribution first.</summary>
+/// <summary>Prints prediction explanations, one line per feature, largest contribution first.</summary>
 internal static class ExplanationText
 {
     private const string Prefix = "explanation_";
@@ -81,7 +81,7 @@ internal static class ExplanationText
             .TakeWhile(word => word.Length > 0)
             .Select((word, i) => ($"{name}[{i}] {word}", values[i].GetDouble()));
 
-    // A feature of one element goes by its name alone; others name the element.
+    // A single-element feature uses just its name; others also name the element.
     private static IEnumerable<(string, double)> Elements(
         string name,
         JsonElement value,

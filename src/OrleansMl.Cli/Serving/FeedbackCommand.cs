@@ -4,10 +4,9 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml feedback</c>.</summary>
 internal static class FeedbackCommand
 {
-    // The most that one request may tell.
+    // Maximum feedback items per request.
     private const int Batch = 1000;
 
     public static Command Build()

@@ -8,10 +8,10 @@ namespace OrleansMl.Cli.Serving;
 /// <summary>Labelled examples and the requests that predict them.</summary>
 internal interface IEvaluationSource
 {
-    /// <summary>Examples that the model could not answer, so far.</summary>
+    /// <summary>The number of examples so far that the model could not predict.</summary>
     long Unanswered => 0;
 
-    /// <summary>Why the first of them has no answer; null: all have.</summary>
+    /// <summary>The reason for the first failed prediction, or null if none failed.</summary>
     string? FirstReason => null;
 
     /// <summary>How the examples got their features; null: the model uses no feature view.</summary>

@@ -15,7 +15,7 @@ internal sealed class IdxExamples(
     string name
 ) : IEvaluationSource
 {
-    /// <exception cref="InvalidInputException">A file is damaged, or the two don't belong together.</exception>
+    /// <exception cref="InvalidInputException">A file is corrupt, or the two files do not match.</exception>
     public static async Task<IdxExamples> ReadAsync(
         string imagesPath,
         string labelsPath,

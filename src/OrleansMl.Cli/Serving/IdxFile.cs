@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>A whole IDX file of unsigned bytes, gzip or not: the format of MNIST and its kin.</summary>
+/// <summary>An in-memory IDX file (the MNIST format) of unsigned bytes, optionally gzipped on disk.</summary>
 internal sealed class IdxFile(byte[] data, int start, IReadOnlyList<int> shape)
 {
     private const int GzipMagic = 0x1F8B;
@@ -15,11 +15,10 @@ internal sealed class IdxFile(byte[] data, int start, IReadOnlyList<int> shape)
 
     public int Count => Shape[0];
 
-    /// <summary>Bytes an item.</summary>
+    /// <summary>Bytes per item.</summary>
     public int ItemSize => Shape.Skip(1).Aggregate(1, (product, d) => product * d);
 
-    /// <summary>Reads a file.</summary>
-    /// <exception cref="InvalidInputException">It isn't whole or isn't of this form.</exception>
+    /// <exception cref="InvalidInputException">The file is incomplete or not in this format.</exception>
     public static async Task<IdxFile> ReadAsync(string path, CancellationToken cancellationToken)
     {
         var data = await File.ReadAllBytesAsync(path, cancellationToken);

@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Serving;
 internal static class Instances
 {
     /// <summary>Reads a list of objects, or an object with the member <c>instances</c>.</summary>
-    /// <exception cref="InvalidInputException">The text is neither.</exception>
+    /// <exception cref="InvalidInputException">The text matches neither form.</exception>
     public static IReadOnlyList<IReadOnlyDictionary<string, object?>> Parse(
         string json,
         string source
@@ -39,8 +39,8 @@ internal static class Instances
         }
     }
 
-    /// <summary>Reads <c>feature=value</c> pairs: numbers, true, false, null and JSON lists as such, the rest as text.</summary>
-    /// <exception cref="InvalidInputException">A pair has no feature, or names one twice.</exception>
+    /// <summary>Parses <c>feature=value</c> pairs. Numbers, true, false, null and arrays are read as JSON, everything else as strings.</summary>
+    /// <exception cref="InvalidInputException">A feature name is missing or duplicated.</exception>
     public static IReadOnlyDictionary<string, object?> Row(IReadOnlyList<string> pairs)
     {
         var row = new Dictionary<string, object?>();
@@ -62,7 +62,7 @@ internal static class Instances
         try
         {
             var value = JsonSerializer.Deserialize<JsonElement>(text);
-            // A quoted text is a text; an object is no value of a feature.
+            // Quoted text becomes a string. Objects are not feature values, so keep them as text.
             return value.ValueKind == JsonValueKind.Object ? text : value;
         }
         catch (JsonException)

@@ -8,7 +8,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml job</c>.</summary>
 internal static class JobCommand
 {
     private static readonly SingleResourceCommands One = new(

@@ -4,7 +4,6 @@ using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Jobs as text.</summary>
 internal static class JobText
 {
     public static string Line(InferenceJobSnapshot job) =>

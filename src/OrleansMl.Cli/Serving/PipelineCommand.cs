@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml pipeline</c>.</summary>
 internal static class PipelineCommand
 {
     public static Command Build() =>

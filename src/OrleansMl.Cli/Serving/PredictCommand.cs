@@ -9,7 +9,6 @@ using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml predict</c>.</summary>
 internal static class PredictCommand
 {
     public static Command Build()

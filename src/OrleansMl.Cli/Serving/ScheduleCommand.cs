@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml schedule</c>.</summary>
 internal static class ScheduleCommand
 {
     private const string Example = "nightly";

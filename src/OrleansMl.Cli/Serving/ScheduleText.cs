@@ -6,7 +6,6 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Schedules as text.</summary>
 internal static class ScheduleText
 {
     private const int Shown = 20;
@@ -59,7 +58,7 @@ internal static class ScheduleText
         + (ask.Output is null ? "" : $" into {ask.Output}")
         + (ask.WriteTo is null ? "" : $", writing to {ScoringDestinations.Describe(ask.WriteTo)}");
 
-    /// <summary>The time as clocks in the schedule's zone have it, with the offset that then holds.</summary>
+    /// <summary>Formats a time in the schedule's time zone, with the UTC offset in effect at that time.</summary>
     private static string Local(DateTimeOffset time, BatchScheduleSpec spec) =>
         (
             IanaTimeZones.Find(spec.TimeZone) is { } zone

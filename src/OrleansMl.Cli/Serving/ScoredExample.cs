@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>A labelled example with the model's answer.</summary>
-/// <param name="Truth">What is true, as the data has it.</param>
+/// <summary>A labelled example with the model's prediction.</summary>
+/// <param name="Truth">The ground truth as it appears in the data.</param>
 /// <param name="Label">Classifiers: the predicted class.</param>
-/// <param name="Scores">A probability a class; of true alone for a yes/no answer; none where the model gives none.</param>
+/// <param name="Scores">One probability per class, or only that of true for a binary output. Empty if the model provides none.</param>
 /// <param name="Value">Regressors: the predicted number.</param>
 internal readonly record struct ScoredExample(
     JsonElement Truth,

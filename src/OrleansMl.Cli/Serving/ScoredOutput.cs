@@ -7,11 +7,11 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>The output of a model that is scored, and what it predicts.</summary>
+/// <summary>Describes the model output being evaluated.</summary>
 /// <param name="Output">The output with the predicted value itself.</param>
 /// <param name="Type">Category, Binary or Number.</param>
-/// <param name="Scores">The output with its probabilities; null: it has none.</param>
-/// <param name="Labels">Its classes by index, where they are known.</param>
+/// <param name="Scores">The name of the probabilities output, or null if there is none.</param>
+/// <param name="Labels">The class labels by index, if known.</param>
 /// <param name="IsOnly">Whether the model predicts nothing else.</param>
 internal sealed record ScoredOutput(
     TensorSignature Output,
@@ -21,7 +21,7 @@ internal sealed record ScoredOutput(
     bool IsOnly
 )
 {
-    /// <summary>The column of the data that it was trained on.</summary>
+    /// <summary>The target column in the training data.</summary>
     public string Column => Output.Column ?? Output.Name;
 
     /// <summary>The positive class that the version records; null if it records none.</summary>
@@ -89,7 +89,7 @@ internal sealed record ScoredOutput(
         );
     }
 
-    /// <summary>An example's answer beside what is true.</summary>
+    /// <summary>Pairs a prediction with its ground truth.</summary>
     public ScoredExample Score(JsonElement truth, Prediction prediction)
     {
         ArgumentNullException.ThrowIfNull(prediction);

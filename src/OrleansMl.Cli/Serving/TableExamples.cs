@@ -100,7 +100,7 @@ internal sealed class TableExamples(
 
     public override string ToString() => name;
 
-    // Under the output's own column the gateway has read the value for it; another one comes as it is written.
+    // The gateway has already parsed the output's own target column; any other column arrives as written.
     private JsonElement Truth(JsonElement row, ScoredOutput output)
     {
         var isRead = row.GetProperty("truth").TryGetProperty(output.Output.Name, out var truth);

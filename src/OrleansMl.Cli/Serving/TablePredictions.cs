@@ -12,7 +12,7 @@ internal static class TablePredictions
     private const int Buffer = 32 * 1024;
     private const int HeadBytes = 4 * 1024;
 
-    /// <summary>Whether a file holds examples as JSON, a list or an object with <c>instances</c>, and no table.</summary>
+    /// <summary>Checks whether a file holds JSON examples (a list, or an object with <c>instances</c>) rather than a table.</summary>
     public static async Task<bool> IsJsonAsync(string path, CancellationToken cancellationToken)
     {
         if (
@@ -26,7 +26,7 @@ internal static class TablePredictions
         return StartsLikeJson(Encoding.UTF8.GetString(head, 0, length));
     }
 
-    /// <summary>Whether a text begins as examples in JSON do, or is JSON altogether: then it can be told what is wrong with it.</summary>
+    /// <summary>Checks whether text starts like JSON examples or is valid JSON, so that a specific error can be reported.</summary>
     public static bool StartsLikeJson(string text)
     {
         var json = text.AsSpan().Trim("\uFEFF \t\r\n");
@@ -45,7 +45,7 @@ internal static class TablePredictions
         }
     }
 
-    /// <summary>Writes the answers to a file, whole or not at all, or to standard output.</summary>
+    /// <summary>Writes the predictions atomically to a file, or to standard output.</summary>
     public static async Task<int> RunAsync(
         CliSession session,
         ModelClient client,
@@ -81,7 +81,7 @@ internal static class TablePredictions
             var part = $"{output}.part";
             try
             {
-                // Excel knows UTF-8 by its mark alone.
+                // Excel recognizes UTF-8 only by its byte order mark.
                 await using (
                     var writer = new StreamWriter(part, append: false, new UTF8Encoding(true))
                 )

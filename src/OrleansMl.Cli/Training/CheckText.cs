@@ -3,7 +3,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary>What a training would do, as text.</summary>
+/// <summary>Prints the result of a training dry run.</summary>
 internal static class CheckText
 {
     private const int MostFeatures = 200;

@@ -3,14 +3,11 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary>Watches a run to its end: a progress bar on a terminal, lines elsewhere, JSON on request.</summary>
+/// <summary>Follows a run until it ends. Shows a progress bar on a terminal, lines elsewhere, or JSON on request.</summary>
 internal static class RunFollower
 {
-    /// <summary>Watches.</summary>
-    /// <param name="session">The command's.</param>
-    /// <param name="run">The run.</param>
-    /// <param name="eachEvent">With --json: a line an event; else the final state alone.</param>
-    /// <param name="told">Notes that need no repeating.</param>
+    /// <param name="eachEvent">Whether --json prints every event or only the final state.</param>
+    /// <param name="told">Notes that were already printed.</param>
     /// <returns>0 when the run succeeded, else 1.</returns>
     public static async Task<int> FollowAsync(
         CliSession session,

@@ -3,7 +3,10 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary>A run's events as lines for a log: every change of phase or attempt, the evaluations of an epoch a second and of the last one, and a figure now and then between them.</summary>
+/// <summary>
+/// Formats run events as log lines: every phase or attempt change, evaluations for one epoch per second and for the last epoch, and periodic
+/// progress in between.
+/// </summary>
 internal sealed class RunLines(TimeProvider timeProvider)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
@@ -85,7 +88,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
                 && point.Values.ContainsKey("loss");
             var period = (IsRound: isRound, Number: isRound ? point.Step : point.Epoch);
 
-            // Small tables take hundreds of epochs in a second; of those that are passed over, the last is held until the phase changes.
+            // Small tables run hundreds of epochs per second. Hold the last skipped epoch until the phase changes.
             if (period != _period)
             {
                 _held.Clear();

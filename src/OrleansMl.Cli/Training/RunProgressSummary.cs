@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary>The newest figures of a run: how far, how fast, how good.</summary>
+/// <summary>A run's latest progress, speed and metrics.</summary>
 internal sealed class RunProgressSummary
 {
     private TrainingProgress? _progress;

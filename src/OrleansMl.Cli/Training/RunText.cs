@@ -4,7 +4,6 @@ using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary>Runs as text.</summary>
 internal static class RunText
 {
     private const int MostClasses = 30;
@@ -70,7 +69,7 @@ internal static class RunText
     public static void Evaluations(CliSession session, IReadOnlyList<Evaluation> evaluations) =>
         EvaluationText.Show(session, evaluations);
 
-    /// <summary>What a training that went on from a version did, on the rows of before and on the new ones, and to each class.</summary>
+    /// <summary>Prints the effect of fine-tuning on old rows, new rows and each class.</summary>
     public static void ShowBeforeAndAfter(CliSession session, IReadOnlyList<Evaluation> evaluations)
     {
         var parts = evaluations.SelectMany(ModelHistories.OldAndNew).ToList();
@@ -132,7 +131,7 @@ internal static class RunText
             session.Line($"FINDING ({finding.Code}): {finding}");
     }
 
-    /// <summary>Whether the alias moved to the new version, and why.</summary>
+    /// <summary>Prints whether the alias moved to the new version, and why.</summary>
     public static void Promotion(CliSession session, PromotionDecision? promotion)
     {
         if (promotion is not null)

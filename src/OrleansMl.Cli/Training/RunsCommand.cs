@@ -7,7 +7,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary><c>oml runs</c>.</summary>
 internal static class RunsCommand
 {
     private static readonly SingleResourceCommands One = new(

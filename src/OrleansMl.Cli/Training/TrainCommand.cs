@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary><c>oml train</c>.</summary>
 internal static class TrainCommand
 {
     public static Command Build()

@@ -12,7 +12,6 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Cli.Work;
 
-/// <summary>What came of a piece of work, as text.</summary>
 internal static class ResultText
 {
     private const int Longest = 500;

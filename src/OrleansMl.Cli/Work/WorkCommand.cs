@@ -10,7 +10,6 @@ using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Work;
 
-/// <summary><c>oml work</c>.</summary>
 internal static class WorkCommand
 {
     private static readonly SingleResourceCommands One = new(

@@ -4,12 +4,12 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Work;
 
-/// <summary>Watches a piece of work to its end: one line that changes on a terminal, elsewhere a line for each change of phase or attempt and now and then.</summary>
+/// <summary>Follows a task until it ends. Updates one line on a terminal; elsewhere prints a line periodically and on each phase or attempt change.</summary>
 internal static class WorkFollower
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    /// <returns>0 when the work succeeded, else 1.</returns>
+    /// <returns>0 if the task succeeded; otherwise 1.</returns>
     public static async Task<int> FollowAsync(CliSession session, string id)
     {
         var last = session.Live

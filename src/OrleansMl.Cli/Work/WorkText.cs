@@ -4,7 +4,6 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Cli.Work;
 
-/// <summary>Pieces of work as text.</summary>
 internal static class WorkText
 {
     public static string Line(WorkSnapshot work) =>

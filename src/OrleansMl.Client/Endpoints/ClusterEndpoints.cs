@@ -11,7 +11,6 @@ namespace OrleansMl.Client.Endpoints;
 /// <param name="isSecure">Whether to accept only https addresses, so that the API key is never sent unencrypted.</param>
 /// <param name="apiKey">The API key for gateways that require authentication.</param>
 /// <param name="limit">The timeout per endpoint.</param>
-/// <param name="time">The clock.</param>
 internal sealed class ClusterEndpoints(
     HttpMessageInvoker http,
     bool isGrpc,
@@ -46,7 +45,7 @@ internal sealed class ClusterEndpoints(
                     )
                 )
             {
-                // This one doesn't tell now; the next may. When none does, the last list stays.
+                // Try the next endpoint. If all fail, the previous list is kept.
                 continue;
             }
         }

@@ -29,7 +29,7 @@ internal sealed class DnsEndpoints(
             }
             catch (SocketException)
             {
-                // The name has no address now. The other names' addresses hold; with none at all the last list stays.
+                // This name does not resolve. Use the other names' addresses, or keep the previous list if there are none.
                 continue;
             }
         }

@@ -8,7 +8,7 @@ namespace OrleansMl.Client.Endpoints;
 /// </summary>
 internal sealed partial class EndpointDirectory : IDisposable
 {
-    // After a failure the list is not asked for more often than this.
+    // Minimum interval between refreshes after a failure.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Uri[] _configured;
@@ -80,7 +80,7 @@ internal sealed partial class EndpointDirectory : IDisposable
         RefreshAfter(Pause);
     }
 
-    // Two clients may share it.
+    // Two clients may share this instance.
     public void Dispose()
     {
         lock (_gate)
@@ -111,7 +111,7 @@ internal sealed partial class EndpointDirectory : IDisposable
                 return;
             _askedAt = _time.GetTimestamp();
             var token = _disposed.Token;
-            // Not on the caller's stack: a look-up may begin with work that blocks.
+            // Run on the thread pool, since a lookup may block before it becomes asynchronous.
             _refresh = Task.Run(() => RefreshAsync(_source, token), CancellationToken.None);
         }
     }
@@ -129,11 +129,11 @@ internal sealed partial class EndpointDirectory : IDisposable
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The client is gone, and its list with it.
+            // The client was disposed.
         }
         catch (Exception e)
         {
-            // The list stays as it is; calls go on with it.
+            // Keep using the current list.
             LogFailed(e);
         }
     }

@@ -13,10 +13,10 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     private const string Whole = "application/octet-stream";
     private const string Delta = "application/vnd.oml.delta";
 
-    // The gateway keeps a waiting request open a little longer than asked.
+    // The gateway holds a long poll slightly longer than requested.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
-    // What a gateway takes at most to answer for a step that is still open.
+    // The longest a gateway takes to respond for a step that is still open.
     private static readonly TimeSpan StepWait = TimeSpan.FromSeconds(15);
 
     private DeviceRegistered? _device;
@@ -82,7 +82,6 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         );
 
     /// <summary>Downloads a task's base weights and verifies their hash.</summary>
-    /// <param name="task">The task.</param>
     /// <param name="expected">The weights' metadata from the check-in.</param>
     /// <param name="before">The earlier weights against which the cluster may send a delta, or null if the device has no earlier weights.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -94,7 +93,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     )
     {
         var bytes = await DownloadAsync();
-        // One that was damaged on its way, or is for another file: the whole is always right.
+        // The delta was corrupted in transit or is for another file, so download the full weights.
         if (bytes is null)
         {
             before = null;
@@ -233,7 +232,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         }
         catch (OrleansMlException e) when (e.Status == HttpStatusCode.Unauthorized)
         {
-            // The secret is what lasts; tokens run out, and a restored cluster may not know one.
+            // Register again with the long-lived secret: tokens expire, and a restored cluster may not recognize one.
             await RegisterAsync(enrolmentToken: null, cancellationToken);
             return await call(_device!.Token);
         }

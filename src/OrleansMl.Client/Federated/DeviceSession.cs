@@ -26,7 +26,7 @@ public sealed class DeviceSession
 
     private const int SecretBytes = 32;
 
-    // Answers without a time; the gateway gives one as a rule.
+    // Default delay when a response specifies none; the gateway usually does.
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     private static readonly IReadOnlyList<string> Capabilities =
@@ -81,7 +81,7 @@ public sealed class DeviceSession
         if (isNew)
         {
             secret = RandomNumberGenerator.GetBytes(SecretBytes);
-            // Before it is used: what the cluster knows must not be lost here.
+            // Persist the secret before use, so the device cannot lose one that the cluster has registered.
             await options.Store.WriteAsync(SecretEntry, secret, cancellationToken);
         }
         var connection = new DeviceConnection(

@@ -83,7 +83,7 @@ public sealed class LocalTask
         Chosen = model;
         if (Models.Count == 1)
             return;
-        // The models stay as they came: a choice may be taken back.
+        // Leave the received models unmodified, since the choice may change.
         _base = Models[model].Values;
         _weights = new DeviceWeights(Models[model].Layout, [.. Models[model].Values]);
     }
@@ -96,7 +96,7 @@ public sealed class LocalTask
         ArgumentNullException.ThrowIfNull(loss);
         var (best, least) = (0, double.PositiveInfinity);
         for (var model = 0; model < Models.Count; model++)
-            // A loss that is no number is never the lowest.
+            // A NaN loss is never the lowest.
             if (loss(Models[model]) is var found && found < least)
                 (best, least) = (model, found);
         Choose(best);

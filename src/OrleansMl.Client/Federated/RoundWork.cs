@@ -20,7 +20,7 @@ internal sealed class RoundWork(
     float[] residual
 )
 {
-    // The noise's deviation has about so many: fine enough to be smooth, and far below what a long holds.
+    // Approximate bit width of the noise's standard deviation: fine enough to be smooth, and far below the range of a long.
     private const int NoiseBits = 40;
 
     private readonly DevicePlan _plan = task.Plan;
@@ -43,7 +43,7 @@ internal sealed class RoundWork(
         var tensors = SafetensorsFile.Read(file);
         var length = checked((int)layout.Elements);
         var one = ClusterTensors.One(layout, plan.Clusters);
-        // Where there are several models, nothing stays on the device.
+        // Jobs with several models have no personal weights.
         var whole = plan.Clusters > 1 ? one : RoundFile.AddPersonal(layout, tensors);
         var values = RoundFile.Read(tensors, whole);
         await memory.RecallAsync(
@@ -52,7 +52,7 @@ internal sealed class RoundWork(
             values.AsMemory((int)one.Elements),
             cancellationToken
         );
-        // Before the first round that has one, the common control is 0 and not in the file.
+        // Until a round produces the global control variate, it is zero and absent from the file.
         float[] common =
             !plan.Control ? []
             : tensors.Find(UpdateFile.Prefix(1) + layout.Tensors[0].Name) is null
@@ -70,7 +70,7 @@ internal sealed class RoundWork(
                     cancellationToken
                 )
                 : [];
-        // Nothing corrects what stays here: it doesn't drift from anything.
+        // Personal weights get no correction, since they have no global value to drift from.
         var correction = new float[plan.Control ? values.Length : 0];
         TensorPrimitives.Subtract(common, own, correction);
         var weights = new DeviceWeights(whole, [.. values]);
@@ -98,11 +98,11 @@ internal sealed class RoundWork(
             RequireFinite(delta);
         var builder = new SafetensorsBuilder();
         var codec = UpdateCodecs.Create(_plan.Update);
-        // The plan's seed is the same for all devices: rounded alike, their errors would add up instead of cancelling out.
+        // All devices share the plan's seed. Mix in the device so that rounding errors cancel instead of accumulating.
         var random = SplitMix64.For(_plan.Work?.Seed ?? 0, RandomPurpose.Dropout, device);
         Clip(delta);
         AddNoise(delta);
-        // From what is sent, so that it tells nothing more.
+        // Derived from the delta being sent, so it reveals nothing more.
         var change = _plan.Control ? ChangeControl(delta, told.Steps) : [];
         codec.Encode(layout, delta, residual, ref random, builder);
         if (_plan.Control)
@@ -213,7 +213,7 @@ internal sealed class RoundWork(
                 $"Job '{Task.Job}' has {_plan.Clusters} models, and this device has not chosen one to train. Call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the model that performs best on the device's examples."
             );
         var delta = new float[layout.Elements];
-        // The other models' changes are 0.
+        // The other models' deltas are zero.
         var length = delta.Length / _plan.Clusters;
         TensorPrimitives.Subtract(
             Task.Weights.Values.AsSpan(0, length),
@@ -249,7 +249,7 @@ internal sealed class RoundWork(
     {
         if (_plan.Privacy is not { Noise: > 0 } privacy)
             return;
-        // Whole numbers: noise in floating point leaves gaps by which a value can be told (Mironov 2012).
+        // Use integers: floating-point noise leaves gaps that can reveal the original value (Mironov 2012).
         var bits = NoiseBits - Math.ILogB(privacy.Clip * Math.Max(1, privacy.Noise));
         var values = new long[delta.Length];
         for (var i = 0; i < values.Length; i++)

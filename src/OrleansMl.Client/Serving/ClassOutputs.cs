@@ -68,7 +68,7 @@ internal static class ClassOutputs
             var elements = TensorData.Elements(output.Shape);
             if (output.Shape.Count == 2 && classes > 0 && elements == (long)count * classes)
                 return output.AsFloat32();
-            // A binary model gives the probability of true alone.
+            // A binary model outputs only the probability of true.
             if (classes == 2 && elements == count)
                 return [.. output.AsFloat32().SelectMany(p => new[] { 1 - p, p })];
         }

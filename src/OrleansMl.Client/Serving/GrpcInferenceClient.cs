@@ -71,7 +71,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
         }
         finally
         {
-            // Whoever reads no further sends no further.
+            // Stop sending when the caller stops reading.
             await stop.CancelAsync();
             await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -111,7 +111,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            // The connection failed as a request was written, or the stream's time is over.
+            // The connection failed during a write, or the stream's deadline passed.
             _endpoints.TurnFrom(endpoint);
             throw GrpcFailure.Of(new RpcException(StatusOf(call, e)));
         }
@@ -133,7 +133,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
         }
         catch (InvalidOperationException)
         {
-            // It has none yet.
+            // The call has no status yet.
             return new Status(StatusCode.Unavailable, exception.Message);
         }
     }

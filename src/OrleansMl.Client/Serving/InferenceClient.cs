@@ -81,7 +81,7 @@ public sealed class InferenceClient : IInferenceClient
         ArgumentNullException.ThrowIfNull(grains);
         options ??= new OrleansMlClientOptions();
         options.Validate();
-        // Orleans knows by itself which silos answer, and sends a second request nowhere else.
+        // Orleans tracks silo health itself and would route a hedged request to the same place.
         options = options.Copy();
         (options.Hedging, options.Breaker) = (null, null);
         options.Endpoints = [GrainInferenceTransport.Cluster];

@@ -9,7 +9,7 @@ internal sealed class ClusterTokenFilter(ClusterTokenSource tokens) : IOutgoingG
 {
     public async Task Invoke(IOutgoingGrainCallContext context)
     {
-        // The client's own connection asks system targets, before there may be a token.
+        // The client calls system targets while connecting, possibly before a token exists.
         if (!context.TargetId.IsSystemTarget())
             RequestContext.Set(
                 GrainCallHeaders.Token,

@@ -8,10 +8,10 @@ namespace OrleansMl.Client.Trust;
 /// </summary>
 public sealed class ClusterTokenSource : IDisposable
 {
-    // What is left of a token must last for a call's way to the silo.
+    // The token must stay valid until the call reaches the silo.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(5);
 
-    // A gateway that is away is not asked again by every call.
+    // Keeps every call from contacting an unavailable gateway.
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(2);
 
     private readonly Func<CancellationToken, Task<ClusterTokenAnswer>> _issue;
@@ -81,7 +81,7 @@ public sealed class ClusterTokenSource : IDisposable
 
     private async Task IssueAsync(TaskCompletionSource<string> asking)
     {
-        // What is valid from the answer on is counted from the question: the way back takes time.
+        // Measure token lifetime from the request's start, to allow for latency.
         var asked = _time.GetTimestamp();
         try
         {
@@ -96,7 +96,7 @@ public sealed class ClusterTokenSource : IDisposable
         {
             _endedAt = _time.GetTimestamp();
             asking.SetException(error);
-            // Behind the calls nobody waits for it: the token at hand is still good.
+            // Observe the exception: nothing awaits a background refresh while the current token is valid.
             _ = asking.Task.Exception;
         }
     }

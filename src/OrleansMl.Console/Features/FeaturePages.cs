@@ -7,7 +7,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Features;
 
-/// <summary>The pages of feature views.</summary>
 internal static class FeaturePages
 {
     public static void Map(RouteGroupBuilder pages)

@@ -8,7 +8,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Federated;
 
-/// <summary>The pages of federated jobs.</summary>
 internal static class FederatedPages
 {
     public static void Map(RouteGroupBuilder pages)

@@ -11,7 +11,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Federated;
 
-/// <summary>Federated jobs as a viewer may see them.</summary>
+/// <summary>Reads federated jobs, subject to the viewer's permissions.</summary>
 internal sealed class FederatedReader(
     IGrainFactory grains,
     IDeviceRegistry devices,
@@ -19,11 +19,10 @@ internal sealed class FederatedReader(
     IOptions<ConsoleOptions> options
 )
 {
-    /// <summary>The most barred devices that a page names.</summary>
+    /// <summary>The maximum number of barred devices listed on a page.</summary>
     public const int MostBarred = 20;
 
-    /// <summary>A job.</summary>
-    /// <exception cref="NotFoundException">There is none of this name.</exception>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="RequestException">The viewer may not see the job or its model.</exception>
     public async Task<FederatedJobSnapshot> FindAsync(
         Caller viewer,
@@ -40,7 +39,7 @@ internal sealed class FederatedReader(
         return viewer.Models.Permit(model) ? job : throw viewer.DenyModel(model);
     }
 
-    /// <summary>Its rounds that are over, after one that is known already: the newest, as many as are drawn.</summary>
+    /// <summary>Returns the newest finished rounds after a known round, up to the chart's point limit.</summary>
     public Task<IReadOnlyList<RoundRecord>> RoundsAsync(
         FederatedJobSnapshot job,
         int known,
@@ -64,7 +63,6 @@ internal sealed class FederatedReader(
     ) =>
         SeesDevices(viewer) ? await devices.ListBarredAsync(MostBarred + 1, cancellationToken) : [];
 
-    /// <summary>Carries out a command.</summary>
     public Task<FederatedJobSnapshot> ChangeAsync(
         string name,
         JobCommand command,

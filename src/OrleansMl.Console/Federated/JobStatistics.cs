@@ -6,10 +6,10 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Console.Federated;
 
-/// <summary>Rounds as curves.</summary>
+/// <summary>Derives statistics and chart series from a job's rounds.</summary>
 internal static class JobStatistics
 {
-    /// <summary>Whether a job that ended may go on.</summary>
+    /// <summary>Checks whether an ended job can be resumed.</summary>
     public static bool MayResume(FederatedJobSnapshot job) =>
         job.Phase is FederatedJobPhase.Failed or FederatedJobPhase.Cancelled;
 
@@ -19,14 +19,14 @@ internal static class JobStatistics
             ? $"({DisplayFormat.Count(count)} of {DisplayFormat.Count(rounds)} succeeded)"
             : $"of {DisplayFormat.Count(rounds)}";
 
-    /// <summary>Devices that got a round's task and never sent an update.</summary>
+    /// <summary>Counts devices that received a round's task but never sent an update.</summary>
     public static int Silent(RoundRecord round) =>
         round.Steps.TryGetValue(RoundSteps.Sent, out var sent)
             ? round.Selected - sent
-            // Of an older release: an update may have been refused more than once.
+            // In records from an older release, an update may have been rejected more than once.
             : Math.Max(0, round.Selected - round.Accepted - Refused(round));
 
-    /// <summary>The devices at each step of a round, in order, and how many were lost since the one before; null where that says nothing.</summary>
+    /// <summary>Returns each step's device count and the dropouts since the previous step (null where not meaningful), in order.</summary>
     public static IEnumerable<(string Step, int Devices, int? Lost)> Steps(
         IReadOnlyDictionary<string, int> steps
     )
@@ -36,13 +36,13 @@ internal static class JobStatistics
         {
             if (!steps.TryGetValue(step, out var devices))
                 continue;
-            // The unmasking ends as soon as enough helped: the others are not lost.
+            // Unmasking ends once enough devices respond, so the rest are not dropouts.
             yield return (step, devices, step == RoundSteps.Unmask ? null : before - devices);
             before = devices;
         }
     }
 
-    /// <summary>How many devices never sent an update, and after which steps they were lost.</summary>
+    /// <summary>Formats how many devices never sent an update and after which steps they dropped out.</summary>
     public static string DroppedOut(RoundRecord round)
     {
         var silent = DisplayFormat.Count(Silent(round));
@@ -59,7 +59,6 @@ internal static class JobStatistics
         static string Name(string step) => step == RoundSteps.Sent ? "sending" : step;
     }
 
-    /// <summary>A step in words.</summary>
     public static string Describe(string step) =>
         step switch
         {
@@ -74,16 +73,16 @@ internal static class JobStatistics
             _ => step,
         };
 
-    /// <summary>Updates that a round refused, for whatever reason.</summary>
+    /// <summary>Counts a round's rejected updates across all reasons.</summary>
     public static int Refused(RoundRecord round) => round.Refused.Values.Sum();
 
-    /// <summary>The versions that a round registered: one, or one of each of the job's models.</summary>
+    /// <summary>Returns the versions that a round registered, one per model of the job.</summary>
     public static IEnumerable<ModelVersionId> Versions(RoundRecord round) =>
         round.Versions.Count > 0 ? round.Versions
         : round.Version is { } version ? [version]
         : [];
 
-    /// <summary>A round's scores: on the central dataset, and what devices told.</summary>
+    /// <summary>Returns a round's metrics on the central dataset and as reported by devices.</summary>
     public static IEnumerable<MetricPoint> Scores(RoundRecord round)
     {
         if (round.Result is not { } result)
@@ -104,7 +103,7 @@ internal static class JobStatistics
             };
     }
 
-    /// <summary>What became of the devices that got each round's task.</summary>
+    /// <summary>Builds per-round series of the selected devices' outcomes.</summary>
     public static IReadOnlyList<ChartSeries> Devices(IReadOnlyList<RoundRecord> rounds)
     {
         return

@@ -2,7 +2,6 @@ namespace OrleansMl.Console.Find;
 
 /// <summary>A resource or page that a search by name can return.</summary>
 /// <param name="Kind">What it is, such as <c>dataset</c>.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="Href">Its page, relative to the pages' base.</param>
 internal sealed record NameMatch(string Kind, string Name, string Href)
 {

@@ -9,7 +9,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Flows;
 
-/// <summary>The pages of flows.</summary>
 internal static class FlowPages
 {
     public static void Map(RouteGroupBuilder pages)

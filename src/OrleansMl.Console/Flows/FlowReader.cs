@@ -14,7 +14,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Flows;
 
-/// <summary>Flows and their runs. Their pages are for viewers of all models.</summary>
+/// <summary>Reads flows and their runs. Flow pages require access to all models.</summary>
 internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
 {
     /// <summary>Requires that a viewer may see a flow and a run. The run's ID comes from the query, so it is checked separately.</summary>
@@ -89,7 +89,6 @@ internal sealed class FlowReader(IGrainFactory grains, AccessPolicy policy)
         return execution is null ? step with { ExecutionId = null } : step;
     }
 
-    /// <summary>Runs it now.</summary>
     public Task RunAsync(string flow, string commandId, CancellationToken cancellationToken) =>
         Grain(flow).RunAsync(commandId, ask: null, cancellationToken);
 

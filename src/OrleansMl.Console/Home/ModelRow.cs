@@ -5,7 +5,6 @@ using OrleansMl.Contracts.History;
 namespace OrleansMl.Console.Home;
 
 /// <summary>A served model in the overview.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Activity">Its last five minutes; null if it was idle and has no problems.</param>
 /// <param name="History">Its traffic in the chosen range; null if none was recorded.</param>
 public sealed record ModelRow(

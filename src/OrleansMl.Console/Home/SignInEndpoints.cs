@@ -11,7 +11,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Home;
 
-/// <summary>Sign in with a key, sign out.</summary>
+/// <summary>Handles API key sign-in and sign-out.</summary>
 internal static class SignInEndpoints
 {
     private const int MaxKey = 500;
@@ -23,7 +23,7 @@ internal static class SignInEndpoints
         pages.MapPost("/sign-out", SignOutAsync).IsOpen();
     }
 
-    /// <summary>Where to go after signing in: a page of the console, whatever a link says.</summary>
+    /// <summary>Returns the redirect target after sign-in, restricted to console pages.</summary>
     public static string Target(string? asked) =>
         asked is not null
         && asked.StartsWith(ConsoleEndpoints.Root, StringComparison.Ordinal)

@@ -31,7 +31,7 @@ internal sealed class ConsoleAssets
             file => Prepare(ContentTypes[Path.GetExtension(file.Name)], file.Content)
         );
 
-    /// <summary>The address of a file from the pages' base, which changes with its content.</summary>
+    /// <summary>An asset's URL relative to the page base, with a content hash for cache busting.</summary>
     public string this[string name] => $"assets/{name}?v={_assets[name].Hash}";
 
     public static void Map(IEndpointRouteBuilder pages) =>

@@ -3,18 +3,18 @@ using System.Text.Json;
 
 namespace OrleansMl.Console.Layout;
 
-/// <summary>Figures as people read them.</summary>
+/// <summary>Formats values for display.</summary>
 internal static class DisplayFormat
 {
     private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-    /// <summary>Nothing known.</summary>
+    /// <summary>The placeholder for an unknown value.</summary>
     public const string None = "–";
 
-    /// <summary>A whole number with thousands apart.</summary>
+    /// <summary>Formats an integer with thousands separators.</summary>
     public static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>A measured number with four digits that count.</summary>
+    /// <summary>Formats a number with four significant digits.</summary>
     public static string Number(double? value) =>
         value switch
         {
@@ -28,11 +28,11 @@ internal static class DisplayFormat
             { } v => v.ToString("0.###e+0", CultureInfo.InvariantCulture),
         };
 
-    /// <summary>A share of 0 to 1.</summary>
+    /// <summary>Formats a fraction from 0 to 1 as a percentage.</summary>
     public static string Share(double share) =>
         share.ToString(share is > 0 and < 0.01 ? "0.##%" : "0.#%", CultureInfo.InvariantCulture);
 
-    /// <summary>Seconds in the unit that suits them.</summary>
+    /// <summary>Formats a duration in a suitable unit.</summary>
     public static string Seconds(double? seconds) =>
         seconds switch
         {
@@ -47,7 +47,7 @@ internal static class DisplayFormat
             _ => $"{Math.Floor(seconds.Value / 3600):0} h {seconds % 3600 / 60:0} min",
         };
 
-    /// <summary>Bytes in the unit that suits them.</summary>
+    /// <summary>Formats a size in a suitable unit.</summary>
     public static string Bytes(long bytes)
     {
         var (value, unit) = ((double)bytes, 0);
@@ -56,11 +56,11 @@ internal static class DisplayFormat
         return $"{value.ToString(unit == 0 ? "0" : "0.#", CultureInfo.InvariantCulture)} {ByteUnits[unit]}";
     }
 
-    /// <summary>The mean of a sum over a count, in seconds; null without any.</summary>
+    /// <summary>Returns the mean duration in seconds, or null if there are no samples.</summary>
     public static double? Mean(Contracts.Serving.DurationStatistics of) =>
         of.Count == 0 ? null : of.Nanoseconds / 1e9 / of.Count;
 
-    /// <summary>A name of code as words: <c>RolledBack</c> is "rolled back".</summary>
+    /// <summary>Formats an enum value as words: <c>RolledBack</c> becomes "rolled back".</summary>
     public static string Words(Enum value) =>
         value is Contracts.Flows.FlowStepPhase.Refused
             ? "rejected"

@@ -5,18 +5,17 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Layout;
 
-/// <summary>A page of a list, newest first, with what its viewer may see.</summary>
-/// <param name="Items">The things.</param>
-/// <param name="Offset">Rows before it.</param>
-/// <param name="Previous">Where the page before begins; null: there is none, or that is not known.</param>
-/// <param name="Next">Where the next begins; null: there is none.</param>
+/// <summary>One page of the items visible to a viewer, newest first.</summary>
+/// <param name="Offset">The number of rows before this page.</param>
+/// <param name="Previous">The previous page's offset, or null if there is none or it is unknown.</param>
+/// <param name="Next">The next page's offset, or null if there is none.</param>
 internal sealed record Listing<T>(IReadOnlyList<T> Items, int Offset, int? Previous, int? Next)
 {
-    // A viewer of few models must not make a silo read the whole catalogue for one page.
+    // Keeps a viewer with access to few models from causing a full catalog scan for one page.
     private const int MaxScanned = 10_000;
     private const int Chunk = 500;
 
-    /// <summary>Reads a page of the catalogue. Rows that aren't shown, and for a viewer of some models alone those of others, are passed over.</summary>
+    /// <summary>Reads a catalog page, skipping hidden rows and rows of models that the viewer cannot access.</summary>
     public static async Task<Listing<T>> ReadAsync(
         ICatalog catalog,
         CatalogQuery query,
@@ -31,7 +30,7 @@ internal sealed record Listing<T>(IReadOnlyList<T> Items, int Offset, int? Previ
         var offset = query.Offset;
         while (true)
         {
-            // One row more than wanted tells whether there is a next page.
+            // Fetch one extra row to detect a next page.
             var limit = all ? size + 1 : Chunk;
             var rows = await catalog.ListAsync(
                 query with

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace OrleansMl.Console.Layout;
 
-/// <summary>Answers with a page.</summary>
+/// <summary>Writes page responses.</summary>
 internal static class Page
 {
-    // Scripts and styles come from files of the console alone; there are none in the pages themselves.
+    // Scripts and styles load only from the console's files; none are inline.
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
-    /// <summary>Renders the page whole, with its headers, and sends it. What goes wrong is thrown before anything is sent.</summary>
+    /// <summary>Renders the whole page with its headers, then sends it. Errors are thrown before anything is sent.</summary>
     public static Task WriteAsync<TPage>(
         HttpContext context,
         Dictionary<string, object?>? parameters = null,
@@ -26,7 +26,7 @@ internal static class Page
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
-        // A page shows what one viewer may see.
+        // Page content depends on the viewer's permissions.
         headers.CacheControl = "no-cache, no-store";
         return new RazorComponentResult<TPage>(parameters ?? [])
         {
@@ -34,7 +34,7 @@ internal static class Page
         }.ExecuteAsync(context);
     }
 
-    /// <summary>After a form: the browser gets the page anew, so that a reload repeats nothing.</summary>
+    /// <summary>Redirects after a form post, so that a reload does not resubmit it.</summary>
     public static void SeeOther(HttpContext context, string target)
     {
         context.Response.StatusCode = StatusCodes.Status303SeeOther;

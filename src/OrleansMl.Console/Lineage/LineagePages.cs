@@ -8,7 +8,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Lineage;
 
-/// <summary>The page of what was made of what.</summary>
 internal static class LineagePages
 {
     public static void Map(RouteGroupBuilder pages)

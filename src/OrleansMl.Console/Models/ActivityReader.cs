@@ -11,7 +11,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models;
 
-/// <summary>What all models did lately. All pages of a silo share one look, since each asks every silo for every model.</summary>
+/// <summary>Reads all models' recent activity. A silo's pages share one read, since each read queries every silo for every model.</summary>
 internal sealed class ActivityReader(
     IServingStatistics statistics,
     IModelResidency residency,
@@ -27,7 +27,7 @@ internal sealed class ActivityReader(
     private Task<IReadOnlyList<ModelActivity>>? _look;
     private long _lookedAt;
 
-    /// <summary>The models that a viewer may see and that were called or are in trouble, those in trouble first.</summary>
+    /// <summary>Returns the visible models that have calls or problems, those with problems first.</summary>
     public async Task<IReadOnlyList<ModelActivity>> ReadAsync(
         Caller viewer,
         CancellationToken cancellationToken
@@ -61,7 +61,7 @@ internal sealed class ActivityReader(
 
     private async Task<IReadOnlyList<ModelActivity>> LookAsync()
     {
-        // Of all viewers, whichever of them leaves.
+        // The read is shared by all viewers, so one leaving must not cancel it.
         var stop = CancellationToken.None;
         var counted = statistics.ListAsync(null, stop);
         var index = residency.IndexAsync(stop);
@@ -113,7 +113,7 @@ internal sealed class ActivityReader(
         var alerts = new Dictionary<string, StandingAlerts>();
         foreach (var row in listed.Items)
         {
-            // Who stops watching a model has no more alerts of it, but nobody wakes the grain that has them listed.
+            // Disabling monitoring does not activate the grain that lists the model's alerts, so filter stale ones here.
             var route = await routes.GetAsync(row.Model, cancellationToken);
             if (route.Serving.Policy.Watch is not null)
                 alerts[row.Model] = row;

@@ -6,7 +6,6 @@ using OrleansMl.Core.Training.WarmStart;
 namespace OrleansMl.Console.Models;
 
 /// <summary>The one score that stands for a version.</summary>
-/// <param name="Metric">The metric's name.</param>
 /// <param name="Evaluation">The evaluation that it comes from.</param>
 public sealed record MainScore(string Metric, Evaluation Evaluation)
 {

@@ -3,11 +3,9 @@ using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Console.Models;
 
-/// <summary>What a model did in the last minutes, over all silos.</summary>
-/// <param name="Model">Its name.</param>
-/// <param name="Calls">Its calls.</param>
-/// <param name="Alerts">Its alerts that stand; null: none does.</param>
-/// <param name="Problem">Why a version of it is not loaded; null: nothing is wrong.</param>
+/// <summary>A model's activity in the last few minutes, across all silos.</summary>
+/// <param name="Alerts">The active alerts, or null if there are none.</param>
+/// <param name="Problem">The reason a version is not loaded, or null if there is no problem.</param>
 public sealed record ModelActivity(
     string Model,
     RecentCalls Calls,
@@ -15,18 +13,17 @@ public sealed record ModelActivity(
     string? Problem
 )
 {
-    // A few failures among many calls are every cluster's life.
+    // A small failure rate is normal.
     private const double Worrying = 0.01;
 
-    /// <summary>All its calls.</summary>
     public long Count => Calls.Answered.Count + Calls.Failed;
 
-    /// <summary>The share that failed, 0 to 1.</summary>
+    /// <summary>The fraction of calls that failed, from 0 to 1.</summary>
     public double FailedShare => Count == 0 ? 0 : (double)Calls.Failed / Count;
 
     /// <summary>Whether more requests fail than is normal.</summary>
     public bool IsFailing => FailedShare >= Worrying;
 
-    /// <summary>Whether somebody should look at it.</summary>
+    /// <summary>Whether the model needs attention.</summary>
     public bool IsTroubled => Alerts is not null || Problem is not null || IsFailing;
 }

@@ -3,11 +3,10 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Console.Models;
 
-/// <summary>A model as it is and does at a moment.</summary>
-/// <param name="Serving">How it is served.</param>
-/// <param name="Statistics">What its versions did since the silos started.</param>
-/// <param name="Traffic">Figures of the experiment under way; null: no traffic section governs it.</param>
-/// <param name="Residences">Where its versions are in memory.</param>
+/// <summary>A point-in-time sample of a model's serving state and counters.</summary>
+/// <param name="Statistics">Per-version counters since the silos started.</param>
+/// <param name="Traffic">The current experiment's statistics, or null without a traffic policy.</param>
+/// <param name="Residences">The locations where versions are loaded.</param>
 /// <param name="At">The clock's timestamp.</param>
 internal sealed record ModelMetricsSample(
     ServingPolicySnapshot Serving,
@@ -17,17 +16,17 @@ internal sealed record ModelMetricsSample(
     long At
 )
 {
-    /// <summary>Calls answered.</summary>
+    /// <summary>The number of successful calls.</summary>
     public long Answered => Statistics.Sum(version => version.Success.Count);
 
     /// <summary>Calls that failed.</summary>
     public long Failed => Statistics.Sum(version => version.Fail.Count);
 
-    /// <summary>The answered calls' times.</summary>
+    /// <summary>The durations of successful calls.</summary>
     public DurationStatistics Times =>
         Statistics.Aggregate(default(DurationStatistics), (sum, version) => sum + version.Success);
 
-    /// <summary>Versions of which anything is known but that they were registered: called, in memory, or in the experiment.</summary>
+    /// <summary>The versions that were called, are loaded or are part of the experiment.</summary>
     public IReadOnlyList<int> Active =>
         [
             .. Statistics

@@ -12,7 +12,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Models;
 
-/// <summary>The pages of models.</summary>
 internal static class ModelPages
 {
     private const string TryRoute = "/models/{model}/versions/{version:int}/try";
@@ -130,7 +129,7 @@ internal static class ModelPages
             CommandId = CommandIds.Take(form["commandId"]),
             Alias = ModelEndpoints.AliasName(form["alias"].ToString()),
             Version = Number(form, "version", 1),
-            // What the viewer saw: a move by somebody else in between is not overwritten.
+            // Expect the version that the viewer saw, so a concurrent move is not overwritten.
             Expected = Number(form, "expected", 0),
             Reason = Text(form, "reason"),
             By = Caller.Name(context),

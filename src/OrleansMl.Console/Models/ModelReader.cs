@@ -19,7 +19,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models;
 
-/// <summary>Models as a viewer may see them.</summary>
+/// <summary>Reads models, subject to the viewer's permissions.</summary>
 internal sealed class ModelReader(
     IGrainFactory grains,
     ICatalog catalog,
@@ -32,7 +32,7 @@ internal sealed class ModelReader(
     TimeProvider time
 )
 {
-    /// <summary>A page of models, newest first.</summary>
+    /// <summary>Returns a page of models, newest first.</summary>
     public Task<Listing<ModelSummary>> ListAsync(
         Caller viewer,
         string? prefix,
@@ -51,7 +51,7 @@ internal sealed class ModelReader(
             cancellationToken
         );
 
-    /// <summary>A page of a model's versions, newest first.</summary>
+    /// <summary>Returns a page of a model's versions, newest first.</summary>
     public Task<Listing<ModelVersionSummary>> ListVersionsAsync(
         Caller viewer,
         string model,
@@ -67,9 +67,8 @@ internal sealed class ModelReader(
             cancellationToken
         );
 
-    /// <summary>A model.</summary>
-    /// <exception cref="NotFoundException">There is none of this name.</exception>
-    /// <exception cref="RequestException">The viewer may not see it.</exception>
+    /// <exception cref="NotFoundException">The model does not exist.</exception>
+    /// <exception cref="RequestException">The viewer cannot access the model.</exception>
     public async Task<ModelSnapshot> FindAsync(
         Caller viewer,
         string model,
@@ -82,7 +81,6 @@ internal sealed class ModelReader(
             ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
 
-    /// <summary>One of its versions.</summary>
     /// <exception cref="NotFoundException">There is no such version.</exception>
     public async Task<ModelVersionSnapshot> FindVersionAsync(
         Caller viewer,
@@ -96,7 +94,7 @@ internal sealed class ModelReader(
             ?? throw new NotFoundException($"Model version {model}@{version} was not found.");
     }
 
-    /// <summary>What the versions of a model that the viewer may see can.</summary>
+    /// <summary>Reads the score history of a model that the viewer is already authorized to see.</summary>
     public Task<ModelHistory> ReadHistoryAsync(string model, CancellationToken cancellationToken) =>
         HistoryReading.ReadAsync(grains, model, HistoryReading.Usual, cancellationToken);
 
@@ -163,7 +161,7 @@ internal sealed class ModelReader(
         );
     }
 
-    /// <summary>Decides about a proposed version, as the API does.</summary>
+    /// <summary>Approves or declines a proposed version, as the API does.</summary>
     public Task<ModelSnapshot> DecideAsync(
         ModelVersionId version,
         bool isApproved,
@@ -182,7 +180,7 @@ internal sealed class ModelReader(
                 .GetGrain<IModelGrain>(version.Name)
                 .DecideAsync(version.Version, isApproved: false, reason, by, cancellationToken);
 
-    /// <summary>Points an alias at a version, as the API does: every silo that serves is warm before.</summary>
+    /// <summary>Warms up a version on every serving silo, then points the alias at it, as the API does.</summary>
     public async Task MoveAliasAsync(
         string model,
         AliasMove move,

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Console.Models;
 
 /// <summary>A row of the model list.</summary>
-/// <param name="Model">The model.</param>
 /// <param name="Health">Its health; null if another project owns it.</param>
 /// <param name="Traffic">Its requests of the last day; null if it had none, or another project owns it.</param>
 internal sealed record ModelRow(ModelSummary Model, ModelHealth? Health, MetricHistory? Traffic)

@@ -5,7 +5,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Console.Operations;
 
-/// <summary>Errors of the console's routes: to the sign-in where that helps, else a page that says what is wrong.</summary>
+/// <summary>Handles console errors by redirecting to sign-in if that would help, or else rendering an error page.</summary>
 internal sealed class ConsoleErrorPage : IErrorPage
 {
     public Task WriteAsync(HttpContext context, ErrorResult answer)
@@ -15,7 +15,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
         var isSession = ConsoleSessions.Of(context) is not null;
         if (answer.Status == StatusCodes.Status401Unauthorized && isSession)
             ConsoleSessions.DeleteCookie(context);
-        // Without keys the sign-in would lead back here.
+        // Without keys, sign-in would redirect back here.
         if (
             answer.Status == StatusCodes.Status401Unauthorized
             && HttpMethods.IsGet(context.Request.Method)

@@ -1,23 +1,23 @@
 namespace OrleansMl.Console.Operations;
 
-/// <summary>What a live part of a page is at.</summary>
+/// <summary>The update state of a live component.</summary>
 public enum LiveState
 {
-    /// <summary>Rendered with its page; nothing comes after it unless the browser connects.</summary>
+    /// <summary>Prerendered; no updates until the browser connects.</summary>
     Still,
 
-    /// <summary>Shows what is true now.</summary>
+    /// <summary>Up to date.</summary>
     Live,
 
-    /// <summary>What it shows could not be read anew; it goes on trying.</summary>
+    /// <summary>The last refresh failed; the component keeps retrying.</summary>
     Behind,
 
     /// <summary>Nothing more will change.</summary>
     Over,
 
-    /// <summary>As many pages are live as may be.</summary>
+    /// <summary>The limit on live pages was reached.</summary>
     Full,
 
-    /// <summary>Its viewer's session has ended, or no longer permits it: it shows nothing.</summary>
+    /// <summary>The viewer's session has ended or lost permission, so nothing is shown.</summary>
     Closed,
 }

@@ -25,20 +25,18 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     private bool _hasStarted;
     private bool _hasSlot;
 
-    /// <summary>The viewer's session as the browser keeps it; null: none is needed. It reaches the connection encrypted, as all parameters do.</summary>
+    /// <summary>The viewer's session cookie, or null if none is required. Like all parameters, it reaches the connection encrypted.</summary>
     [Parameter]
     public string? Session { get; set; }
 
-    /// <summary>What it is at.</summary>
     protected LiveState State { get; private set; }
 
-    /// <summary>Why it is behind or closed.</summary>
+    /// <summary>The reason the view is stale or closed.</summary>
     protected string? Problem { get; private set; }
 
-    /// <summary>When it was last read.</summary>
+    /// <summary>The time of the last refresh.</summary>
     protected DateTimeOffset ReadAt { get; private set; }
 
-    /// <summary>The clock.</summary>
     [Inject]
     protected TimeProvider Time { get; set; } = null!;
 
@@ -70,7 +68,6 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Ends the reading.</summary>
     protected virtual void Dispose(bool disposing)
     {
         if (!disposing)
@@ -117,15 +114,15 @@ public abstract partial class LiveView : ComponentBase, IDisposable
                 || Lifetime.ApplicationStopping.IsCancellationRequested
             )
         {
-            // Nobody looks any more: what was being read when the silo stopped may fail in any way.
+            // Nobody is viewing any more, and reads in flight at silo shutdown may throw anything.
             LogLeft(Logger, error, GetType().Name);
         }
     }
 
-    /// <summary>Reads what it shows.</summary>
+    /// <summary>Loads the view's data.</summary>
     private protected abstract Task ReadAsync(Caller viewer, CancellationToken cancellationToken);
 
-    /// <summary>Whether what it shows will never change.</summary>
+    /// <summary>Whether the view's data is final.</summary>
     private protected virtual bool HasEnded => false;
 
     /// <summary>A value that changes whenever the content does. While it stays equal, the view is not rendered again; null renders every refresh.</summary>
@@ -166,7 +163,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         StateHasChanged();
     }
 
-    /// <summary>Looks up the viewer and reads; what goes wrong is shown.</summary>
+    /// <summary>Resolves the viewer and loads the data, displaying any error.</summary>
     private protected async Task TryReadAsync(CancellationToken cancellationToken)
     {
         try
@@ -180,11 +177,11 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         }
     }
 
-    /// <summary>The viewer as of now.</summary>
+    /// <summary>Resolves the viewer with their current permissions.</summary>
     private protected Task<Caller> ViewerAsync(CancellationToken cancellationToken) =>
         Sessions.ViewerAsync(Session, cancellationToken);
 
-    /// <summary>Shows what went wrong: refusals close the view, anything else leaves it behind.</summary>
+    /// <summary>Displays an error. A denial closes the view; any other error marks it stale.</summary>
     private protected void Fail(Exception error)
     {
         var answer = ErrorResult.Of(error);
@@ -196,11 +193,10 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         );
     }
 
-    /// <summary>Changes what it is at.</summary>
     private protected void Become(LiveState state, string? problem) =>
         (State, Problem) = (state, problem);
 
-    /// <summary>What it shows is as of now.</summary>
+    /// <summary>Marks the data as current.</summary>
     protected void MarkRead() => ReadAt = Time.GetUtcNow();
 
     private Task StartAsync()

@@ -2,15 +2,14 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Console.Operations;
 
-/// <summary>How many pages may be live at a time.</summary>
+/// <summary>Limits the number of concurrent live pages.</summary>
 internal sealed class LiveViewSlots(IOptions<ConsoleOptions> options)
 {
     private int _taken;
 
-    /// <summary>Places that are taken.</summary>
     public int Taken => Volatile.Read(ref _taken);
 
-    /// <summary>Takes a place; false: all are taken.</summary>
+    /// <summary>Acquires a slot, or returns false if none is free.</summary>
     public bool TryTake()
     {
         if (Interlocked.Increment(ref _taken) <= options.Value.MaxLiveViews)
@@ -19,6 +18,5 @@ internal sealed class LiveViewSlots(IOptions<ConsoleOptions> options)
         return false;
     }
 
-    /// <summary>Gives a place back.</summary>
     public void GiveBack() => Interlocked.Decrement(ref _taken);
 }

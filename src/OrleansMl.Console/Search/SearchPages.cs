@@ -12,7 +12,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Search;
 
-/// <summary>Starts a search; what it finds is on its work's page.</summary>
+/// <summary>Starts searches. Results appear on the search's task page.</summary>
 internal static class SearchPages
 {
     private const string Kind = "search";
@@ -46,7 +46,7 @@ internal static class SearchPages
             }
         );
 
-        // A form that is sent twice is one search.
+        // Submitting the form twice starts only one search.
         var id = await Submissions.AuthorizeAsync(
             context,
             QueryReading.Name($"{Kind}-{CommandIds.Take(form["commandId"])}", "work"),

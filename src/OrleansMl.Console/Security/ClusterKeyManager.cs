@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Console.Security;
 
-/// <summary>ASP.NET's key manager, told when the cluster's secrets have changed.</summary>
+/// <summary>Wraps ASP.NET's key manager so that it notices changes to the cluster's secrets.</summary>
 internal sealed class ClusterKeyManager(
     IOptions<KeyManagementOptions> options,
     IActivator activator,

@@ -10,8 +10,8 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Console.Security;
 
 /// <summary>
-/// The keys of ASP.NET's data protection, each derived from one of the cluster's secrets: all silos have the same without a store of
-/// their own, and a new secret makes a new key on all of them. Read when the silo starts and every minute.
+/// Derives ASP.NET Data Protection keys from the cluster's secrets, so all silos share them without a separate store and each new secret yields
+/// a new key everywhere. Refreshes at startup and every minute.
 /// </summary>
 internal sealed partial class ClusterKeyRepository(
     IClusterKeys cluster,
@@ -30,7 +30,7 @@ internal sealed partial class ClusterKeyRepository(
 
     /// <inheritdoc/>
     public IReadOnlyCollection<XElement> GetAllElements() =>
-        // Oldest first: the newest is active from the latest date and protects, the others still read.
+        // Oldest first: the newest key gets the latest activation date and encrypts; the others still decrypt.
         [.. Volatile.Read(ref _state).Keys.Reverse().Select(Describe)];
 
     /// <inheritdoc/>
@@ -39,7 +39,7 @@ internal sealed partial class ClusterKeyRepository(
             "Data protection keys are derived from the cluster's secrets and cannot be created separately."
         );
 
-    /// <summary>Reads the secrets before anything asks for a key.</summary>
+    /// <summary>Loads the secrets before any key is requested.</summary>
     public Task StartingAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken);
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -113,7 +113,7 @@ internal sealed partial class ClusterKeyRepository(
         );
     }
 
-    // One secret serves several ends; what is derived for one tells nothing of the others.
+    // One secret serves several purposes; a key derived for one reveals nothing about the others.
     private static byte[] Derive(ClusterKey key, string use, int bytes) =>
         HKDF.DeriveKey(
             HashAlgorithmName.SHA256,

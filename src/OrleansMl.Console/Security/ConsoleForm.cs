@@ -5,7 +5,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Console.Security;
 
-/// <summary>Reads the forms of pages: small, and proven to come from a page of the console that this browser was given.</summary>
+/// <summary>Reads posted forms, with a size limit and antiforgery validation.</summary>
 internal static class ConsoleForm
 {
     // The default header of ASP.NET Core's antiforgery service.

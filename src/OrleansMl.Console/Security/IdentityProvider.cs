@@ -36,7 +36,6 @@ internal sealed partial class IdentityProvider(
         tokens.Issuers.FirstOrDefault(issuer => issuer.Name == options.Value.SignIn.Issuer);
 
     /// <summary>Redirects the browser to the provider.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="target">The page to open after signing in.</param>
     /// <param name="asksAgain">Whether the provider should ask for credentials even if the user is signed in there.</param>
     /// <exception cref="UnavailableException">The provider's discovery document cannot be read.</exception>

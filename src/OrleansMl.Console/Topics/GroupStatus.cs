@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Serving.Events;
 namespace OrleansMl.Console.Topics;
 
 /// <summary>The health of a consumer group.</summary>
-/// <param name="Group">The group.</param>
 /// <param name="MaxBacklog">The lag at which its topic rejects new events.</param>
 /// <param name="Delay">The age of its oldest unconsumed event; null if there is none, or it was not read.</param>
 public sealed record GroupStatus(ConsumerGroupSnapshot Group, long MaxBacklog, TimeSpan? Delay)

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Console.Training;
 
-/// <summary>A run's points as curves: one chart a metric, one curve a series.</summary>
+/// <summary>Groups a run's metric points into one chart per metric and one curve per series.</summary>
 internal sealed class RunCurves
 {
     private static readonly string[] First =
@@ -27,10 +27,10 @@ internal sealed class RunCurves
     private readonly Dictionary<string, Dictionary<string, SortedList<double, double>>> _metrics =
     [];
 
-    /// <summary>Points held.</summary>
+    /// <summary>The number of stored points.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Adds points; one of the same series and step takes the other's place.</summary>
+    /// <summary>Adds points, replacing any with the same series and step.</summary>
     public void Add(IEnumerable<MetricPoint> points)
     {
         foreach (var point in points)
@@ -48,7 +48,7 @@ internal sealed class RunCurves
         }
     }
 
-    /// <summary>The charts, the loss first.</summary>
+    /// <summary>Returns the charts, loss first.</summary>
     public IReadOnlyList<(string Metric, IReadOnlyList<ChartSeries> Series)> Charts() =>
         [
             .. _metrics

@@ -9,7 +9,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Training;
 
-/// <summary>The pages of runs.</summary>
 internal static class RunPages
 {
     public static void Map(RouteGroupBuilder pages)

@@ -15,7 +15,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Training;
 
-/// <summary>Runs as a viewer may see them.</summary>
+/// <summary>Reads runs, subject to the viewer's permissions.</summary>
 internal sealed class RunReader(
     IGrainFactory grains,
     ICatalog catalog,
@@ -26,7 +26,7 @@ internal sealed class RunReader(
 {
     private const int MostSeries = 4;
 
-    /// <summary>The newest runs.</summary>
+    /// <summary>Lists the newest runs.</summary>
     public Task<Listing<TrainingRunSummary>> ListAsync(
         Caller viewer,
         int most,
@@ -43,8 +43,7 @@ internal sealed class RunReader(
             cancellationToken
         );
 
-    /// <summary>A run.</summary>
-    /// <exception cref="NotFoundException">There is none of this id.</exception>
+    /// <exception cref="NotFoundException">The run does not exist.</exception>
     /// <exception cref="RequestException">The viewer may not see the run or its model.</exception>
     public async Task<TrainingRunSnapshot> FindAsync(
         Caller viewer,
@@ -59,7 +58,7 @@ internal sealed class RunReader(
     }
 
     /// <summary>Returns a run without checking who may see it.</summary>
-    /// <exception cref="NotFoundException">There is none of this id.</exception>
+    /// <exception cref="NotFoundException">The run does not exist.</exception>
     public async Task<TrainingRunSnapshot> ReadAsync(
         string id,
         CancellationToken cancellationToken
@@ -108,7 +107,6 @@ internal sealed class RunReader(
         CancellationToken cancellationToken
     ) => grains.GetGrain<ITrainingRunGrain>(id.Value).ResumeAsync(cancellationToken);
 
-    /// <summary>Stops a run.</summary>
     public Task<TrainingRunSnapshot> CancelAsync(
         TrainingRunId id,
         CancellationToken cancellationToken

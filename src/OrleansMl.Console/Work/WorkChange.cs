@@ -1,11 +1,9 @@
 namespace OrleansMl.Console.Work;
 
-/// <summary>What a person may tell a piece of work.</summary>
 public enum WorkChange
 {
-    /// <summary>Stop.</summary>
     Cancel,
 
-    /// <summary>Go on from what it had reached.</summary>
+    /// <summary>Resumes from the last checkpoint.</summary>
     Resume,
 }

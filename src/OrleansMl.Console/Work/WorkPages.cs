@@ -8,7 +8,6 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Work;
 
-/// <summary>The pages of work.</summary>
 internal static class WorkPages
 {
     public static void Map(RouteGroupBuilder pages)

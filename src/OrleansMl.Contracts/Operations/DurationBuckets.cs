@@ -23,7 +23,7 @@ public static class DurationBuckets
         var bounds = new double[(longest - shortest) * perDecade + 1];
         for (var i = 0; i < bounds.Length; i++)
         {
-            // Three digits, read and not computed: 0.0012 and no 0.0012000000000000001 in each of its lines.
+            // Round to three digits by parsing, so that metric lines show 0.0012 rather than 0.0012000000000000001.
             var digits = (int)Math.Round(Math.Pow(10, 2 + i % perDecade / (double)perDecade));
             bounds[i] = double.Parse(
                 $"{digits}e{shortest + i / perDecade - 2}",

@@ -1,7 +1,5 @@
 namespace OrleansMl.Core.Artifacts;
 
-/// <summary>The bytes read are not those that the id names.</summary>
-/// <param name="message">Names the artifact.</param>
-/// <param name="innerException">What was behind it.</param>
+/// <summary>Thrown when an artifact's content does not match its hash.</summary>
 public sealed class ArtifactCorruptException(string message, Exception? innerException = null)
     : IOException(message, innerException);

@@ -1,8 +1,6 @@
 namespace OrleansMl.Core.Artifacts;
 
 /// <summary>No store has the artifact.</summary>
-/// <param name="message">Names the artifact.</param>
-/// <param name="innerException">What was behind it.</param>
 public sealed class ArtifactNotFoundException(string message, Exception? innerException = null)
     : IOException(message, innerException)
 {

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Artifacts;
 
-/// <summary>Bytes that are read once, from the first to the last. Who derives from it says how, into a span or into memory, or both.</summary>
+/// <summary>A forward-only, read-only stream. Subclasses override the span read, the memory read or both.</summary>
 public abstract class ForwardStream : Stream
 {
     /// <inheritdoc/>
@@ -22,7 +22,7 @@ public abstract class ForwardStream : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Not supported where only asynchronous reads can be timed.</summary>
+    /// <summary>Unsupported by streams that can only apply a timeout to asynchronous reads.</summary>
     public override int Read(Span<byte> buffer) => throw new NotSupportedException();
 
     /// <inheritdoc/>

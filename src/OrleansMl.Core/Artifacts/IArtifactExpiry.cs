@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Artifacts;
 
-/// <summary>Deletes an artifact only while it is old, in one step: bytes that were just put again must not go.</summary>
+/// <summary>Checks an artifact's age and deletes it atomically, so that content that was just stored again survives.</summary>
 public interface IArtifactExpiry
 {
-    /// <summary>Deletes an artifact that was stored before a moment and that nobody holds; false when it stays or was not there.</summary>
+    /// <summary>Deletes an artifact if it was stored before the given time and is not in use. Returns false if it was kept or did not exist.</summary>
     Task<bool> DeleteOlderAsync(
         ArtifactId id,
         DateTimeOffset storedBefore,

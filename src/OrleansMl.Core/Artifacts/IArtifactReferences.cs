@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Artifacts;
 
-/// <summary>Who refers to which artifacts: what garbage collection spares. An owner is written before the state that names its artifacts.</summary>
+/// <summary>Tracks the references that protect artifacts from garbage collection. An owner's references are written before the state that names the artifacts.</summary>
 public interface IArtifactReferences
 {
-    /// <summary>Adds references of an owner (<c>dataset/fashion@1</c>, <c>run/…</c>, <c>model/churn@7</c>); repeating is harmless.</summary>
+    /// <summary>Adds references for an owner (<c>dataset/fashion@1</c>, <c>run/…</c>, <c>model/churn@7</c>). Idempotent.</summary>
     Task AddAsync(
         string owner,
         IReadOnlyCollection<ArtifactId> artifacts,
@@ -22,7 +22,7 @@ public interface IArtifactReferences
     /// <summary>Removes an owner and all its references.</summary>
     Task ReleaseAsync(string owner, CancellationToken cancellationToken);
 
-    /// <summary>Of these artifacts, those that nobody refers to.</summary>
+    /// <summary>Returns the given artifacts that have no references.</summary>
     Task<IReadOnlySet<ArtifactId>> FindUnreferencedAsync(
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken

@@ -3,29 +3,31 @@ using OrleansMl.Contracts.Artifacts;
 namespace OrleansMl.Core.Artifacts;
 
 /// <summary>
-/// Immutable bytes by their SHA-256. What <see cref="PutAsync"/> answered is durable; what a reader gets to the end was
-/// verified against its name. One contract suite runs against every implementation.
+/// An immutable store addressed by SHA-256. Content is durable once <see cref="PutAsync"/> returns, and complete reads are verified against the
+/// hash. One contract suite runs against every implementation.
 /// </summary>
 public interface IArtifactStore
 {
-    /// <summary>Stores a stream without holding it in memory. Bytes that are there already are kept, and made young again for garbage collection.</summary>
-    /// <exception cref="IOException">The store is full or away; nothing half-written can be read.</exception>
+    /// <summary>Stores a stream without buffering it in memory. Existing content is kept and its garbage collection age is reset.</summary>
+    /// <exception cref="IOException">The store is full or unavailable. Partial writes are never readable.</exception>
     Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken);
 
-    /// <summary>What is known of an artifact, or null when this store lacks it.</summary>
+    /// <summary>Returns an artifact's metadata, or null if it is not in this store.</summary>
     Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken);
 
-    /// <summary>Opens the bytes, or a part of them, for reading once forwards. A whole read is verified: at its end, a mismatch throws <see cref="ArtifactCorruptException"/>.</summary>
-    /// <exception cref="ArtifactNotFoundException">This store lacks it.</exception>
+    /// <summary>
+    /// Opens a forward-only stream over an artifact or a range of it. A full read throws <see cref="ArtifactCorruptException"/> at its end if
+    /// the hash does not match.
+    /// </summary>
+    /// <exception cref="ArtifactNotFoundException">The artifact is not in this store.</exception>
     Task<Stream> OpenReadAsync(
         ArtifactId id,
         ArtifactRange? range,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Everything in the store.</summary>
     IAsyncEnumerable<ArtifactInfo> ListAsync(CancellationToken cancellationToken);
 
-    /// <summary>Deletes an artifact; false when it was not there.</summary>
+    /// <summary>Deletes an artifact. Returns false if it did not exist.</summary>
     Task<bool> DeleteAsync(ArtifactId id, CancellationToken cancellationToken);
 }

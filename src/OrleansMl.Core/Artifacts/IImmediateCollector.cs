@@ -12,7 +12,6 @@ public interface IImmediateCollector
     /// <param name="only">The files to consider, or null for all.</param>
     /// <param name="dryRun">Whether to count the files without deleting them.</param>
     /// <param name="findPending">Returns the given files that the <see cref="PendingArtifacts"/> of any silo protect.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     Task<GarbageCollectionResult> CollectAsync(
         IReadOnlyCollection<ArtifactId>? only,
         bool dryRun,

@@ -6,7 +6,6 @@ public interface ISharedAdmissions
     /// <summary>Runs a check and its write while no other silo runs one for the project.</summary>
     /// <param name="project">The project.</param>
     /// <param name="admit">Takes the total bytes that all silos have ever admitted for the project, and returns the new total.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
     Task RunAsync(
         string project,
         Func<long, Task<long>> admit,

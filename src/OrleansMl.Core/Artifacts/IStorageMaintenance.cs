@@ -8,7 +8,6 @@ public interface IStorageMaintenance
 {
     /// <summary>Lists the files that would become garbage if some owners released their references, with their sizes in bytes.</summary>
     /// <param name="owners">Owners as in <see cref="IArtifactReferences"/>. One that ends in <c>/</c> or <c>@</c> is a prefix.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     Task<IReadOnlyDictionary<ArtifactId, long>> FindExclusiveAsync(
         IReadOnlyCollection<string> owners,
         CancellationToken cancellationToken
@@ -16,7 +15,6 @@ public interface IStorageMaintenance
 
     /// <summary>Deletes unreferenced files from the store and from every silo's cache, without waiting for the grace period.</summary>
     /// <param name="only">The files to consider, or null to scan the whole store.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="UnavailableException">A silo did not respond.</exception>
     /// <exception cref="ConflictException">Silos of the previous release may still be running.</exception>
     Task<GarbageCollectionResult> CollectAsync(

@@ -17,8 +17,6 @@ public interface ITrackedFiles
     /// <summary>Adds or replaces files, all or none.</summary>
     /// <param name="root">The root.</param>
     /// <param name="namePrefix">The name prefix of the project that stores them, such as <c>shop.</c>; empty for the default project.</param>
-    /// <param name="files">The files.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidInputException">A path would be both a file and a folder.</exception>
     Task PutAsync(
         FileRoot root,

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Browsing;
 
 /// <summary>The distribution of a column in one or more groups of rows, over the same bins.</summary>
-/// <param name="Column">The column.</param>
 /// <param name="Measure">What the bins count.</param>
 /// <param name="Bins">A histogram's bins in ascending order, or the most frequent categories.</param>
 /// <param name="Groups">One summary per group.</param>

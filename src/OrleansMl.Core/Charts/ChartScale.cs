@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Charts;
 
-/// <summary>An axis: from values to places, with marks at round values.</summary>
+/// <summary>A chart axis that maps values to coordinates, with ticks at round values.</summary>
 public sealed class ChartScale
 {
     private readonly double _from;
@@ -10,11 +10,10 @@ public sealed class ChartScale
     private readonly double _low;
     private readonly double _high;
 
-    /// <summary>Makes an axis.</summary>
-    /// <param name="values">What it has to show; what is not finite is left out.</param>
-    /// <param name="from">The place of its lowest value.</param>
-    /// <param name="to">The place of its highest.</param>
-    /// <param name="marks">Marks wanted, about.</param>
+    /// <param name="values">The values to cover. Non-finite ones are ignored.</param>
+    /// <param name="from">The coordinate of the lowest value.</param>
+    /// <param name="to">The coordinate of the highest value.</param>
+    /// <param name="marks">The approximate number of ticks.</param>
     public ChartScale(IEnumerable<double> values, double from, double to, int marks)
     {
         (_from, _to) = (from, to);
@@ -23,7 +22,7 @@ public sealed class ChartScale
             (low, high) = (Math.Min(low, value), Math.Max(high, value));
         if (low > high)
             (low, high) = (0, 1);
-        // A curve without height lies in the middle.
+        // Center a flat curve.
         if (high - low <= Math.Abs(low) * 1e-12)
         {
             var around = low == 0 ? 1 : Math.Abs(low) * 0.1;
@@ -36,16 +35,16 @@ public sealed class ChartScale
         Marks = [.. Enumerable.Range(0, count + 1).Select(at => _low + (at * Step))];
     }
 
-    /// <summary>Between two marks: 1, 2 or 5 times a power of ten.</summary>
+    /// <summary>The tick spacing: 1, 2 or 5 times a power of ten.</summary>
     public double Step { get; }
 
-    /// <summary>The marks' values, ascending.</summary>
+    /// <summary>The tick values, ascending.</summary>
     public IReadOnlyList<double> Marks { get; }
 
-    /// <summary>The place of a value.</summary>
+    /// <summary>Maps a value to its coordinate.</summary>
     public double Place(double value) => _from + ((value - _low) / (_high - _low) * (_to - _from));
 
-    /// <summary>A mark's text.</summary>
+    /// <summary>Formats a tick label.</summary>
     public string Label(double mark)
     {
         var rounded = Math.Abs(mark) < Step / 1e6 ? 0 : mark;

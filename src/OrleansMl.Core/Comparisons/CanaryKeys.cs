@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>How a version takes over step by step.</summary>
+/// <summary>Settings for a gradual canary rollout.</summary>
 public sealed record CanaryKeys
 {
     /// <summary>With the default hold of 10 minutes, this is one day.</summary>
@@ -12,7 +12,7 @@ public sealed record CanaryKeys
 
     private static readonly TimeSpan DefaultMaxWait = TimeSpan.FromDays(1);
 
-    /// <summary>Its shares.</summary>
+    /// <summary>The fraction of traffic at each step.</summary>
     [Key("The fraction of traffic that the canary receives at each step.")]
     [Range(0, 1, Above = true)]
     [Count(1, 20)]
@@ -23,12 +23,12 @@ public sealed record CanaryKeys
     [Form(typeof(DurationRule))]
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many calls a step has.</summary>
+    /// <summary>The minimum number of requests per step.</summary>
     [Key("Minimum number of requests that the canary serves in each step.")]
     [Range(1, 1e9)]
     public long MinRequests { get; init; } = 200;
 
-    /// <summary>How long a step waits for them.</summary>
+    /// <summary>How long a step waits for the minimum number of requests.</summary>
     [Key(
         "How long each step waits for the minimum number of requests. After that, the step is evaluated on the requests received so far, even if there are none.",
         Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. The idle timeout is 144 times 'hold', up to 1d. It is never shorter than 'hold'"
@@ -47,9 +47,8 @@ public sealed record CanaryKeys
             )
             : null;
 
-    /// <summary>As a model's traffic has it.</summary>
-    /// <param name="version">The version.</param>
-    /// <param name="alias">The alias that it is to have.</param>
+    /// <summary>Converts the settings to a traffic policy's canary section.</summary>
+    /// <param name="alias">The alias that the version receives on promotion.</param>
     public CanaryPolicy ToPolicy(int version, string alias) =>
         new()
         {

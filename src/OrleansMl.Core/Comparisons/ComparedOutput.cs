@@ -14,11 +14,9 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>One thing that a version predicts, and the column that says what is true of it.</summary>
-/// <param name="Name">The output.</param>
-/// <param name="Truth">The column.</param>
-/// <param name="Share">Of a quantile, the share of the values that are to lie below it; else null.</param>
-/// <param name="Signature">The version's, as if it gave nothing else.</param>
+/// <summary>A model output paired with its ground-truth column.</summary>
+/// <param name="Share">The quantile level of a quantile output; otherwise null.</param>
+/// <param name="Signature">The version's signature, restricted to this output.</param>
 internal sealed record ComparedOutput(
     string Name,
     DatasetColumn Truth,
@@ -32,8 +30,8 @@ internal sealed record ComparedOutput(
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
 
-    /// <summary>What a version predicts of a data set's columns; nothing where no output is named as one of them.</summary>
-    /// <exception cref="InvalidInputException">It predicts what can't be judged.</exception>
+    /// <summary>Matches a version's outputs to dataset columns by name. Empty if none match.</summary>
+    /// <exception cref="InvalidInputException">An output cannot be evaluated.</exception>
     public static IReadOnlyList<ComparedOutput> Of(
         ModelVersionSnapshot version,
         IReadOnlyList<DatasetColumn> schema
@@ -93,18 +91,18 @@ internal sealed record ComparedOutput(
             ]
             : null;
 
-    /// <summary>Whether both predict the same thing.</summary>
+    /// <summary>Checks whether both outputs predict the same target.</summary>
     public bool IsLike(ComparedOutput other) =>
         Truth.Name == other.Truth.Name && Share == other.Share;
 
-    /// <summary>This output's part of the answers to some rows.</summary>
+    /// <summary>Extracts this output's predictions from a batch response.</summary>
     public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
         PredictedValues.Read(
             Signature,
             [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
         );
 
-    /// <summary>An answer beside the truth; null where the row doesn't tell it, or the answer is no finite number.</summary>
+    /// <summary>Scores a prediction against the ground truth. Returns null if the ground truth is missing or the prediction is not finite.</summary>
     public ScoredPrediction? Judge(PredictedValue answer, ColumnBatch truths, int row)
     {
         if (answer.Label is not null)

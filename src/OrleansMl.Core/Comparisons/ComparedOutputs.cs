@@ -4,11 +4,11 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>Finds what of two versions' answers can be laid side by side.</summary>
+/// <summary>Finds the comparable outputs of two model versions.</summary>
 internal static class ComparedOutputs
 {
-    /// <summary>For each of one or two versions, the outputs that both have, in the same order.</summary>
-    /// <exception cref="InvalidInputException">There are none.</exception>
+    /// <summary>Returns the shared outputs for each of one or two versions, in matching order.</summary>
+    /// <exception cref="InvalidInputException">There are no comparable outputs.</exception>
     public static IReadOnlyList<ComparedOutput>[] Pair(
         IReadOnlyList<ModelVersionSnapshot> models,
         DatasetManifest dataset
@@ -19,7 +19,7 @@ internal static class ComparedOutputs
         {
             if (found[i].Count > 0)
                 continue;
-            // Other tools call an output 'label' whatever it is: such a model predicts what the one beside it does.
+            // Other tools name an output 'label' regardless of its target, so assume it predicts the same target as the other model.
             found[i] =
                 models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
                     ?

@@ -5,15 +5,15 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>The ask to score a model, beside another one on the same rows.</summary>
+/// <summary>A request to evaluate a model and compare it with another on the same rows.</summary>
 public record EvaluateDocument : IUsesResources
 {
-    /// <summary>The model.</summary>
+    /// <summary>The model version to evaluate.</summary>
     [Key("The model version to evaluate, selected by number, by alias or with 'latest'.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
-    /// <summary>The other one.</summary>
+    /// <summary>The model version to compare with.</summary>
     [Key(
         "The model version to compare with. By default, a promotion compares with the version that it would replace.",
         Unset = "the champion, if there is one"
@@ -21,7 +21,7 @@ public record EvaluateDocument : IUsesResources
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Against { get; init; }
 
-    /// <summary>The rows.</summary>
+    /// <summary>The evaluation dataset.</summary>
     [Key(
         "The dataset on which both models are evaluated. Promotion conditions that refer to a model report also use this dataset. If you omit this key, those conditions use the same rows as the newest report.",
         Unset = "the model's training dataset"
@@ -29,12 +29,12 @@ public record EvaluateDocument : IUsesResources
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Dataset { get; init; }
 
-    /// <summary>Which of them.</summary>
+    /// <summary>The split to evaluate on.</summary>
     [Key("The split to evaluate. The value 'all' selects every row.")]
     [Words("test", "validation", "train", "all")]
     public string Split { get; init; } = "test";
 
-    /// <summary>Parts of the rows that are scored by themselves.</summary>
+    /// <summary>Subsets of rows that are evaluated separately.</summary>
     [Key(
         "Subsets of rows that are evaluated separately. Each entry maps a slice name to a SQL condition or a column. A column produces one slice per distinct value.",
         Unset = "none"

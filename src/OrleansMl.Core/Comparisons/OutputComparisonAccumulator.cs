@@ -4,8 +4,8 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>Sums up two models' answers of one output: on all rows, and slice by slice. Not thread-safe.</summary>
-/// <param name="slices">The names of the expressions that part the rows.</param>
+/// <summary>Accumulates two models' predictions for one output, overall and per slice. Not thread-safe.</summary>
+/// <param name="slices">The names of the slice expressions.</param>
 internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
 {
     /// <summary>The name of the slice that has every row.</summary>
@@ -14,7 +14,7 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
     private const int MostSlices = 500;
     private const int MostLetters = 60;
 
-    // No text of a row is empty: that is a missing one.
+    // Safe as a sentinel, since empty strings in rows are treated as missing.
     private const string Missing = "";
     private readonly SliceComparisonAccumulator _all = new(All, ClassPredictions.MaxScores);
     private readonly Dictionary<string, SliceComparisonAccumulator>[] _values =
@@ -23,11 +23,10 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
     ];
     private int _count;
 
-    /// <summary>Adds a row.</summary>
-    /// <param name="model">The version's answer.</param>
-    /// <param name="other">The other one's.</param>
-    /// <param name="valueOf">What an expression gives for the row, by its place.</param>
-    /// <exception cref="InvalidInputException">There are too many values.</exception>
+    /// <param name="model">The evaluated version's prediction.</param>
+    /// <param name="other">The baseline version's prediction.</param>
+    /// <param name="valueOf">Returns the row's value for the slice expression at an index.</param>
+    /// <exception cref="InvalidInputException">There are too many distinct slice values.</exception>
     public void Add(ScoredPrediction model, ScoredPrediction? other, Func<int, string?> valueOf)
     {
         _all.Add(model, other);
@@ -40,7 +39,7 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
         }
     }
 
-    /// <summary>All rows first. A condition is one slice, of the rows that keep it; any other expression is one for each of its values.</summary>
+    /// <summary>Returns the overall score first. A condition yields one slice of matching rows; any other expression yields one slice per value.</summary>
     public IEnumerable<SliceScore> ToScores() =>
         slices.SelectMany((name, i) => Scores(name, _values[i])).Prepend(_all.ToScore());
 

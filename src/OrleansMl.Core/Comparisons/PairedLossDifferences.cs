@@ -13,7 +13,6 @@ internal sealed class PairedLossDifferences
     /// <summary>The mean gain; null without rows.</summary>
     public double? Mean => _summary.Count == 0 ? null : _summary.Mean;
 
-    /// <summary>Adds a row.</summary>
     /// <param name="gain">The other model's loss minus this one's.</param>
     /// <param name="key">The row's group and time; null when the dataset has neither column.</param>
     public void Add(double gain, RowKey? key)
@@ -35,7 +34,7 @@ internal sealed class PairedLossDifferences
         if (_summary.Count < 2)
             return (null, null);
 
-        // The spread of the differences, not of the losses: rows that are hard for both weigh nothing.
+        // Use the variance of the paired differences, not of the losses, so rows that are hard for both models add no noise.
         var (count, mean) = (_summary.Count, _summary.Mean);
         List<Variance?> variances = [new Variance(_summary.Variance / count, count - 1)];
 

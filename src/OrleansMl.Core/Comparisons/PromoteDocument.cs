@@ -5,15 +5,15 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>The ask to give a version an alias, if it deserves it.</summary>
+/// <summary>A request to assign an alias to a version if it meets the promotion requirements.</summary>
 public sealed record PromoteDocument : EvaluateDocument
 {
-    /// <summary>The alias.</summary>
+    /// <summary>The alias to assign.</summary>
     [Key("The alias to assign to the version.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string Alias { get; init; } = "champion";
 
-    /// <summary>How much better it must be.</summary>
+    /// <summary>The comparison result required for promotion.</summary>
     [Key(
         "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'not_worse', the version must be significantly better overall and not significantly worse on any slice. If set to 'any', no comparison is required."
     )]
@@ -42,7 +42,7 @@ public sealed record PromoteDocument : EvaluateDocument
     [Range(0.001, 60_000)]
     public double? LatencyP99Ms { get; init; }
 
-    /// <summary>Whether it takes over step by step.</summary>
+    /// <summary>The optional canary rollout.</summary>
     [Key(
         "Shift traffic to the version gradually, and roll back to the previous version if the new one performs worse.",
         Unset = "the new version gets the alias immediately"

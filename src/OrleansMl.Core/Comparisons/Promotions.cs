@@ -3,7 +3,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>Decides whether a version deserves an alias.</summary>
+/// <summary>Decides whether a version qualifies for an alias.</summary>
 public static class Promotions
 {
     /// <summary>The reason of a promotion that had nothing to change.</summary>
@@ -15,7 +15,7 @@ public static class Promotions
     /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
     private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
 
-    /// <summary>Whether it does, and why, with the figures.</summary>
+    /// <summary>Returns the decision and a reason that includes the metrics.</summary>
     public static (bool Deserves, string Reason) Decide(
         ModelComparison comparison,
         PromotionRequirement demand

@@ -3,9 +3,9 @@ using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Core.Comparisons;
 
-/// <summary>An answer to a row beside what is true.</summary>
-/// <param name="Tally">What metrics are made of.</param>
-/// <param name="Pinball">Of a quantile, what missing it costs: squared errors would prefer the mean to it.</param>
+/// <summary>One row's prediction, scored against the ground truth.</summary>
+/// <param name="Tally">The counters from which metrics are computed.</param>
+/// <param name="Pinball">The pinball loss of a quantile output. Squared error would favor the mean instead.</param>
 internal readonly record struct ScoredPrediction(QualityCounters Tally, double? Pinball = null)
 {
     /// <summary>The same sums for the baseline's prediction; null when the version stores no baseline.</summary>
@@ -20,7 +20,7 @@ internal readonly record struct ScoredPrediction(QualityCounters Tally, double? 
     /// <summary>The row's group and time; null when the dataset has neither column.</summary>
     public RowKey? Key { get; init; }
 
-    /// <summary>By how much its loss is less than another answer's, by a measure that both have.</summary>
+    /// <summary>Returns the loss reduction relative to another prediction, using a loss that both support.</summary>
     /// <exception cref="InvalidInputException">One is a class and the other a number.</exception>
     public double GainOver(ScoredPrediction other) =>
         Tally.Classes != other.Tally.Classes

@@ -12,7 +12,6 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
     private readonly PairedLossDifferences _gains = new();
     private string? _loss;
 
-    /// <summary>Adds a row.</summary>
     public void Add(ScoredPrediction model, ScoredPrediction? other)
     {
         _model.Add(model);

@@ -3,13 +3,11 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>A column's values as the labels and vocabularies of categories spell them; the one place that decides it.</summary>
+/// <summary>The single place that formats column values as category labels and vocabulary entries.</summary>
 public static class CategoryText
 {
-    /// <summary>A row's value; null where it is missing.</summary>
-    /// <param name="column">How its dataset describes it; null: nothing is known but the values.</param>
-    /// <param name="values">Some rows of it.</param>
-    /// <param name="row">Which of them.</param>
+    /// <summary>Formats a row's value, or returns null if it is missing.</summary>
+    /// <param name="column">The column's schema, or null if only the values are known.</param>
     public static string? Of(DatasetColumn? column, ColumnBatch values, int row)
     {
         ArgumentNullException.ThrowIfNull(values);
@@ -26,7 +24,7 @@ public static class CategoryText
         return null;
     }
 
-    /// <summary>A truth value in its source's spelling.</summary>
+    /// <summary>Formats a boolean as its source spelled it.</summary>
     public static string Of(DatasetColumn? column, bool value) =>
         column?.TruthWords is [var no, var yes] ? (value ? yes : no)
         : value ? "true"

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Sums up one column over the rows of one split, a row at a time.</summary>
+/// <summary>Accumulates one column's statistics for one split, row by row.</summary>
 internal sealed class ColumnAccumulator(
     DatasetColumn column,
     StatisticsLimits limits,
@@ -12,7 +12,7 @@ internal sealed class ColumnAccumulator(
     int quantileCapacity
 )
 {
-    // Of a long vector, so many elements a row are enough for its distribution; which ones changes from row to row.
+    // Elements sampled per row for a long vector's distribution. The sampled positions vary by row.
     private const int ElementsPerRow = 16;
 
     private readonly QuantileSketch? _sketch = quantiles > 0 ? new(quantileCapacity) : null;
@@ -24,7 +24,7 @@ internal sealed class ColumnAccumulator(
     private bool _truncated;
     private Moments _moments;
 
-    // Moments are those of the differences from the first value: large numbers that lie close together keep their spread.
+    // Moments are computed relative to the first value, which preserves the variance of large, close numbers.
     private double _origin;
     private long _first;
     private long _least = long.MaxValue;
@@ -48,7 +48,7 @@ internal sealed class ColumnAccumulator(
         AddValue(value, value - _origin);
     }
 
-    /// <summary>Adds a whole number, or a date's microseconds.</summary>
+    /// <summary>Adds an integer, or a date in microseconds.</summary>
     public void AddInteger(long value)
     {
         if (Count++ == 0)
@@ -131,7 +131,7 @@ internal sealed class ColumnAccumulator(
         );
     }
 
-    // Exact where it fits 64 bits.
+    // Exact if the difference fits in 64 bits.
     private static double Difference(long value, long from)
     {
         var difference = unchecked(value - from);

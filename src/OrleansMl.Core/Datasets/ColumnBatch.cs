@@ -2,31 +2,31 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>A column's values for some rows; which array is set follows from the column's kind.</summary>
+/// <summary>A column's values for a batch of rows. The column's kind determines which array is set.</summary>
 public sealed record ColumnBatch
 {
-    /// <summary>Number and Integer-as-number: a value a row, NaN where missing.</summary>
+    /// <summary>Number and Integer-as-number: one value per row, NaN if missing.</summary>
     public double[]? Numbers { get; init; }
 
-    /// <summary>Integer: a value a row; see <see cref="Missing"/>.</summary>
+    /// <summary>Integer: one value per row; see <see cref="Missing"/>.</summary>
     public long[]? Integers { get; init; }
 
-    /// <summary>Boolean: a value a row; see <see cref="Missing"/>.</summary>
+    /// <summary>Boolean: one value per row; see <see cref="Missing"/>.</summary>
     public bool[]? Booleans { get; init; }
 
-    /// <summary>Text: a value a row, null where missing.</summary>
+    /// <summary>Text: one value per row, null if missing.</summary>
     public string?[]? Texts { get; init; }
 
-    /// <summary>Image: height × width × channels bytes a row, rows one after the other.</summary>
+    /// <summary>Image: height × width × channels bytes per row, stored contiguously.</summary>
     public byte[]? Pixels { get; init; }
 
-    /// <summary>Vector: length floats a row, rows one after the other.</summary>
+    /// <summary>Vector: a fixed number of floats per row, stored contiguously.</summary>
     public float[]? Vectors { get; init; }
 
-    /// <summary>Integer and Boolean columns that are nullable: which rows lack a value.</summary>
+    /// <summary>The missing-value mask of a nullable Integer or Boolean column.</summary>
     public bool[]? Missing { get; init; }
 
-    /// <summary>Room for single values, any of which may be missing.</summary>
+    /// <summary>Allocates a batch of nullable scalar values.</summary>
     public static ColumnBatch Of(ColumnKind kind, int rows) =>
         kind switch
         {
@@ -45,7 +45,7 @@ public sealed record ColumnBatch
             ),
         };
 
-    /// <summary>Several batches of one column as one.</summary>
+    /// <summary>Concatenates batches of one column.</summary>
     public static ColumnBatch Join(IReadOnlyList<ColumnBatch> parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
@@ -77,7 +77,7 @@ public sealed record ColumnBatch
         return joined;
     }
 
-    /// <summary>Says that a row has no value, where there is room for that.</summary>
+    /// <summary>Marks a row as missing, if the batch can represent that.</summary>
     public void Miss(int row)
     {
         if (Missing is { } missing)

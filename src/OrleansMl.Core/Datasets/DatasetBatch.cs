@@ -3,15 +3,14 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>Rows of a shard, by column.</summary>
-/// <param name="Rows">How many.</param>
 /// <param name="Splits">Each row's split: 0 train, 1 validation, 2 test.</param>
-/// <param name="Columns">The asked columns, in the asked order.</param>
+/// <param name="Columns">The requested columns, in the requested order.</param>
 public sealed record DatasetBatch(int Rows, byte[] Splits, IReadOnlyList<ColumnBatch> Columns)
 {
-    /// <summary>Each row's first line in the text file that it came from, from 1; null where rows had no lines, or the shard keeps none.</summary>
+    /// <summary>Each row's starting line (1-based) in its source text file. Null if the source had no lines or the shard does not store them.</summary>
     public long[]? Lines { get; init; }
 
-    /// <summary>The name of the file that <see cref="Lines"/> are of, the same for all these rows.</summary>
+    /// <summary>The name of the file that all of <see cref="Lines"/> refer to.</summary>
     public string? File { get; init; }
 
     /// <summary>Returns the positions of a split's rows; of all rows for null.</summary>

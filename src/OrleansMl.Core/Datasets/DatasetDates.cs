@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Values of <see cref="Contracts.Datasets.ColumnKind.Date"/> as text and back: <c>2024-01-15</c>, <c>2024-01-15 09:07:00</c>.</summary>
+/// <summary>Formats and parses <see cref="Contracts.Datasets.ColumnKind.Date"/> values: <c>2024-01-15</c>, <c>2024-01-15 09:07:00</c>.</summary>
 public static class DatasetDates
 {
-    /// <summary>Characters of the longest text, <c>2024-01-15 09:07:00.123456</c>.</summary>
+    /// <summary>The length of the longest formatted date, <c>2024-01-15 09:07:00.123456</c>.</summary>
     public const int LongestText = 26;
 
     private const long MicrosecondsPerDay = 86_400_000_000;
@@ -19,25 +19,25 @@ public static class DatasetDates
         "yyyy-MM-ddTHH:mm:ss.FFFFFFFK",
     ];
 
-    /// <summary>The first that a column can hold: the year 1 begins.</summary>
+    /// <summary>The minimum value: the start of year 1.</summary>
     public static long Earliest { get; } = Of(DateTime.MinValue);
 
-    /// <summary>The last that a column can hold: the year 9999 ends.</summary>
+    /// <summary>The maximum value: the end of year 9999.</summary>
     public static long Latest { get; } = Of(DateTime.MaxValue);
 
-    /// <summary>A date's microseconds since 1970-01-01, whatever its <see cref="DateTime.Kind"/>; parts of a microsecond are cut off.</summary>
+    /// <summary>Converts a date to microseconds since 1970-01-01, ignoring its <see cref="DateTime.Kind"/> and truncating fractions.</summary>
     public static long Of(DateTime date) =>
         (date.Ticks / TimeSpan.TicksPerMicrosecond)
         - (DateTime.UnixEpoch.Ticks / TimeSpan.TicksPerMicrosecond);
 
-    /// <summary>As people read it: the day alone at midnight, else with the time; the number itself outside the years 1 to 9999.</summary>
+    /// <summary>Formats a date, omitting the time at midnight. Values outside years 1 to 9999 are written as raw numbers.</summary>
     public static string Format(long microseconds)
     {
         Span<char> buffer = stackalloc char[LongestText];
         return buffer[..Format(microseconds, buffer)].ToString();
     }
 
-    /// <summary>Writes what <see cref="Format(long)"/> gives into a buffer of <see cref="LongestText"/> characters or more; returns how many.</summary>
+    /// <summary>Writes the result of <see cref="Format(long)"/> to a buffer of at least <see cref="LongestText"/> characters and returns its length.</summary>
     public static int Format(long microseconds, Span<char> buffer)
     {
         int length;
@@ -59,7 +59,7 @@ public static class DatasetDates
         return length;
     }
 
-    /// <summary>Reads the ISO form, with a space or <c>T</c> before the time; one with an offset or <c>Z</c> becomes its time in UTC.</summary>
+    /// <summary>Parses an ISO date with a space or <c>T</c> before the time. Values with an offset or <c>Z</c> are converted to UTC.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out long microseconds)
     {
         var known = DateTime.TryParseExact(

@@ -4,12 +4,11 @@ using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>What an import made: all that <see cref="DatasetCommit"/> needs but the command's id.</summary>
-/// <param name="Schema">The columns.</param>
+/// <summary>An import's output: everything that <see cref="DatasetCommit"/> needs except the command ID.</summary>
 /// <param name="Shards">The new shards, in the artifact store.</param>
 /// <param name="Splits">How rows were split.</param>
-/// <param name="Statistics">Over the whole version, an appended-to parent included.</param>
-/// <param name="Source">Where it came from, for people.</param>
+/// <param name="Statistics">Statistics of the whole version, including the parent's rows after an append.</param>
+/// <param name="Source">A human-readable description of the source.</param>
 public sealed record DatasetImportResult(
     IReadOnlyList<DatasetColumn> Schema,
     IReadOnlyList<DatasetShard> Shards,
@@ -18,10 +17,10 @@ public sealed record DatasetImportResult(
     string Source
 )
 {
-    /// <summary>What was decided about the files, a sentence an entry, for people.</summary>
+    /// <summary>Human-readable parsing decisions, one sentence each.</summary>
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The same as options; null where the format left nothing to decide.</summary>
+    /// <summary>The parsing decisions as options, or null if the format required none.</summary>
     public TableOptions? Form { get; init; }
 
     /// <summary>The encoding and separator of the first text file, in words; null for other formats.</summary>

@@ -1,7 +1,6 @@
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>The dataset that a document names.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Version">The version; null for the latest at submission.</param>
 public sealed record DatasetReference(string Name, int? Version)
 {

@@ -3,16 +3,15 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Rules about a dataset's columns.</summary>
 public static class DatasetSchemas
 {
-    /// <summary>A kind and shape in words, for messages: <c>Image 28x28x1</c>.</summary>
+    /// <summary>Formats a column's kind and shape for messages: <c>Image 28x28x1</c>.</summary>
     public static string Describe(DatasetColumn column) =>
         column.Shape.Count == 0
             ? $"{column.Kind}"
             : $"{column.Kind} {string.Join('x', column.Shape)}";
 
-    /// <summary>The schema of a version that rows of <paramref name="added"/> are appended to: the parent's, nullable where either is.</summary>
+    /// <summary>Returns the schema after appending rows with the schema <paramref name="added"/>: the parent's columns, nullable if either side is.</summary>
     /// <exception cref="InvalidInputException">A column is missing, extra, or of another kind or shape; the message names it.</exception>
     public static IReadOnlyList<DatasetColumn> Append(
         DatasetManifest parent,
@@ -51,11 +50,11 @@ public static class DatasetSchemas
     public static bool HasImageFiles(IEnumerable<DatasetColumn> schema) =>
         schema.Any(column => column.Kind is ColumnKind.ImageFile);
 
-    /// <summary>Whether rows with decimals are appended to a column of whole numbers, which then holds numbers.</summary>
+    /// <summary>Checks whether an append widens an Integer column to Number.</summary>
     public static bool Widens(DatasetColumn was, DatasetColumn now) =>
         was.Kind == ColumnKind.Integer && now.Kind == ColumnKind.Number;
 
-    // A number holds whole ones up to 2^53 exactly.
+    // A double represents integers exactly up to 2^53.
     private static DatasetColumn Widen(DatasetManifest parent, DatasetColumn column)
     {
         var largest = parent

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>A file to import.</summary>
-/// <param name="Name">Its name where it comes from, for messages and to know images from labels and training from test.</param>
-/// <param name="Path">Where it is now.</param>
+/// <param name="Name">The original file name, used in messages and to distinguish images from labels and training from test data.</param>
+/// <param name="Path">The file's current path.</param>
 public sealed record DatasetSourceFile(string Name, string Path)
 {
     /// <summary>Rows of a text file that start before this line are skipped.</summary>

@@ -3,13 +3,12 @@ namespace OrleansMl.Core.Datasets;
 /// <summary>The three splits: their numbers in shards and their names.</summary>
 public static class DatasetSplits
 {
-    /// <summary>The rows that train.</summary>
     public const byte Train = 0;
 
-    /// <summary>The rows that choose between models and stop training early.</summary>
+    /// <summary>Rows for model selection and early stopping.</summary>
     public const byte Validation = 1;
 
-    /// <summary>The rows that judge a finished model.</summary>
+    /// <summary>Hold-out rows for evaluating the final model.</summary>
     public const byte Test = 2;
 
     /// <summary>The column of a shard that holds each row's split; no dataset column may have this name.</summary>
@@ -18,7 +17,7 @@ public static class DatasetSplits
     /// <summary>The column of a shard that holds each row's line in its text file, where rows have lines.</summary>
     public const string LineColumnName = "__line";
 
-    /// <summary>The column of a shard that holds the name of that file.</summary>
+    /// <summary>The shard column that holds each row's source file name.</summary>
     public const string FileColumnName = "__file";
 
     /// <summary>The names, by number.</summary>
@@ -47,7 +46,10 @@ public static class DatasetSplits
         }
     }
 
-    /// <summary>The split that a file's name tells by one of its words, as in <c>train.csv</c>, <c>churn-test.csv.gz</c> or <c>t10k-images-idx3-ubyte</c>; null when it tells none.</summary>
+    /// <summary>
+    /// Infers a split from a word in a file name, as in <c>train.csv</c>, <c>churn-test.csv.gz</c> or <c>t10k-images-idx3-ubyte</c>. Returns
+    /// null if none matches.
+    /// </summary>
     public static byte? OfFileName(string name)
     {
         var file = name.AsSpan(name.AsSpan().LastIndexOfAny('/', '\\') + 1);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Sums up batches of rows, by split and column, in one pass and bounded memory. Not thread-safe.</summary>
+/// <summary>Computes statistics by split and column in one pass with bounded memory. Not thread-safe.</summary>
 public sealed class DatasetStatistics
 {
     private readonly IReadOnlyList<DatasetColumn> _schema;
@@ -10,7 +10,6 @@ public sealed class DatasetStatistics
     private readonly ColumnAccumulator[][] _splits;
     private readonly long[] _rows;
 
-    /// <summary>Makes an empty sum over these columns.</summary>
     public DatasetStatistics(IReadOnlyList<DatasetColumn> schema, StatisticsLimits limits)
     {
         _schema = schema;
@@ -56,7 +55,7 @@ public sealed class DatasetStatistics
             AddColumn(i, _schema[i], batch.Columns[i], batch, includes);
     }
 
-    /// <summary>The sums of the splits that have rows.</summary>
+    /// <summary>Returns the statistics of the non-empty splits.</summary>
     public IReadOnlyList<SplitStatistics> ToStatistics() =>
         ValueCounts.TrimAll(
             [
@@ -73,7 +72,7 @@ public sealed class DatasetStatistics
             _limits
         );
 
-    /// <summary>The statistics of two sets of rows together. Exact, but for values that either had truncated.</summary>
+    /// <summary>Merges the statistics of two row sets. Exact, except for values that either side truncated.</summary>
     public static IReadOnlyList<SplitStatistics> Combine(
         IReadOnlyList<SplitStatistics> left,
         IReadOnlyList<SplitStatistics> right,
@@ -124,10 +123,10 @@ public sealed class DatasetStatistics
         StatisticsLimits limits
     )
     {
-        // Rows weigh like elements: every row of an image or vector column has as many.
+        // Weighting by rows equals weighting by elements, since all rows of an image or vector column have the same size.
         var moments = MomentsOf(a).Combine(MomentsOf(b));
         var known = moments.Count > 0;
-        // Whole numbers that go on as numbers: those have no counted values.
+        // An Integer column widened to Number loses its value counts.
         var counted = HasCountedValues(a) && HasCountedValues(b);
         return ValueCounts.Trim(
             new ColumnStatistics
@@ -161,7 +160,7 @@ public sealed class DatasetStatistics
     private static bool HasCountedValues(ColumnStatistics column) =>
         column.Count == 0 || column.Values.Count > 0 || column.ValuesTruncated;
 
-    // Unknown where a side with values has none: it was summed up before such texts were kept, or holds other numbers.
+    // Unknown if a non-empty side lacks the string: its statistics predate the field, or it has another numeric kind.
     private static string? Extreme(
         ColumnStatistics a,
         ColumnStatistics b,
@@ -186,7 +185,7 @@ public sealed class DatasetStatistics
         int most
     )
     {
-        // Points of one side alone would pass for those of both.
+        // One side's quantiles alone would misrepresent the combined data.
         var unknown =
             (a.Count > 0 && a.Quantiles.Count == 0) || (b.Count > 0 && b.Quantiles.Count == 0);
         return unknown || most == 0 ? [] : QuantilePoints.Combine(a.Quantiles, b.Quantiles, most);

@@ -4,10 +4,10 @@ namespace OrleansMl.Core.Datasets;
 public interface IDatasetImporter
 {
     /// <summary>
-    /// Reads the sources, streaming, puts the shards into the artifact store and returns what to commit. Blocks on CPU
-    /// work: the implementation uses a thread of its own.
+    /// Streams the sources into shards in the artifact store and returns the data to commit. The implementation runs this CPU-bound work on a
+    /// dedicated thread.
     /// </summary>
-    /// <exception cref="Contracts.InvalidInputException">A source is malformed; the message names the file, the place, what was expected and what came.</exception>
+    /// <exception cref="Contracts.InvalidInputException">A source is malformed. The message gives the file, the location, and the expected and actual values.</exception>
     Task<DatasetImportResult> ImportAsync(
         DatasetImportRequest request,
         IProgress<DatasetImportProgress>? progress,

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Reads the rows of a file that is not imported: predictions and evaluations of a file. Implemented by OrleansMl.Data, on the code that imports.</summary>
+/// <summary>Reads a file for prediction or evaluation without importing it. Implemented by OrleansMl.Data with the import code.</summary>
 /// <example>
 /// <code>
 /// using var table = reader.Open(new TableRequest { File = file, ExpectedNames = ["height", "kind"] });
@@ -15,7 +15,7 @@ namespace OrleansMl.Core.Datasets;
 /// </example>
 public interface ITableReader
 {
-    /// <summary>Opens a file and finds out its form. Blocks, as all of the table's reading does: call it off the thread pool.</summary>
-    /// <exception cref="Contracts.InvalidInputException">The file is no table, or something about it is unclear; the message names it and the option that settles it.</exception>
+    /// <summary>Opens a file and detects its format. Like all table reads, this blocks, so call it off the thread pool.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The file is not a table or is ambiguous. The message names the problem and the option that resolves it.</exception>
     ITable Open(TableRequest request);
 }

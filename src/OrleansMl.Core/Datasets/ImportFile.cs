@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>A file to import: an artifact, or a path on the silo that the import needs.</summary>
-/// <param name="Name">Its name where it comes from.</param>
+/// <summary>A file to import: an artifact, or a path on the silo where the import must run.</summary>
+/// <param name="Name">The original file name.</param>
 /// <param name="Artifact">An upload's bytes.</param>
-/// <param name="Path">Where it is on that silo.</param>
+/// <param name="Path">The path on that silo.</param>
 public sealed record ImportFile(string Name, ArtifactId? Artifact, string? Path)
 {
     /// <summary>For a text file that grew: the first line that was not imported before. 0 imports all rows.</summary>

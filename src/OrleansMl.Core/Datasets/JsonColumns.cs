@@ -6,8 +6,8 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
-/// JSON objects as rows of a table that they are like. What an object lacks, or has in another form, is a missing value; the latter are
-/// counted, as somebody should hear of them. Not thread-safe.
+/// Converts JSON objects to rows of a given schema. Absent and unparsable fields become missing values; unparsable ones are counted for
+/// reporting. Not thread-safe.
 /// </summary>
 public sealed class JsonColumns
 {
@@ -22,19 +22,19 @@ public sealed class JsonColumns
     private readonly HashSet<int> _unusable = [];
     private readonly Dictionary<string, UnreadableValues> _unreadable = [];
 
-    /// <summary>Values that are there and can't be read.</summary>
+    /// <summary>The number of values that were present but unparsable.</summary>
     public long Unread { get; private set; }
 
-    /// <summary>The first of them, for people; null: all could be read.</summary>
+    /// <summary>A description of the first unparsable value, or null if there was none.</summary>
     public string? FirstUnread { get; private set; }
 
     /// <summary>The same values, by column.</summary>
     public IEnumerable<UnreadableValues> UnreadByColumn => _unreadable.Values;
 
-    /// <summary>Rows whose image or vector can't be read, for which there is no missing value.</summary>
+    /// <summary>Rows with an unparsable image or vector, which cannot be represented as missing.</summary>
     public IReadOnlySet<int> Unusable => _unusable;
 
-    /// <summary>An object; null in place of it where the text is none.</summary>
+    /// <summary>Parses an object. Invalid JSON yields a JSON null.</summary>
     public static JsonDocument Parse(ReadOnlyMemory<byte> utf8)
     {
         try
@@ -47,7 +47,7 @@ public sealed class JsonColumns
         }
     }
 
-    /// <summary>A column of the objects.</summary>
+    /// <summary>Extracts one column from the objects.</summary>
     public ColumnBatch Read(DatasetColumn column, IReadOnlyList<JsonDocument> rows)
     {
         ArgumentNullException.ThrowIfNull(column);
@@ -100,7 +100,7 @@ public sealed class JsonColumns
         }
     }
 
-    /// <summary>Counts a value that is there and was not read.</summary>
+    /// <summary>Counts a value that is present but could not be parsed.</summary>
     private T? Seen<T>(DatasetColumn column, JsonElement? value, T? read)
         where T : struct
     {
@@ -162,7 +162,7 @@ public sealed class JsonColumns
         : text is "false" or "0" || text == CategoryText.Of(column, false) ? false
         : null;
 
-    /// <summary>An image or vector, as lists within lists or one after the other.</summary>
+    /// <summary>Reads an image or vector from nested or flat arrays.</summary>
     private IEnumerable<double> Elements(
         DatasetColumn column,
         JsonElement? value,

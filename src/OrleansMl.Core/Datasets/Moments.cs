@@ -9,11 +9,11 @@ internal struct Moments
 
     public double SquaredDeviations { get; private set; }
 
-    /// <summary>Population standard deviation; 0 of nothing.</summary>
+    /// <summary>The population standard deviation, or 0 if empty.</summary>
     public readonly double StandardDeviation =>
         Count > 0 ? Math.Sqrt(Math.Max(0, SquaredDeviations / Count)) : 0;
 
-    /// <summary>The moments of values already summed up.</summary>
+    /// <summary>Reconstructs moments from summary statistics.</summary>
     public static Moments Of(double count, double mean, double standardDeviation) =>
         new()
         {

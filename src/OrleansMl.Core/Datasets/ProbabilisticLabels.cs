@@ -120,7 +120,6 @@ public sealed record ProbabilisticLabels
 
     /// <summary>Whether test metrics include a row of the test split.</summary>
     /// <param name="sources">Rows of <see cref="Source"/>.</param>
-    /// <param name="row">The row.</param>
     public bool IsScored(ColumnBatch sources, int row) =>
         !TestsOnHumanLabels || sources.Texts![row] is Human;
 }

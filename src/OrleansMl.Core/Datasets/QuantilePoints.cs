@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Works with points of cumulative distributions: value ascending, rank ascending, the last one's rank the count.</summary>
+/// <summary>Operations on CDF points. Values and ranks ascend, and the last rank equals the count.</summary>
 internal static class QuantilePoints
 {
-    /// <summary>Fewer points, at even ranks, the first and the last among them; their ranks stay as they are.</summary>
+    /// <summary>Downsamples to evenly spaced ranks, keeping the first and last points. Ranks are unchanged.</summary>
     public static IReadOnlyList<QuantilePoint> Thin(IReadOnlyList<QuantilePoint> points, int most)
     {
         if (points.Count <= most)
@@ -27,7 +27,10 @@ internal static class QuantilePoints
         return kept;
     }
 
-    /// <summary>The points of two sets of values together. A side's rank at a value of the other lies on the line between its own: it is off by their distance at the most, which is large just below a value that makes up much of that side.</summary>
+    /// <summary>
+    /// Merges two distributions, interpolating each side's rank linearly at the other's values. The error is at most the rank gap between
+    /// adjacent points, which is large just below a very frequent value.
+    /// </summary>
     public static IReadOnlyList<QuantilePoint> Combine(
         IReadOnlyList<QuantilePoint> left,
         IReadOnlyList<QuantilePoint> right,
@@ -59,7 +62,7 @@ internal static class QuantilePoints
         return Thin(points, most);
     }
 
-    /// <summary>The values as points: exact.</summary>
+    /// <summary>Builds exact points from value counts.</summary>
     public static IReadOnlyList<QuantilePoint> Of(IEnumerable<(double Value, long Count)> values)
     {
         var rank = 0L;
@@ -71,7 +74,7 @@ internal static class QuantilePoints
         ];
     }
 
-    /// <summary>The value at a share of the count: the smallest point at or above it.</summary>
+    /// <summary>Returns a quantile: the smallest point whose rank reaches the given fraction of the count.</summary>
     public static double ValueAt(IReadOnlyList<QuantilePoint> points, double share)
     {
         var rank = share * points[^1].Rank;
@@ -83,7 +86,7 @@ internal static class QuantilePoints
         return points[^1].Value;
     }
 
-    /// <summary>Values at or below a value, on the line between points; what lies below the first counts as nothing.</summary>
+    /// <summary>Estimates the number of values at or below a value by linear interpolation. Returns 0 below the first point.</summary>
     public static double RankAt(IReadOnlyList<QuantilePoint> points, double value)
     {
         var after = 0;

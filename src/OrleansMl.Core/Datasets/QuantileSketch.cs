@@ -4,17 +4,16 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
-/// The cumulative distribution of a stream of numbers in little memory: the summary of Greenwald and Khanna (2001), with equal values
-/// kept together. Of a stream of n values every rank is off by at most ε·n, ε = 2/capacity, whatever the order and however often
-/// values repeat; up to <c>capacity</c> different values are exact, and so are the least, the largest and the count. A value that makes up more than
-/// 2ε of the stream all along is never lost, with its own number exact. Kept are some <c>capacity</c> values, at the most the paper's
-/// (11/2ε)·log₂(2εn), and a buffer of <c>capacity</c>. Nothing is random: the same stream gives the same points. Not thread-safe.
+/// A streaming quantile sketch (Greenwald and Khanna, 2001) that groups equal values. For n values, the rank error is at most ε·n with ε =
+/// 2/capacity, regardless of order or repetition. Up to <c>capacity</c> distinct values are exact, as are the minimum, maximum and count. A
+/// value that exceeds 2ε of the stream throughout is retained with its exact count. Stores about <c>capacity</c> values, at most the paper's
+/// (11/2ε)·log₂(2εn), plus a buffer of <c>capacity</c>. Deterministic. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Each kept value has three numbers. <c>equal</c>: values of the stream that are known to be it. <c>below</c>: values that are known to be
-/// below it and above the kept one before, when they came, but have been let go. <c>slack</c>: how many values below it may be counted with later
-/// ones. So the count of values up to the i-th is from R, the sum of equal and below up to it, to R + slack; and the error is bounded while
-/// below + slack ≤ 2εn for each: what is let go, adding its numbers to the next one's below, keeps to that.
+/// Each retained value has three counts. <c>equal</c>: stream values known to equal it. <c>below</c>: discarded values that on arrival were
+/// known to lie between it and the previous retained value. <c>slack</c>: how many smaller values may be counted under later entries. The i-th
+/// value's rank is therefore between R and R + slack, where R is the sum of equal and below up to i. The error bound holds while below + slack
+/// ≤ 2εn for every entry. Discarding an entry adds its counts to the next entry's below and preserves this invariant.
 /// </remarks>
 internal sealed class QuantileSketch(int capacity)
 {
@@ -27,7 +26,7 @@ internal sealed class QuantileSketch(int capacity)
     private double[] _buffer = [];
     private int _buffered;
 
-    /// <summary>Values kept, those in the buffer left out.</summary>
+    /// <summary>The number of retained values, excluding the buffer.</summary>
     public int Kept => _count;
 
     public void Add(double value)
@@ -41,11 +40,11 @@ internal sealed class QuantileSketch(int capacity)
             else
                 Array.Resize(ref _buffer, Math.Min(capacity, Math.Max(16, 2 * _buffer.Length)));
         }
-        // A negative zero would sort before zero and be another value.
+        // Normalize negative zero, which would sort before zero as a distinct value.
         _buffer[_buffered++] = value + 0.0;
     }
 
-    /// <summary>At most so many points, or none of a stream without finite numbers.</summary>
+    /// <summary>Returns up to the given number of points, or none if the stream had no finite values.</summary>
     public IReadOnlyList<QuantilePoint> ToPoints(int most)
     {
         Flush();
@@ -54,14 +53,14 @@ internal sealed class QuantileSketch(int capacity)
         for (var i = 0; i < _count; i++)
         {
             certain += _equal[i] + _below[i];
-            // The middle of what is possible; each value counts one more than the one before at the least.
+            // Use the midpoint of the possible ranks, and keep ranks strictly increasing.
             rank = Math.Max(rank + 1, certain + (_slack[i] / 2));
             points[i] = new QuantilePoint { Value = _values[i], Rank = rank };
         }
         return QuantilePoints.Thin(points, most);
     }
 
-    /// <summary>Puts the buffered values among those kept.</summary>
+    /// <summary>Merges the buffer into the retained values.</summary>
     private void Flush()
     {
         if (_buffered == 0)
@@ -81,7 +80,7 @@ internal sealed class QuantileSketch(int capacity)
             }
             else
             {
-                // Of those let go before the next kept one, some may be below this one.
+                // Some values discarded before the next retained one may be smaller than this one.
                 (values[merged], equal[merged]) = (_buffer[added++], 1);
                 slack[merged] = old < _count ? _below[old] + _slack[old] : 0;
             }
@@ -96,7 +95,7 @@ internal sealed class QuantileSketch(int capacity)
             Compress();
     }
 
-    /// <summary>Lets values go, from the right: each with those on its left that are of lower bands, where the next one can take them. The least and the largest stay.</summary>
+    /// <summary>Discards entries from right to left, each with its left neighbors in lower bands, if the next entry can absorb them. Keeps the minimum and maximum.</summary>
     private void Compress()
     {
         // 2εn
@@ -132,7 +131,7 @@ internal sealed class QuantileSketch(int capacity)
         (_below[to], _slack[to]) = (_below[from], _slack[from]);
     }
 
-    /// <summary>The paper's bands: values that came when the bound was about as large are of one band, older ones of higher ones.</summary>
+    /// <summary>Computes the paper's band: values inserted under a similar bound share a band, and older values have higher bands.</summary>
     private static int Band(long slack, long bound)
     {
         if (slack == 0)

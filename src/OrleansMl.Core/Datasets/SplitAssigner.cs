@@ -4,9 +4,8 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
-/// Puts rows into splits, one after another, by a policy. With a column to stratify by, every value of it keeps its shares
-/// to within one row in every split and after every row; else by the row's hash, or by a random sequence over positions.
-/// Not thread-safe.
+/// Assigns rows to splits sequentially. With stratification, every stratum stays within one row of its target fraction in every split at all
+/// times. Otherwise uses the row's hash or a random sequence over positions. Not thread-safe.
 /// </summary>
 public sealed class SplitAssigner
 {
@@ -17,11 +16,10 @@ public sealed class SplitAssigner
     private readonly StratifiedSplits? _strata;
     private ulong _position;
 
-    /// <summary>Makes an assigner.</summary>
-    /// <param name="policy">A policy that passes <see cref="Check"/>; Given without a column to stratify by has nothing to assign.</param>
-    /// <param name="testGiven">The source names its test rows: those assigned here are only trained on or validate.</param>
-    /// <param name="rowsBefore">Rows of the version appended to, so that a random sequence goes on where it ended.</param>
-    /// <param name="statisticsBefore">Statistics of the version appended to, so that strata go on from the counts that they have.</param>
+    /// <param name="policy">A policy that passes <see cref="Check"/>. A Given policy without a stratification column has nothing to assign.</param>
+    /// <param name="testGiven">Whether the source designates its test rows, so that only train and validation are assigned here.</param>
+    /// <param name="rowsBefore">The row count of the version being appended to, so that the random sequence continues from there.</param>
+    /// <param name="statisticsBefore">The statistics of the version being appended to, so that strata continue from their existing counts.</param>
     public SplitAssigner(
         SplitPolicy policy,
         bool testGiven = false,
@@ -49,8 +47,8 @@ public sealed class SplitAssigner
         }
     }
 
-    /// <summary>Refuses shares that can't be: below 0, or that leave nothing to train on.</summary>
-    /// <exception cref="InvalidInputException">The message names the key, what was expected and what came.</exception>
+    /// <summary>Rejects fractions that are negative or leave no training rows.</summary>
+    /// <exception cref="InvalidInputException">The message gives the key and the expected and actual values.</exception>
     public static void Check(SplitPolicy policy)
     {
         CheckShare("validation", policy.Validation);
@@ -85,9 +83,9 @@ public sealed class SplitAssigner
             );
     }
 
-    /// <summary>The next row's split: 0 train, 1 validation, 2 test.</summary>
+    /// <summary>Returns the next row's split: 0 train, 1 validation, 2 test.</summary>
     /// <param name="rowHash">A hash of the row's content; used by the hash policy alone.</param>
-    /// <param name="stratum">The row's value of the column to stratify by, empty when it is missing; used when stratifying.</param>
+    /// <param name="stratum">The row's value in the stratification column, or empty if missing. Used only when stratifying.</param>
     public byte Assign(ulong rowHash, ReadOnlySpan<char> stratum)
     {
         var position = _position++;

@@ -1,14 +1,17 @@
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>What statistics may hold, since they ride in a manifest.</summary>
-/// <param name="DistinctValues">Distinct values counted a column and split; a column with more is marked truncated.</param>
-/// <param name="ValueLength">Characters of a text value that is counted; a column with a longer one is marked truncated.</param>
-/// <param name="KeptWhenTruncated">Most frequent values kept of a truncated column.</param>
+/// <summary>Size limits for statistics, which are embedded in the manifest.</summary>
+/// <param name="DistinctValues">Distinct values counted per column and split. A column with more is marked truncated.</param>
+/// <param name="ValueLength">The maximum characters in a counted string. A column with a longer value is marked truncated.</param>
+/// <param name="KeptWhenTruncated">The number of most frequent values kept for a truncated column.</param>
 /// <param name="DistinctValuesInAll">Values kept over all columns and splits; the columns with the most are truncated first.</param>
-/// <param name="BytesOfDistinctValues">Bytes of memory, roughly, for counting values of all columns and splits while summing up; a column that finds none left is marked truncated.</param>
-/// <param name="QuantilesInAll">Points of cumulative distributions kept over all columns and splits; where even <see cref="LeastQuantiles"/> a column are too many, the training rows alone have them, else none.</param>
-/// <param name="QuantilesPerColumn">Points kept of a column and split, at most.</param>
-/// <param name="QuantileMemory">Values held while summing up for all columns and splits, some 24 bytes each.</param>
+/// <param name="BytesOfDistinctValues">The approximate memory budget for value counts across all columns and splits. A column that exceeds the remaining budget is marked truncated.</param>
+/// <param name="QuantilesInAll">
+/// CDF points kept across all columns and splits. If even <see cref="LeastQuantiles"/> per column do not fit, only the training split keeps
+/// them, or failing that none does.
+/// </param>
+/// <param name="QuantilesPerColumn">The maximum points per column and split.</param>
+/// <param name="QuantileMemory">Values held during accumulation across all columns and splits, about 24 bytes each.</param>
 public sealed record StatisticsLimits(
     int DistinctValues = 10_000,
     int ValueLength = 256,
@@ -20,10 +23,10 @@ public sealed record StatisticsLimits(
     int QuantileMemory = 500_000
 )
 {
-    /// <summary>Points without which a distribution is not kept.</summary>
+    /// <summary>The minimum number of points for a distribution to be kept.</summary>
     public const int LeastQuantiles = 9;
 
-    /// <summary>Points of a column's cumulative distribution in a split; 0: none.</summary>
+    /// <summary>Returns the number of CDF points per column in a split, or 0 to keep none.</summary>
     public int QuantilesOf(int columns, int split)
     {
         var everywhere = QuantilesInAll / Math.Max(1, columns * DatasetSplits.Names.Count);

@@ -1,10 +1,9 @@
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
-/// Deals the rows of each stratum out to the splits so that after every row each split holds its share of the stratum to
-/// within one row. Each stratum runs Tijdeman's rule for the chairman assignment problem, which stays within
-/// 1 - 1/(2k-2) of the shares for k splits; the rest, 1/(2k-2), is spent on starting at a place of the sequence that the
-/// seed chooses, so that strata and seeds differ.
+/// Assigns each stratum's rows so that every split always stays within one row of its target fraction. Uses Tijdeman's rule for the chairman
+/// assignment problem, whose discrepancy is at most 1 - 1/(2k-2) for k splits. The remaining 1/(2k-2) allows a seeded starting offset, so that
+/// strata and seeds get different sequences.
 /// </summary>
 internal sealed class StratifiedSplits
 {
@@ -35,7 +34,7 @@ internal sealed class StratifiedSplits
         }
     }
 
-    /// <summary>Rows of a stratum that have their split already.</summary>
+    /// <summary>Records a stratum's rows that are already assigned.</summary>
     public void AddKnown(string stratum, byte split, long rows)
     {
         var state = Find(stratum);
@@ -66,7 +65,7 @@ internal sealed class StratifiedSplits
         return true;
     }
 
-    // Of the splits that are due at least the slack, the one whose next row is due soonest.
+    // Among splits whose deficit is at least the slack, pick the one with the earliest deadline.
     private byte Next(Stratum state)
     {
         state.Rows++;

@@ -5,13 +5,12 @@ namespace OrleansMl.Core.Datasets;
 /// <summary>A file of rows to open.</summary>
 public sealed record TableRequest
 {
-    /// <summary>The file.</summary>
     public required DatasetSourceFile File { get; init; }
 
-    /// <summary><c>csv</c>, <c>parquet</c>, …; null: by the file's first bytes.</summary>
+    /// <summary><c>csv</c>, <c>parquet</c>, …; null to detect from the leading bytes.</summary>
     public string? Format { get; init; }
 
-    /// <summary>What the caller decides about the file's form.</summary>
+    /// <summary>The caller's parsing options.</summary>
     public TableOptions Options { get; init; } = new();
 
     /// <summary>The missing-value words of an earlier import, which apply in addition to those in <see cref="Options"/>.</summary>
@@ -26,7 +25,7 @@ public sealed record TableRequest
     /// <summary>Whether strings keep their spelling. Otherwise they are normalized as in the import of a text file (<see cref="Normalization.PlainText"/>).</summary>
     public bool IsVerbatim { get; init; }
 
-    /// <summary>Names that the file's columns may have, as a model's signature knows them: they tell the line of names from a row.</summary>
+    /// <summary>Candidate column names from a model's signature, used to detect the header row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
 
     /// <summary>The columns from which the model reads image files. If there are any, the file may be a ZIP archive of images.</summary>

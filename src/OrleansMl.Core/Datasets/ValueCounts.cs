@@ -5,11 +5,11 @@ namespace OrleansMl.Core.Datasets;
 /// <summary>Orders and bounds the counted values of columns.</summary>
 internal static class ValueCounts
 {
-    /// <summary>Most frequent first, ties by value.</summary>
+    /// <summary>Sorts by descending frequency, then by value.</summary>
     public static IOrderedEnumerable<ValueCount> Sort(IEnumerable<ValueCount> values) =>
         values.OrderByDescending(v => v.Count).ThenBy(v => v.Value, StringComparer.Ordinal);
 
-    /// <summary>The values of both, bounded and ordered.</summary>
+    /// <summary>Merges two lists of value counts into a bounded, sorted list.</summary>
     public static IReadOnlyList<ValueCount> Combine(
         IReadOnlyList<ValueCount> left,
         IReadOnlyList<ValueCount> right
@@ -21,14 +21,14 @@ internal static class ValueCounts
         return [.. Sort(counts.Select(c => new ValueCount { Value = c.Key, Count = c.Value }))];
     }
 
-    /// <summary>Marks a column that has too many values, and keeps only the first of a marked one.</summary>
+    /// <summary>Marks a column with too many values as truncated, and keeps only a truncated column's top values.</summary>
     public static ColumnStatistics Trim(ColumnStatistics column, StatisticsLimits limits)
     {
         var truncated = column.ValuesTruncated || column.Values.Count > limits.DistinctValues;
         return truncated ? Truncate(column, limits) : column;
     }
 
-    /// <summary>Keeps the whole within its limit: truncates the columns with the most values until it fits.</summary>
+    /// <summary>Enforces the overall limit by truncating the columns with the most values first.</summary>
     public static IReadOnlyList<SplitStatistics> TrimAll(
         IReadOnlyList<SplitStatistics> splits,
         StatisticsLimits limits

@@ -2,10 +2,9 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
 
-/// <summary>Rows that are in the artifact store, for a commit.</summary>
-/// <param name="Schema">Their columns, nullable where a value is missing.</param>
-/// <param name="Shard">The file.</param>
-/// <param name="Statistics">Of these rows alone.</param>
+/// <summary>A stored shard that is ready to commit.</summary>
+/// <param name="Schema">The columns, nullable where a value is missing.</param>
+/// <param name="Statistics">Statistics of this shard only.</param>
 public sealed record WrittenShard(
     IReadOnlyList<DatasetColumn> Schema,
     DatasetShard Shard,

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>One of some words.</summary>
+/// <summary>Accepts one of a fixed set of strings.</summary>
 internal sealed class ChoiceRule(params string[] choices) : ValueRule
 {
     public IReadOnlyList<string> Choices => choices;

@@ -6,16 +6,15 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Reads off a type's properties, once, what a mapping of its keys may hold.</summary>
+/// <summary>Builds and caches mapping rules from a type's properties.</summary>
 internal static class Declarations
 {
     private static readonly ConcurrentDictionary<Type, MappingRule> Rules = new();
 
-    /// <summary>The rule of a type's mapping.</summary>
     public static MappingRule Of(Type type) =>
         Rules.GetOrAdd(type, static type => new MappingRule(type));
 
-    /// <summary>The keys that a type declares, before those of its base.</summary>
+    /// <summary>Returns a type's declared keys, followed by those of its base type.</summary>
     public static IReadOnlyList<DocumentKey> KeysOf(Type type)
     {
         var fresh = Activator.CreateInstance(type)!;
@@ -37,7 +36,7 @@ internal static class Declarations
         ];
     }
 
-    /// <summary>What an instance has under the keys that its choice's word alone has, as numbers; a flag is 1 or 0.</summary>
+    /// <summary>Returns the values of the keys specific to an instance's variant, as numbers. Booleans become 1 or 0.</summary>
     public static Dictionary<string, double> NumbersOf(object instance)
     {
         var rule = Of(instance.GetType());
@@ -48,7 +47,7 @@ internal static class Declarations
             );
     }
 
-    /// <summary>A name of the code as documents write it: <c>max_steps</c>.</summary>
+    /// <summary>Converts a C# name to its document spelling, such as <c>max_steps</c>.</summary>
     public static string Write(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 
     private static int DepthOf(Type? type) => type is null ? 0 : 1 + DepthOf(type.BaseType);
@@ -81,7 +80,7 @@ internal static class Declarations
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (property.GetCustomAttribute<FormAttribute>() is { } form)
             return form.Rule;
-        // What isn't said takes whatever fits the type.
+        // Without a constraint attribute, accept any value that fits the type.
         var count = property.GetCustomAttribute<CountAttribute>() ?? new CountAttribute(0, 1_000);
         if (type.IsGenericType)
         {
@@ -111,7 +110,7 @@ internal static class Declarations
             : new IntegerRule((long)range.Least, (long)range.Most);
     }
 
-    /// <summary>A property's value as a document would say it.</summary>
+    /// <summary>Converts a property value to its document representation.</summary>
     private static object? DefaultOf(object? value, ValueRule rule) =>
         value switch
         {

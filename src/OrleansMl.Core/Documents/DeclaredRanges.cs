@@ -5,15 +5,14 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Checks options and serving policies by the ranges that their properties declare.</summary>
+/// <summary>Validates options and serving policies against the ranges declared on their properties.</summary>
 public static class DeclaredRanges
 {
     private static readonly ConcurrentDictionary<Type, IReadOnlyList<PropertyInfo>> Properties =
         new();
 
-    /// <summary>What of options is out of its range, and what they find themselves, each with the key, what was expected and what came.</summary>
-    /// <param name="options">The options.</param>
-    /// <param name="prefix">What stands before the properties' names: <c>Section:</c>.</param>
+    /// <summary>Returns range violations and the options' own validation errors, each with the key and the expected and actual values.</summary>
+    /// <param name="prefix">The prefix for property names, such as <c>Section:</c>.</param>
     public static IEnumerable<string> Problems(object options, string prefix)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -26,9 +25,9 @@ public static class DeclaredRanges
             yield return $"{prefix}{problem}";
     }
 
-    /// <summary>The same of a policy's section, with all that stands below it; keys are as in JSON.</summary>
-    /// <param name="section">The section; null: all of it has its defaults.</param>
-    /// <param name="key">Its key: <c>watch</c>; empty for a whole document.</param>
+    /// <summary>Validates a policy section recursively, naming keys as in JSON.</summary>
+    /// <param name="section">The section, or null if it uses only defaults.</param>
+    /// <param name="key">The section's key, such as <c>watch</c>; empty for a whole document.</param>
     public static IEnumerable<string> PolicyProblems(object? section, string key)
     {
         if (section is null || section.GetType().Assembly != typeof(RangeAttribute).Assembly)

@@ -2,15 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Reads documents, YAML or JSON, of the keys that a type declares.</summary>
+/// <summary>Parses YAML or JSON documents against the keys that a type declares.</summary>
 internal static class Document
 {
-    /// <summary>Reads one, and makes of it what it stands for; false with every error, in the document's order, when something is wrong.</summary>
-    /// <param name="text">The document.</param>
-    /// <param name="limits">How large it may be.</param>
-    /// <param name="make">Makes the result, and reports what single keys can't tell.</param>
-    /// <param name="result">What was made.</param>
-    /// <param name="errors">What is wrong.</param>
+    /// <summary>Parses a document and builds its result. On failure, returns false with all errors in document order.</summary>
+    /// <param name="make">Builds the result and reports errors that per-key validation cannot detect.</param>
     public static bool TryRead<TDocument, TResult>(
         string text,
         DocumentLimits limits,

@@ -3,20 +3,20 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>One thing that is wrong with a configuration.</summary>
+/// <summary>A validation error in a configuration.</summary>
 /// <param name="Line">Line in the YAML, from 1.</param>
 /// <param name="Column">Column in that line, from 1.</param>
 /// <param name="Path">The key, for example <c>input_features[0].encoder.channels</c>; empty for the document.</param>
-/// <param name="Message">What was expected, what came, what to do.</param>
+/// <param name="Message">The expected and actual values and the remedy.</param>
 public sealed record DocumentError(int Line, int Column, string Path, string Message)
 {
-    /// <summary>The error as one line: place, key, message.</summary>
+    /// <summary>Formats the location, key and message as one line.</summary>
     public override string ToString() =>
         Path.Length == 0
             ? $"line {Line}, column {Column}: {Message}"
             : $"line {Line}, column {Column}: {Path}: {Message}";
 
-    /// <summary>Refuses a document: the message has every error, a line each.</summary>
+    /// <summary>Creates an exception whose message lists every error, one per line.</summary>
     internal static InvalidInputException ToExceptionListingAll(
         string what,
         IReadOnlyList<DocumentError> errors
@@ -25,7 +25,7 @@ public sealed record DocumentError(int Line, int Column, string Path, string Mes
             $"the {what} has {(errors.Count == 1 ? "an error" : $"{errors.Count} errors")}:\n{string.Join('\n', errors.Select(error => $"  {error}"))}"
         );
 
-    /// <summary>Refuses a document: the message has the first error, the details have each with its place.</summary>
+    /// <summary>Creates an exception with the first error in its message and every error, with its location, in its details.</summary>
     /// <param name="what">The document, for example <c>training configuration</c>.</param>
     /// <param name="errors">At least one.</param>
     public static InvalidInputException ToException(

@@ -2,43 +2,42 @@ using System.Reflection;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A key of a mapping, read off the property that declares it.</summary>
-/// <param name="Name">As it stands in the document.</param>
-/// <param name="Rule">What its value may be.</param>
-/// <param name="Text">One sentence for people.</param>
+/// <summary>A mapping key, derived from the property that declares it.</summary>
+/// <param name="Name">The name as written in the document.</param>
+/// <param name="Rule">The rule that validates the value.</param>
+/// <param name="Text">A one-sentence description.</param>
 internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
 {
-    /// <summary>As a default: the defaults of every key in the mapping.</summary>
+    /// <summary>A sentinel default: the mapping with all of its keys at their defaults.</summary>
     public static object Empty { get; } = new();
 
-    /// <summary>As a mapping's value: there is no such thing.</summary>
+    /// <summary>A sentinel value: the mapping is disabled.</summary>
     public static object Nothing { get; } = new();
 
-    /// <summary>The word for <see cref="Nothing"/>.</summary>
+    /// <summary>The document keyword for <see cref="Nothing"/>.</summary>
     public const string None = "none";
 
     /// <summary>An earlier spelling that is still accepted; null: there is none.</summary>
     public string? Alias { get; init; }
 
-    /// <summary>Whether it must be there.</summary>
     public bool Required { get; init; }
 
-    /// <summary>Its value when absent: a long, double, bool or string, a list of these, or <see cref="Empty"/>; null: it is unset.</summary>
+    /// <summary>The value when absent: a long, double, bool, string, list of these, or <see cref="Empty"/>. Null leaves the key unset.</summary>
     public object? Default { get; init; }
 
-    /// <summary>What an unset key means, where the default depends on something else.</summary>
+    /// <summary>Describes the meaning of an unset key whose default depends on something else.</summary>
     public string? Unset { get; init; }
 
-    /// <summary>Words of the mapping's first key with which it may be there; none: any.</summary>
+    /// <summary>The values of the mapping's discriminator (its first key) that allow this key. Empty allows all.</summary>
     public IReadOnlyList<string> For { get; init; } = [];
 
-    /// <summary>What is made where the key is left out and the property's initializer can't know it.</summary>
+    /// <summary>The type to create when the key is omitted and the property initializer cannot supply it.</summary>
     public Type? As { get; init; }
 
-    /// <summary>What holds its value; null: a flag that says whether there is such a thing as the mapping.</summary>
+    /// <summary>The backing property, or null for a flag that enables or disables the mapping.</summary>
     public PropertyInfo? Property { get; init; }
 
-    /// <summary>Whether the word <see cref="None"/> says that there is no such thing as the mapping.</summary>
+    /// <summary>Whether the keyword <see cref="None"/> disables the mapping.</summary>
     public bool OrNone { get; init; }
 
     /// <summary>Checks whether a name is one of this key's spellings.</summary>
@@ -48,7 +47,7 @@ internal sealed record DocumentKey(string Name, ValueRule Rule, string Text)
     public DocumentNode? FindIn(MappingNode mapping) =>
         mapping.Find(Name) ?? (Alias is null ? null : mapping.Find(Alias));
 
-    /// <summary>Puts a value that was read where it belongs; false when it says that there is no such thing as the mapping.</summary>
+    /// <summary>Assigns a parsed value. Returns false if the value disables the mapping.</summary>
     public bool Set(object target, object value)
     {
         if (Property is null)

@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A node of the YAML document with its place.</summary>
+/// <summary>A YAML node with its source position.</summary>
 internal abstract record DocumentNode(int Line, int Column)
 {
-    /// <summary>Nodes in it, itself and every use of an alias included.</summary>
+    /// <summary>The number of nodes in this subtree, including itself, with aliases expanded.</summary>
     public abstract long Size { get; }
 
-    /// <summary>Levels of mappings and lists in it.</summary>
+    /// <summary>The nesting depth of mappings and lists.</summary>
     public abstract int Depth { get; }
 
-    /// <summary>What it is, for messages.</summary>
+    /// <summary>A description of the node for messages.</summary>
     public abstract string Kind { get; }
 }

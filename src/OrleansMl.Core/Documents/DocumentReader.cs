@@ -5,8 +5,8 @@ using YamlDotNet.Core.Events;
 namespace OrleansMl.Core.Documents;
 
 /// <summary>
-/// Reads one YAML document into nodes that know their places. It holds the limits on size, depth and aliases, and refuses
-/// what would make the meaning unclear: keys twice, several documents, tags.
+/// Parses one YAML document into nodes with source positions. Enforces size, depth and alias limits, and rejects ambiguous input: duplicate
+/// keys, multiple documents and tags.
 /// </summary>
 internal sealed class DocumentReader
 {
@@ -23,7 +23,7 @@ internal sealed class DocumentReader
         _reading = reading;
     }
 
-    /// <summary>The document's root, or null when errors were reported that leave nothing to look at.</summary>
+    /// <summary>Returns the root node, or null after reporting a fatal error.</summary>
     public static DocumentNode? Read(string yaml, DocumentLimits limits, DocumentReading reading)
     {
         var bytes = Encoding.UTF8.GetByteCount(yaml);
@@ -70,7 +70,7 @@ internal sealed class DocumentReader
 
     private static string Tidy(string message)
     {
-        // YamlDotNet puts the place in front in its ToString only, but some messages span lines.
+        // YamlDotNet prefixes the position only in ToString, but some messages span lines.
         var text = message.ReplaceLineEndings(" ").Trim();
         return text.EndsWith('.') ? text : text + ".";
     }
@@ -143,7 +143,7 @@ internal sealed class DocumentReader
             node = ReadMapping(parser, depth, line, column);
         }
 
-        // Registered only now that it is complete: an alias inside its own anchor finds nothing.
+        // Register the anchor only once complete, so that a self-referencing alias does not resolve.
         if (!anchor.IsEmpty)
             _anchors[anchor.Value] = node;
         return node;
@@ -222,7 +222,7 @@ internal sealed class DocumentReader
     private static (int Line, int Column) Place(Mark mark) =>
         ((int)Math.Max(1, mark.Line), (int)Math.Max(1, mark.Column));
 
-    /// <summary>Ends the reading: what follows can't be made sense of, or would cost too much.</summary>
+    /// <summary>Aborts parsing when the remainder is uninterpretable or too expensive to read.</summary>
     private sealed class StopReadingException(int line, int column, string message)
         : Exception(message)
     {

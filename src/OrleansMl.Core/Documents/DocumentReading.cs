@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>What one reading of a document finds out: errors, and where each key stands.</summary>
+/// <summary>Collects errors and key positions while a document is parsed.</summary>
 internal class DocumentReading(
     DocumentLimits limits,
     IReadOnlyDictionary<string, (int Line, int Column)>? places = null
@@ -25,7 +25,7 @@ internal class DocumentReading(
 
     public void Place(string path, DocumentNode node) => _places[path] = (node.Line, node.Column);
 
-    /// <summary>Reports an error at a key's place; a key that was left to its default has none, but its mapping does.</summary>
+    /// <summary>Reports an error at a key's position, or at its mapping's if the key was omitted.</summary>
     public void ReportKey(string path, string key, string message)
     {
         var full = path.Length == 0 ? key : $"{path}.{key}";
@@ -36,14 +36,14 @@ internal class DocumentReading(
         Report(line, column, full, message);
     }
 
-    /// <summary>The same, of a key by its whole path.</summary>
+    /// <summary>Reports an error at a key given by its full path.</summary>
     public void ReportKey(string key, string message)
     {
         var dot = key.LastIndexOf('.');
         ReportKey(dot < 0 ? "" : key[..dot], key[(dot + 1)..], message);
     }
 
-    /// <summary>As <see cref="ReportKey(string, string, string)"/>, for whoever can't go on then: null, or false, is what comes of it.</summary>
+    /// <summary>Calls <see cref="ReportKey(string, string, string)"/> and returns null or false, for callers that cannot continue.</summary>
     public T? Refuse<T>(string path, string key, string message)
     {
         ReportKey(path, key, message);

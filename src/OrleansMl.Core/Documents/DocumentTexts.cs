@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Forms of text that keys of several documents have.</summary>
+/// <summary>String formats shared by keys of several documents.</summary>
 internal static class DocumentTexts
 {
     public const string Resource =
@@ -13,7 +13,7 @@ internal static class DocumentTexts
     public const string Dataset = "a dataset reference: name, name@version or name@latest";
     public const string DatasetPattern = "^[a-z0-9][a-z0-9._-]{0,99}(@([1-9][0-9]{0,8}|latest))?$";
 
-    /// <summary>The most characters of a name with a reference.</summary>
+    /// <summary>The maximum length of a name with a reference.</summary>
     public const int ReferenceLength = 201;
 
     public const string Column = "a column name";

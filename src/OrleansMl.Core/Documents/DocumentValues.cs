@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Values as rules give them, as properties hold them.</summary>
+/// <summary>Converts values parsed by rules to property types.</summary>
 internal static class DocumentValues
 {
-    /// <summary>Changes a long, double, bool, text, list, map or a mapping's instance into a property's type; texts by its method <c>Parse</c>.</summary>
+    /// <summary>Converts a long, double, bool, string, list, map or mapping instance to a property's type. Strings use the type's <c>Parse</c> method.</summary>
     public static object To(object value, Type type)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;

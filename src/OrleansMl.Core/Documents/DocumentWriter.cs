@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Writes documents that were read, and changes them key by key.</summary>
+/// <summary>Serializes parsed documents and edits individual keys.</summary>
 internal static class DocumentWriter
 {
     private const int LineWidth = 110;
@@ -14,7 +14,7 @@ internal static class DocumentWriter
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The document, a key a line.</summary>
+    /// <summary>Serializes a document with one key per line.</summary>
     public static string Write(MappingNode root)
     {
         var text = new StringBuilder();
@@ -22,11 +22,11 @@ internal static class DocumentWriter
         return text.ToString();
     }
 
-    /// <summary>The document with another value in a place, which is made where it isn't there: <c>input_features[2].encoder</c>.</summary>
+    /// <summary>Returns the document with a value set at a path such as <c>input_features[2].encoder</c>, creating the path if necessary.</summary>
     public static DocumentNode Put(DocumentNode root, string path, DocumentNode value) =>
         Put(root, Steps(path), value);
 
-    /// <summary><c>input_features[2].encoder</c> as input_features, 2, encoder.</summary>
+    /// <summary>Splits <c>input_features[2].encoder</c> into input_features, 2, encoder.</summary>
     private static string[] Steps(string path) =>
         path.Split(['.', '[', ']'], StringSplitOptions.RemoveEmptyEntries);
 
@@ -82,7 +82,7 @@ internal static class DocumentWriter
         }
     }
 
-    /// <summary>On the same line where it fits, else below.</summary>
+    /// <summary>Writes a value inline if it fits, otherwise as a block.</summary>
     private static void Value(StringBuilder text, DocumentNode value, string indent)
     {
         var flow = Flow(value);
@@ -118,7 +118,7 @@ internal static class DocumentWriter
         }
     }
 
-    /// <summary>A node on one line.</summary>
+    /// <summary>Formats a node on one line, in flow style.</summary>
     internal static string Flow(DocumentNode node) =>
         node switch
         {
@@ -129,7 +129,7 @@ internal static class DocumentWriter
             _ => Scalar((ScalarNode)node),
         };
 
-    /// <summary>A plain word where that reads back as the same, else in quotes, by JSON's rules, which are YAML's too.</summary>
+    /// <summary>Writes a plain scalar if it round-trips; otherwise uses JSON quoting, which is also valid YAML.</summary>
     private static string Scalar(ScalarNode scalar)
     {
         var plain =

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A span of time as people write it: <c>90s</c>, <c>15m</c>, <c>12h</c>, <c>7d</c>.</summary>
+/// <summary>Parses and formats durations such as <c>90s</c>, <c>15m</c>, <c>12h</c> and <c>7d</c>.</summary>
 public static class DurationText
 {
     internal const int MaxDigits = 6;
@@ -10,7 +10,7 @@ public static class DurationText
 
     private static readonly int[] Seconds = [1, 60, 60 * 60, 24 * 60 * 60];
 
-    /// <summary>Its seconds; null: it is none.</summary>
+    /// <summary>Parses a duration to seconds, or returns null if it is invalid.</summary>
     public static long? SecondsOf(string text) =>
         text is [.. var digits, var unit]
         && Units.IndexOf(unit, StringComparison.Ordinal) is >= 0 and var place
@@ -20,7 +20,7 @@ public static class DurationText
             ? count * Seconds[place]
             : null;
 
-    /// <summary>Writes it in the largest unit that fits.</summary>
+    /// <summary>Formats a duration in the largest unit that divides it evenly.</summary>
     public static string Format(TimeSpan span)
     {
         var place = Array.FindLastIndex(Seconds, unit => span.TotalSeconds % unit == 0);

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>true or false.</summary>
+/// <summary>Accepts a boolean.</summary>
 internal sealed class FlagRule : ValueRule
 {
     public override string Expected => "true or false";

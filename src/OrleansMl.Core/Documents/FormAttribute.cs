@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>The rule of a key whose value has a form of its own.</summary>
+/// <summary>Specifies a custom rule for a key's value.</summary>
 /// <param name="rule">A <see cref="ValueRule"/>.</param>
-/// <param name="arguments">What it is made of.</param>
+/// <param name="arguments">The rule's constructor arguments.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class FormAttribute(Type rule, params object[] arguments) : Attribute
 {

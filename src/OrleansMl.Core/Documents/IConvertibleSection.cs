@@ -1,8 +1,7 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Keys that make up something else, which the property above them holds.</summary>
+/// <summary>A document section that is converted to another object before assignment to its parent property.</summary>
 internal interface IConvertibleSection
 {
-    /// <summary>Makes it.</summary>
     object Make();
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A mapping's instance that knows where it stands, for errors that come out later.</summary>
+/// <summary>A parsed mapping that records its document path, for errors found later.</summary>
 internal interface IHasDocumentPath
 {
-    /// <summary>Its key: <c>steps[2]</c>.</summary>
+    /// <summary>The path, such as <c>steps[2]</c>.</summary>
     string Path { get; set; }
 }

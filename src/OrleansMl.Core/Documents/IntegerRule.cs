@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A whole number in a range.</summary>
+/// <summary>Accepts an integer within a range.</summary>
 internal sealed class IntegerRule(long minimum, long maximum) : ValueRule
 {
     public override string Expected => $"an integer from {minimum:#,0} to {maximum:#,0}";
@@ -14,7 +14,7 @@ internal sealed class IntegerRule(long minimum, long maximum) : ValueRule
             return Mismatch(node, path, reading);
         if (!long.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, null, out var whole))
         {
-            // 1e3 and 1000.0 are whole numbers too, as in JSON Schema; past 2^53 a double can't tell.
+            // As in JSON Schema, 1e3 and 1000.0 are integers. Beyond 2^53, a double is too imprecise to decide.
             if (!(Math.Abs(number) <= 1L << 53) || number != Math.Floor(number))
                 return Mismatch(node, path, reading);
             whole = (long)number;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A list of values of one rule.</summary>
+/// <summary>Accepts a list whose items all satisfy one rule.</summary>
 internal sealed class ListRule(ValueRule item, int minItems, int maxItems) : ValueRule
 {
     public ValueRule Item => item;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A mapping whose keys the writer of the file chooses.</summary>
+/// <summary>Accepts a mapping with user-defined keys.</summary>
 internal sealed class MapRule(string keys, ValueRule value, int maxEntries) : ValueRule
 {
     private const int MaxKeyLength = 1000;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A mapping; keys are single values, none twice.</summary>
+/// <summary>A mapping with unique scalar keys.</summary>
 internal sealed record MappingNode(
     int Line,
     int Column,

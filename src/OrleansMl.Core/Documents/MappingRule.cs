@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace OrleansMl.Core.Documents;
 
 /// <summary>
-/// A mapping of the keys that a type declares on its properties; read, it is an instance of the type. Where keys are for some words
-/// only, the first key says by its word which others may stand beside it.
+/// Parses a mapping into an instance of the type whose properties declare its keys. If some keys are variant-specific, the first key is the
+/// discriminator that determines which are allowed.
 /// </summary>
 internal sealed class MappingRule : ValueRule
 {
@@ -30,13 +30,13 @@ internal sealed class MappingRule : ValueRule
         Choice = _keys.Count > Common.Count ? _keys[0] : null;
     }
 
-    /// <summary>The key whose word says which others there may be; null: all may.</summary>
+    /// <summary>The discriminator key, or null if all keys are always allowed.</summary>
     public DocumentKey? Choice { get; }
 
-    /// <summary>The choice's words.</summary>
+    /// <summary>The discriminator's allowed values.</summary>
     public IReadOnlyList<string> Words => (Choice?.Rule as ChoiceRule)?.Choices ?? [];
 
-    /// <summary>The keys that may be there whatever the choice; the choice is the first.</summary>
+    /// <summary>The keys common to all variants, discriminator first.</summary>
     public IReadOnlyList<DocumentKey> Common { get; }
 
     public override string Expected =>
@@ -49,7 +49,7 @@ internal sealed class MappingRule : ValueRule
 
     public override (string Suffix, MappingRule Rule)? Below => ("", this);
 
-    /// <summary>The keys that one word of the choice alone has.</summary>
+    /// <summary>Returns the keys specific to a variant.</summary>
     public IReadOnlyList<DocumentKey> Only(string word) =>
         [.. _keys.Where(key => key.For.Contains(word))];
 

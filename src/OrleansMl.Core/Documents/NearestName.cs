@@ -1,13 +1,16 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Finds what a mistyped name was meant to be.</summary>
+/// <summary>Suggests corrections for mistyped names.</summary>
 internal static class NearestName
 {
-    /// <summary>The name with the smallest edit distance (swaps of neighbours count one), or null when none is near: further than a third of the text, or than 2 for short texts.</summary>
+    /// <summary>
+    /// Returns the name with the smallest edit distance (an adjacent swap counts as one), or null if that distance exceeds both 2 and a third
+    /// of the text's length.
+    /// </summary>
     public static string? Find(string text, IEnumerable<string> names)
     {
         string? nearest = null;
-        // A text of absurd length is near to nothing, and comparing it would cost its length times each name's.
+        // Very long text matches nothing, and each comparison costs the product of the two lengths.
         if (text.Length > 200)
             return null;
         var best = Math.Max(2, text.Length / 3) + 1;

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Fails the start with errors that name the configuration's keys.</summary>
-/// <param name="prefix">What stands before the options' names: <c>Section:</c>.</param>
+/// <summary>Fails startup with errors that name the invalid configuration keys.</summary>
+/// <param name="prefix">The prefix for option names, such as <c>Section:</c>.</param>
 public sealed class OptionsCheck<T>(string prefix) : IValidateOptions<T>
     where T : class
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A single value, understood by YAML 1.2's core schema. <paramref name="Quoted"/> ones are always text.</summary>
+/// <summary>A scalar, interpreted by the YAML 1.2 core schema. <paramref name="Quoted"/> scalars are always strings.</summary>
 internal sealed record ScalarNode(int Line, int Column, string Text, bool Quoted)
     : DocumentNode(Line, Column)
 {
@@ -20,7 +20,7 @@ internal sealed record ScalarNode(int Line, int Column, string Text, bool Quoted
         : Text is "false" or "False" or "FALSE" ? false
         : null;
 
-    /// <summary>The number, infinities and NaN (<c>.inf</c>, <c>.nan</c>) included; null when it is none.</summary>
+    /// <summary>The numeric value, including <c>.inf</c> and <c>.nan</c>, or null if the scalar is not a number.</summary>
     public double? Number
     {
         get
@@ -31,7 +31,7 @@ internal sealed record ScalarNode(int Line, int Column, string Text, bool Quoted
                 return Text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
             if (Text is ".nan" or ".NaN" or ".NAN")
                 return double.NaN;
-            // Letters but the exponent's would let "Infinity" and "NaN" in, which are text in YAML.
+            // Allow only exponent letters: "Infinity" and "NaN" are strings in YAML.
             return
                 Text.All(c => char.IsAsciiDigit(c) || c is '+' or '-' or '.' or 'e' or 'E')
                 && double.TryParse(Text, NumberStyles.Float, null, out var number)

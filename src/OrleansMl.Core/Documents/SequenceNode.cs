@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A list.</summary>
 internal sealed record SequenceNode(int Line, int Column, IReadOnlyList<DocumentNode> Items)
     : DocumentNode(Line, Column)
 {

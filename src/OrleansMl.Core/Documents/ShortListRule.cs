@@ -2,10 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A list of mappings, each of which one key is enough for: <c>[late_share]</c> for <c>[{ name: late_share }]</c>.</summary>
-/// <param name="type">The mappings' type; its first key is that one.</param>
-/// <param name="least">The fewest.</param>
-/// <param name="most">The most.</param>
+/// <summary>Accepts a list of mappings with a scalar shorthand: <c>[late_share]</c> for <c>[{ name: late_share }]</c>.</summary>
+/// <param name="type">The mapping type. The shorthand sets its first key.</param>
 internal sealed class ShortListRule(Type type, int least, int most) : ValueRule
 {
     private readonly ListRule _list = new(new ShorthandMappingRule(type), least, most);

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A mapping of which one key is enough, so that its value may stand alone: <c>workers: 4</c> for <c>workers: { count: 4 }</c>.</summary>
-/// <param name="type">The mapping's type; its first key is that one.</param>
+/// <summary>Accepts a mapping with a scalar shorthand: <c>workers: 4</c> for <c>workers: { count: 4 }</c>.</summary>
+/// <param name="type">The mapping type. The shorthand sets its first key.</param>
 internal sealed class ShorthandMappingRule(Type type) : ValueRule
 {
     private readonly MappingRule _mapping = Declarations.Of(type);

@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A text of at most so many characters that matches a pattern.</summary>
+/// <summary>Accepts a string with a maximum length and an optional pattern.</summary>
 internal sealed class TextRule(string expected, int maxLength, string? pattern = null) : ValueRule
 {
-    // The patterns here are anchored and without nested repetition; not backtracking keeps them linear all the same.
+    // The patterns are anchored and have no nested repetition, but NonBacktracking guarantees linear time regardless.
     private readonly Regex? _pattern = pattern is null
         ? null
         : new Regex(pattern, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Core.Documents;
 
-/// <summary>A day, or a moment; without an offset it is UTC.</summary>
+/// <summary>Accepts a date or timestamp. Values without an offset are UTC.</summary>
 internal sealed partial class TimestampRule : ValueRule
 {
     private const string Form =

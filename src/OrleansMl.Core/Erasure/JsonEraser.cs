@@ -46,7 +46,6 @@ public static class JsonEraser
 
     /// <summary>Redacts the strings of a JSON document, or else the plain text. Returns the same instance if nothing changes.</summary>
     /// <param name="values">The erased values.</param>
-    /// <param name="text">The document.</param>
     /// <param name="fields">Limits redaction to the contents of these fields, so that references stay valid. Null redacts all.</param>
     public static string Redact(
         ErasedValues values,

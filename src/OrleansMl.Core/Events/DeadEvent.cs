@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Events;
 
 /// <summary>A dead letter.</summary>
-/// <param name="Event">The event.</param>
-/// <param name="Tries">Failed tries.</param>
-/// <param name="Error">Why the last one failed.</param>
-/// <param name="DeadAt">When it was given up.</param>
-/// <param name="Retrying">It is to be tried again.</param>
+/// <param name="Tries">The number of failed attempts.</param>
+/// <param name="Error">The last attempt's error.</param>
+/// <param name="DeadAt">When the event was dead-lettered.</param>
+/// <param name="Retrying">Whether a retry is pending.</param>
 public sealed record DeadEvent(
     LoggedEvent Event,
     int Tries,

@@ -5,16 +5,16 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>What events, topics and groups keep to; every error names the thing, what was expected and what came.</summary>
+/// <summary>Validates events, topics and groups. Each error names the item and the expected and actual values.</summary>
 public static class EventChecks
 {
-    /// <summary>The most events of one call.</summary>
+    /// <summary>The maximum number of events per call.</summary>
     public const int MaxBatch = 1_000;
 
     private const int MaxDepth = 64;
 
     /// <summary>Checks a topic's or a group's name.</summary>
-    /// <exception cref="InvalidInputException">It is none.</exception>
+    /// <exception cref="InvalidInputException">The name is invalid.</exception>
     public static void Name(string name, string what)
     {
         try
@@ -27,7 +27,7 @@ public static class EventChecks
         }
     }
 
-    /// <summary>Checks how a topic is to keep events.</summary>
+    /// <summary>Validates a topic's name and settings.</summary>
     /// <exception cref="InvalidInputException">A value is out of its range.</exception>
     public static void Topic(string name, TopicSpec spec)
     {
@@ -37,7 +37,7 @@ public static class EventChecks
     }
 
     /// <summary>Checks events before they are appended.</summary>
-    /// <exception cref="InvalidInputException">One breaks a limit, or says that it is JSON and is not.</exception>
+    /// <exception cref="InvalidInputException">An event exceeds a limit or is wrongly marked as JSON.</exception>
     public static void Events(string topic, IReadOnlyList<EventMessage> events, int maxEventBytes)
     {
         ArgumentNullException.ThrowIfNull(events);
@@ -61,7 +61,7 @@ public static class EventChecks
         }
     }
 
-    /// <summary>Checks a group of outside consumers.</summary>
+    /// <summary>Validates a group of external consumers.</summary>
     /// <exception cref="InvalidInputException">A value is out of its range.</exception>
     public static void Group(string name, ConsumerGroupSpec spec)
     {
@@ -75,7 +75,7 @@ public static class EventChecks
     }
 
     /// <summary>Checks a subscription.</summary>
-    /// <exception cref="InvalidInputException">Something is missing, out of its range, or contradicts itself.</exception>
+    /// <exception cref="InvalidInputException">A value is missing, out of range or inconsistent.</exception>
     public static void Subscription(string topic, string name, SubscriptionSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
@@ -99,15 +99,15 @@ public static class EventChecks
             );
     }
 
-    /// <summary>What a subscription's group is.</summary>
+    /// <summary>Derives a subscription's consumer group settings.</summary>
     public static ConsumerGroupSpec GroupOf(SubscriptionSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
         return new() { Start = spec.Start, MaxTries = spec.MaxTries };
     }
 
-    /// <summary>Checks a short text.</summary>
-    /// <exception cref="InvalidInputException">It is too short or too long.</exception>
+    /// <summary>Validates a short string.</summary>
+    /// <exception cref="InvalidInputException">The string is too short or too long.</exception>
     public static void Text(string? text, int least, string what)
     {
         if (
@@ -141,7 +141,7 @@ public static class EventChecks
         }
     }
 
-    // A key of YAML without a value is a null, whatever its type says.
+    // A YAML key without a value deserializes to null, even for a non-nullable type.
     private static void NotNull(object? value, string key, string expected)
     {
         if (value is null)

@@ -2,18 +2,18 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>The effect of consumed events and the position behind them: one transaction, all or nothing.</summary>
-/// <param name="From">The position that the batch began at; null: wherever the group stands, unless past <paramref name="Next"/>.</param>
-/// <param name="Next">The position behind it.</param>
+/// <summary>The effects of a consumed batch and the new position, committed in one transaction.</summary>
+/// <param name="From">The batch's start position. Null accepts the group's current position unless it is past <paramref name="Next"/>.</param>
+/// <param name="Next">The position after the batch.</param>
 public sealed record EventCommit(long? From, long Next)
 {
-    /// <summary>The topic that <see cref="Outputs"/> go to; null without any.</summary>
+    /// <summary>The destination of <see cref="Outputs"/>, or null if there are none.</summary>
     public string? OutputTopic { get; init; }
 
-    /// <summary>Events that are the effect.</summary>
+    /// <summary>The events produced by the batch.</summary>
     public IReadOnlyList<EventMessage> Outputs { get; init; } = [];
 
-    /// <summary>Events that failed for good, of the batch or of those retried.</summary>
+    /// <summary>Permanently failed events, from the batch or from retried dead letters.</summary>
     public IReadOnlyList<FailedEvent> Dead { get; init; } = [];
 
     /// <summary>Positions of retried dead letters that are done.</summary>

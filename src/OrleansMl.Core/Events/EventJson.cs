@@ -8,8 +8,8 @@ namespace OrleansMl.Core.Events;
 /// <summary>Turns events into a model's input by a mapping.</summary>
 public static class EventJson
 {
-    /// <summary>The JSON that the mapping's path leads to.</summary>
-    /// <exception cref="InvalidInputException">The payload is no JSON, or the path leads nowhere.</exception>
+    /// <summary>Returns the JSON at the mapping's path.</summary>
+    /// <exception cref="InvalidInputException">The payload is not JSON, or the path does not exist.</exception>
     public static JsonElement Select(LoggedEvent e, EventMapping mapping)
     {
         ArgumentNullException.ThrowIfNull(e);
@@ -22,7 +22,7 @@ public static class EventJson
         return Follow(document.RootElement, mapping.Path, e).Clone();
     }
 
-    /// <summary>A body of <c>/predict</c> with one example an event.</summary>
+    /// <summary>Builds a <c>/predict</c> body with one instance per event.</summary>
     /// <exception cref="InvalidInputException">An event's payload doesn't fit the mapping.</exception>
     public static byte[] Instances(IReadOnlyList<LoggedEvent> events, EventMapping mapping)
     {
@@ -75,7 +75,7 @@ public static class EventJson
         return at;
     }
 
-    /// <summary>The id of an event's answer: the same for the same event of the same subscription, however often it is computed.</summary>
+    /// <summary>Returns the ID of an event's prediction, which is deterministic for a given event and subscription.</summary>
     public static string AnswerId(ConsumerGroupSnapshot group, string eventId)
     {
         ArgumentNullException.ThrowIfNull(group);

@@ -4,10 +4,10 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>Which partition an event belongs to, for ever.</summary>
+/// <summary>Maps events to partitions. The mapping must never change.</summary>
 public static class EventPartitions
 {
-    /// <summary>By its key, else by its id: so a repeated event meets its first.</summary>
+    /// <summary>Hashes the event's key, or else its ID, so that a duplicate lands in the same partition as the original.</summary>
     public static int Of(EventMessage message, int partitions)
     {
         ArgumentNullException.ThrowIfNull(message);

@@ -3,13 +3,10 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>An event's place in its topic; as text <c>PARTITION-POSITION</c>.</summary>
-/// <param name="Partition">The partition.</param>
-/// <param name="Position">The place there.</param>
+/// <summary>An event's position in its topic, formatted as <c>PARTITION-POSITION</c>.</summary>
 public readonly record struct EventPosition(int Partition, long Position)
 {
-    /// <summary>Reads the text.</summary>
-    /// <exception cref="InvalidInputException">It is none.</exception>
+    /// <exception cref="InvalidInputException">The text is not a valid position.</exception>
     public static EventPosition Parse(string text)
     {
         var parts = text?.Split('-') ?? [];

@@ -3,27 +3,26 @@ using System.Collections.Concurrent;
 namespace OrleansMl.Core.Events;
 
 /// <summary>
-/// Tells those who wait that a topic has something new. Take the signal first, then look: what comes in between is not missed. A
-/// signal may be lost with a connection to the database, so whoever waits also looks from time to time. Thread-safe.
+/// Notifies waiters of new events in a topic. Obtain the signal before reading, so that no event is missed in between. Signals can be lost with
+/// the database connection, so waiters must also poll. Thread-safe.
 /// </summary>
 public sealed class EventSignals
 {
-    /// <summary>In place of a topic: a group was made, changed, paused or moved.</summary>
+    /// <summary>A pseudo-topic signaled when a group is created, changed, paused or repositioned.</summary>
     public const string Groups = "$groups";
 
     private readonly ConcurrentDictionary<string, TaskCompletionSource> _waiting = new();
 
-    /// <summary>Ends with the topic's next signal.</summary>
+    /// <summary>Completes on the topic's next signal.</summary>
     public Task NextAsync(string topic) => _waiting.GetOrAdd(topic, static _ => Create()).Task;
 
-    /// <summary>Signals.</summary>
     public void Raise(string topic)
     {
         if (_waiting.TryRemove(topic, out var waiting))
             waiting.TrySetResult();
     }
 
-    /// <summary>Signals all, when some may have been lost.</summary>
+    /// <summary>Signals every topic, for use when signals may have been lost.</summary>
     public void RaiseAll()
     {
         foreach (var topic in _waiting.Keys)

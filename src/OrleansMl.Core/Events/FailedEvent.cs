@@ -1,7 +1,6 @@
 namespace OrleansMl.Core.Events;
 
-/// <summary>An event that failed for good.</summary>
-/// <param name="Event">The event.</param>
-/// <param name="Tries">Failed tries.</param>
-/// <param name="Error">Why the last one failed.</param>
+/// <summary>An event that failed permanently.</summary>
+/// <param name="Tries">The number of failed attempts.</param>
+/// <param name="Error">The last attempt's error.</param>
 public sealed record FailedEvent(LoggedEvent Event, int Tries, string Error);

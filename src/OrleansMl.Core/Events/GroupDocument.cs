@@ -2,10 +2,9 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>A consumer group as it is asked for.</summary>
-/// <param name="Kind">Who consumes for it.</param>
-/// <param name="Spec">How it is served.</param>
-/// <param name="Subscription">Subscriptions: what is done with the events.</param>
+/// <summary>The requested definition of a consumer group.</summary>
+/// <param name="Kind">The kind of consumer.</param>
+/// <param name="Subscription">For a subscription, how its events are processed.</param>
 public sealed record GroupDocument(
     GroupKind Kind,
     ConsumerGroupSpec Spec,

@@ -1,8 +1,6 @@
 namespace OrleansMl.Core.Events;
 
-/// <summary>A consumer group.</summary>
-/// <param name="Topic">What it consumes.</param>
-/// <param name="Name">Its name.</param>
+/// <summary>Identifies a consumer group.</summary>
 public readonly record struct GroupId(string Topic, string Name)
 {
     /// <inheritdoc/>

@@ -2,27 +2,26 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>Consumer groups: where each stands, who consumes for it, and what it could not consume. Thread-safe.</summary>
+/// <summary>Stores consumer groups with their positions, members and dead letters. Thread-safe.</summary>
 public interface IConsumerGroups
 {
-    /// <summary>Makes a group, or replaces how it is served; an existing one stays where it is.</summary>
-    /// <exception cref="Contracts.InvalidInputException">The name or the definition is wrong.</exception>
-    /// <exception cref="Contracts.NotFoundException">No such topic, or no topic for its answers.</exception>
-    /// <exception cref="Contracts.ConflictException">The name is taken by a group of another kind, or its answers would come back to it.</exception>
+    /// <summary>Creates a group or replaces its settings. An existing group keeps its position.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The name or definition is invalid.</exception>
+    /// <exception cref="Contracts.NotFoundException">The topic or the output topic does not exist.</exception>
+    /// <exception cref="Contracts.ConflictException">A group of another kind has this name, or the group's output would loop back to it.</exception>
     Task<ConsumerGroupSnapshot> PutAsync(
         GroupId group,
         GroupDocument definition,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Makes a group that consumes no topic but a source outside, of one partition, unless it is there.</summary>
+    /// <summary>Creates a single-partition group for an external source, if it does not exist.</summary>
     Task EnsureSourceAsync(GroupId source, CancellationToken cancellationToken);
 
-    /// <summary>A group.</summary>
     /// <exception cref="Contracts.NotFoundException">No such group.</exception>
     Task<ConsumerGroupSnapshot> GetAsync(GroupId group, CancellationToken cancellationToken);
 
-    /// <summary>The groups of a topic, or of all, by topic and name.</summary>
+    /// <summary>Lists the groups of one topic or all topics, ordered by topic and name.</summary>
     Task<IReadOnlyList<ConsumerGroupSnapshot>> ListAsync(
         string? topic,
         CancellationToken cancellationToken
@@ -31,7 +30,7 @@ public interface IConsumerGroups
     /// <summary>Deletes a group with its dead letters; nothing happens when there is none.</summary>
     Task DeleteAsync(GroupId group, CancellationToken cancellationToken);
 
-    /// <summary>Pauses a group, or lets it go on.</summary>
+    /// <summary>Pauses or resumes a group.</summary>
     /// <exception cref="Contracts.NotFoundException">No such group.</exception>
     Task<ConsumerGroupSnapshot> SetPausedAsync(
         GroupId group,
@@ -40,8 +39,8 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
-    /// <summary>Moves a group; whoever consumes for it now is refused from here on. Dead letters from the position on go, because their events come again.</summary>
-    /// <exception cref="Contracts.InvalidInputException">The text is no position of the topic.</exception>
+    /// <summary>Repositions a group and fences its current consumers. Removes dead letters at or after the position, since those events are redelivered.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The text is not a valid position in the topic.</exception>
     /// <exception cref="Contracts.NotFoundException">No such group.</exception>
     Task<ConsumerGroupSnapshot> SeekAsync(
         GroupId group,
@@ -50,8 +49,8 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
-    /// <summary>Renews a member's leases and takes or gives up partitions, so that all members have about as many. A paused group has none.</summary>
-    /// <returns>The member's leases now.</returns>
+    /// <summary>Renews a member's leases and acquires or releases partitions to balance the group. A paused group has no leases.</summary>
+    /// <returns>The member's current leases.</returns>
     /// <exception cref="Contracts.NotFoundException">No such group.</exception>
     Task<IReadOnlyList<PartitionLease>> AcquireAsync(
         GroupId group,
@@ -60,25 +59,25 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
-    /// <summary>Gives up all that a member has.</summary>
+    /// <summary>Releases all of a member's leases.</summary>
     Task LeaveAsync(GroupId group, string member, CancellationToken cancellationToken);
 
-    /// <summary>What a partition has for its owner; nothing is changed.</summary>
-    /// <exception cref="Contracts.StaleAttemptException">Another has the partition.</exception>
+    /// <summary>Reads a partition's pending events for its owner, without changing state.</summary>
+    /// <exception cref="Contracts.StaleAttemptException">Another member owns the partition.</exception>
     Task<PartitionBatch> FetchAsync(
         PartitionLease lease,
         int max,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Commits the effect of a batch and the position behind it, in one transaction. A repeated commit changes nothing.</summary>
-    /// <exception cref="Contracts.StaleAttemptException">Another has the partition, or the group was moved: nothing was changed.</exception>
-    /// <exception cref="Contracts.OverloadedException">The consumers of the output topic are too far behind; commit the same again later.</exception>
+    /// <summary>Commits a batch's effects and the new position in one transaction. Idempotent.</summary>
+    /// <exception cref="Contracts.StaleAttemptException">Another member owns the partition, or the group was repositioned. Nothing was changed.</exception>
+    /// <exception cref="Contracts.OverloadedException">The output topic's consumers are too far behind. Retry the same commit later.</exception>
     Task CommitAsync(PartitionLease lease, EventCommit commit, CancellationToken cancellationToken);
 
-    /// <summary>Notes a failed try of what is at the group's position, and counts it where the event may be at fault.</summary>
-    /// <returns>The failed tries.</returns>
-    /// <exception cref="Contracts.StaleAttemptException">Another has the partition, or the group stands elsewhere.</exception>
+    /// <summary>Records a failed attempt at the group's position, counting it only if the event may be at fault.</summary>
+    /// <returns>The number of failed attempts.</returns>
+    /// <exception cref="Contracts.StaleAttemptException">Another member owns the partition, or the group is at a different position.</exception>
     Task<int> FailAsync(
         PartitionLease lease,
         long position,
@@ -87,7 +86,7 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
-    /// <summary>Dead letters of a group, oldest first.</summary>
+    /// <summary>Lists a group's dead letters, oldest first.</summary>
     Task<IReadOnlyList<DeadEvent>> ListDeadAsync(
         GroupId group,
         int offset,
@@ -95,16 +94,16 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
-    /// <summary>Lets dead letters be tried again; none named means all.</summary>
-    /// <returns>How many.</returns>
+    /// <summary>Marks dead letters for retry. An empty list means all.</summary>
+    /// <returns>The number of dead letters marked.</returns>
     Task<long> RetryDeadAsync(
         GroupId group,
         IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Removes dead letters; none named means all.</summary>
-    /// <returns>How many.</returns>
+    /// <summary>Removes dead letters. An empty list means all.</summary>
+    /// <returns>The number of dead letters removed.</returns>
     Task<long> DiscardDeadAsync(
         GroupId group,
         IReadOnlyList<EventPosition> letters,

@@ -5,32 +5,28 @@ namespace OrleansMl.Core.Events;
 /// <summary>Topics and their events. Thread-safe.</summary>
 public interface IEventLog : IEventPublisher
 {
-    /// <summary>Makes a topic, or replaces how it keeps events.</summary>
+    /// <summary>Creates a topic or replaces its settings.</summary>
     /// <exception cref="Contracts.InvalidInputException">The name or the specification is wrong.</exception>
-    /// <exception cref="Contracts.ConflictException">The topic has another number of partitions.</exception>
+    /// <exception cref="Contracts.ConflictException">The topic exists with a different partition count.</exception>
     Task<TopicSnapshot> PutTopicAsync(
         string topic,
         TopicSpec spec,
         CancellationToken cancellationToken
     );
 
-    /// <summary>A topic.</summary>
     /// <exception cref="Contracts.NotFoundException">No such topic.</exception>
     Task<TopicSnapshot> GetTopicAsync(string topic, CancellationToken cancellationToken);
 
-    /// <summary>All topics, by name.</summary>
+    /// <summary>Lists all topics, ordered by name.</summary>
     Task<IReadOnlyList<TopicSnapshot>> ListTopicsAsync(CancellationToken cancellationToken);
 
     /// <summary>Deletes a topic and its events; nothing happens when there is none.</summary>
-    /// <exception cref="Contracts.ConflictException">It has groups, or a subscription's answers go to it.</exception>
+    /// <exception cref="Contracts.ConflictException">The topic has groups or is a subscription's output.</exception>
     Task DeleteTopicAsync(string topic, CancellationToken cancellationToken);
 
-    /// <summary>Events from a position on, each partition's in its order. Positions that are no longer kept are passed over.</summary>
-    /// <param name="topic">The topic.</param>
+    /// <summary>Reads events from a position, in order within each partition. Skips positions that are no longer retained.</summary>
     /// <param name="from">The next position of each partition.</param>
-    /// <param name="max">The most events.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The events, and where to go on.</returns>
+    /// <returns>The events and the position to continue from.</returns>
     /// <exception cref="Contracts.NotFoundException">No such topic.</exception>
     Task<(IReadOnlyList<LoggedEvent> Events, TopicPosition Next)> ReadAsync(
         string topic,
@@ -39,8 +35,8 @@ public interface IEventLog : IEventPublisher
         CancellationToken cancellationToken
     );
 
-    /// <summary>What <c>earliest</c>, <c>latest</c>, a time or positions mean in a topic now.</summary>
-    /// <exception cref="Contracts.InvalidInputException">The text is none of them.</exception>
+    /// <summary>Resolves <c>earliest</c>, <c>latest</c>, a timestamp or explicit positions against the topic's current state.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The text matches none of these forms.</exception>
     /// <exception cref="Contracts.NotFoundException">No such topic.</exception>
     Task<TopicPosition> ResolveAsync(
         string topic,
@@ -48,7 +44,7 @@ public interface IEventLog : IEventPublisher
         CancellationToken cancellationToken
     );
 
-    /// <summary>Removes what is kept no longer: events past their age or the topic's bytes that all groups have consumed, and ids past their window.</summary>
+    /// <summary>Removes events that exceed the age or size limit and that all groups have consumed, and IDs past their deduplication window.</summary>
     /// <returns>Events removed.</returns>
     Task<long> TrimAsync(CancellationToken cancellationToken);
 }

@@ -4,7 +4,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>The JSON forms of a model's calls and answers, as the HTTP API has them: what comes by other ways reads and writes the same. Implemented by the gateway. Thread-safe.</summary>
+/// <summary>
+/// Reads and writes inference requests and responses in the HTTP API's JSON formats, so that other transports share them. Implemented by the
+/// gateway. Thread-safe.
+/// </summary>
 public interface IPredictionJson
 {
     /// <summary>Reads a body of <c>/predict</c>, <c>{"instances":[…]}</c>.</summary>
@@ -15,7 +18,7 @@ public interface IPredictionJson
         int maxInstances
     );
 
-    /// <summary>Writes the answer of <c>/predict</c>.</summary>
+    /// <summary>Writes a <c>/predict</c> response.</summary>
     void WritePredictions(
         IBufferWriter<byte> target,
         InferenceResponse response,
@@ -26,6 +29,6 @@ public interface IPredictionJson
     /// <exception cref="Contracts.InvalidInputException">A tensor is wrong; the message names it.</exception>
     InferenceRequest ReadInference(ReadOnlyMemory<byte> utf8, ModelSignature signature);
 
-    /// <summary>Writes the protocol's answer, with all outputs.</summary>
+    /// <summary>Writes an Open Inference Protocol response with all outputs.</summary>
     void WriteInference(IBufferWriter<byte> target, InferenceResponse response);
 }

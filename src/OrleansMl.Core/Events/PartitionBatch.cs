@@ -1,10 +1,10 @@
 namespace OrleansMl.Core.Events;
 
-/// <summary>What a partition has for its consumer.</summary>
+/// <summary>A partition's pending work for its consumer.</summary>
 /// <param name="Position">The group's position.</param>
-/// <param name="Tries">Failed tries of what is at the position.</param>
-/// <param name="Events">Events from there on, in their order.</param>
-/// <param name="Retried">Dead letters of the partition that are to be tried again, oldest first.</param>
+/// <param name="Tries">The number of failed attempts at this position.</param>
+/// <param name="Events">The events from this position on, in order.</param>
+/// <param name="Retried">The partition's dead letters marked for retry, oldest first.</param>
 public sealed record PartitionBatch(
     long Position,
     int Tries,

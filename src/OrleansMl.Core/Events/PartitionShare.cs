@@ -1,12 +1,11 @@
 namespace OrleansMl.Core.Events;
 
-/// <summary>How the partitions of a group are shared by its members: evenly, and as far as possible as they are.</summary>
+/// <summary>Assigns a group's partitions evenly to its members, moving as few as possible.</summary>
 public static class PartitionShare
 {
-    /// <summary>What a member is to hold now: what it has, up to its share, and then what no living member has.</summary>
-    /// <param name="member">The member.</param>
-    /// <param name="members">All living members, it included.</param>
-    /// <param name="owners">By partition: the living owner; null: none.</param>
+    /// <summary>Returns the partitions that a member should hold: its current ones up to its quota, then unowned ones.</summary>
+    /// <param name="members">All live members, including this one.</param>
+    /// <param name="owners">Each partition's live owner, or null if it has none.</param>
     /// <returns>Partitions, ascending.</returns>
     public static IReadOnlyList<int> Of(
         string member,
@@ -16,7 +15,8 @@ public static class PartitionShare
     {
         ArgumentNullException.ThrowIfNull(members);
         ArgumentNullException.ThrowIfNull(owners);
-        // What can't be divided evenly stays with those who have most: else a lone partition would move to any newcomer of a lower name.
+        // The remainder stays with the members that own the most; otherwise a lone partition would move to any newcomer whose name sorts
+        // first.
         var sorted = members
             .OrderByDescending(each => owners.Count(owner => owner == each))
             .ThenBy(each => each, StringComparer.Ordinal)

@@ -3,11 +3,9 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Events;
 
-/// <summary>A place in a topic: the next position of each partition. Its text is the numbers with commas.</summary>
-/// <param name="Next">By partition.</param>
+/// <summary>The next position in each partition of a topic, formatted as comma-separated numbers.</summary>
 public sealed record TopicPosition(IReadOnlyList<long> Next)
 {
-    /// <summary>Reads the text; false when it is another.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out TopicPosition? position)
     {
         ArgumentNullException.ThrowIfNull(text);

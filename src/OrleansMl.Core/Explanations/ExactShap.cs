@@ -21,7 +21,6 @@ public static class ExactShap
     /// <param name="models">The candidates for the model's last layer.</param>
     /// <param name="problem">The rows. If they exceed a limit, only the first ones are explained.</param>
     /// <param name="maxSteps">Limits the cost; a step takes about 10 ns.</param>
-    /// <param name="cancellationToken">Stops the computation.</param>
     public static ShapValues? Compute(
         IReadOnlyList<SplitModel> models,
         ShapProblem problem,

@@ -1,26 +1,26 @@
 namespace OrleansMl.Core.Features;
 
-/// <summary>What a feature tells of a key's events.</summary>
+/// <summary>The aggregation that a feature applies to a key's events.</summary>
 public enum FeatureAggregation
 {
-    /// <summary>The value of the newest.</summary>
+    /// <summary>The newest event's value.</summary>
     Last,
 
-    /// <summary>How many have a value.</summary>
+    /// <summary>The number of events that have a value.</summary>
     Count,
 
-    /// <summary>Their sum, in the order in which they happened.</summary>
+    /// <summary>The sum, accumulated in event-time order.</summary>
     Sum,
 
-    /// <summary>Their mean.</summary>
+    /// <summary>The mean.</summary>
     Mean,
 
-    /// <summary>The least.</summary>
+    /// <summary>The minimum.</summary>
     Min,
 
-    /// <summary>The greatest.</summary>
+    /// <summary>The maximum.</summary>
     Max,
 
-    /// <summary>How many different values there are.</summary>
+    /// <summary>The number of distinct values.</summary>
     Distinct,
 }

@@ -6,9 +6,9 @@ using OrleansMl.Core.Features.Corrections;
 namespace OrleansMl.Core.Features;
 
 /// <summary>
-/// All events of one key, in the order in which they count: by their moment, then by when they were known, then as they stood. It is
-/// the same in a file and in memory: length, how many, the key, the order in which they became known, the events, their texts.
-/// A last section, written by <see cref="KeyRevisions"/>, is optional, so that files stay compatible with release 0.2.0 in both directions.
+/// All events of one key, ordered by event time, then availability time, then source order. The layout is the same on disk and in memory:
+/// length, count, key, availability index, events, strings. A last section, written by <see cref="KeyRevisions"/>, is optional, so that files
+/// stay compatible with release 0.2.0 in both directions.
 /// </summary>
 public readonly ref struct FeatureBlock
 {
@@ -23,9 +23,7 @@ public readonly ref struct FeatureBlock
     private readonly int _events;
     private readonly int _corrections;
 
-    /// <summary>Looks at a block.</summary>
-    /// <param name="bytes">It, and whatever follows.</param>
-    /// <param name="layout">Its events'.</param>
+    /// <param name="bytes">The block, possibly followed by other data.</param>
     public FeatureBlock(ReadOnlySpan<byte> bytes, FeatureLayout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
@@ -39,13 +37,13 @@ public readonly ref struct FeatureBlock
         _corrections = BinaryPrimitives.ReadInt32LittleEndian(bytes[CorrectionsOffsetAt..]);
     }
 
-    /// <summary>How many events.</summary>
+    /// <summary>The number of events.</summary>
     public int Count { get; }
 
-    /// <summary>Whose they are, UTF-8.</summary>
+    /// <summary>The entity key in UTF-8.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>A block's length, which its first bytes tell.</summary>
+    /// <summary>Reads a block's length from its header.</summary>
     public static int LengthOf(ReadOnlySpan<byte> bytes) =>
         BinaryPrimitives.ReadInt32LittleEndian(bytes);
 
@@ -73,7 +71,7 @@ public readonly ref struct FeatureBlock
             );
     }
 
-    /// <summary>How many events had happened by a moment, whether known or not: those before this number.</summary>
+    /// <summary>Counts the events that had occurred by a timestamp, whether or not they were available. The count is also their exclusive end index.</summary>
     public int HappenedBy(long at)
     {
         var (low, high) = (0, Count);
@@ -88,10 +86,10 @@ public readonly ref struct FeatureBlock
         return low;
     }
 
-    /// <summary>An event's moment.</summary>
+    /// <summary>Returns the event time.</summary>
     public long TimeOf(int index) => BinaryPrimitives.ReadInt64LittleEndian(Event(index));
 
-    /// <summary>From when an event was known.</summary>
+    /// <summary>Returns the time at which an event became available.</summary>
     public long KnownOf(int index) =>
         _layout.HasKnown
             ? BinaryPrimitives.ReadInt64LittleEndian(Event(index)[sizeof(long)..])
@@ -127,13 +125,13 @@ public readonly ref struct FeatureBlock
     public bool IsMissing(int index, int value) =>
         (Event(index)[_layout.MissingAt + (value / 8)] >> (value % 8) & 1) != 0;
 
-    /// <summary>A value that is no text: its bits.</summary>
+    /// <summary>Returns the raw bits of a non-string value.</summary>
     public long BitsOf(int index, int value) =>
         BinaryPrimitives.ReadInt64LittleEndian(
             Event(index)[(_layout.ValuesAt + (value * sizeof(long)))..]
         );
 
-    /// <summary>A text, UTF-8.</summary>
+    /// <summary>Returns a string value as UTF-8.</summary>
     public ReadOnlySpan<byte> TextOf(int index, int value)
     {
         var place = Event(index)[(_layout.ValuesAt + (value * sizeof(long)))..];
@@ -143,7 +141,7 @@ public readonly ref struct FeatureBlock
         );
     }
 
-    /// <summary>An event as <see cref="FeatureEventWriter"/> wrote it.</summary>
+    /// <summary>Copies an event in the format that <see cref="FeatureEventWriter"/> produces.</summary>
     internal void CopyEvent(int index, IBufferWriter<byte> target)
     {
         var place = Event(index);

@@ -4,18 +4,18 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Finds columns, and says what is wrong with them.</summary>
+/// <summary>Looks up and validates a feature view's source columns.</summary>
 public static class FeatureColumns
 {
-    /// <summary>Of a topic's events: when they were published.</summary>
+    /// <summary>The column that holds a topic event's publication time.</summary>
     public const string Published = "published_at";
 
-    /// <summary>Whether values of a kind can be missing, which those of a key that nobody saw are.</summary>
+    /// <summary>Checks whether a kind can represent missing values, as unseen keys require.</summary>
     public static bool Holds(ColumnKind kind) =>
         kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 
-    /// <summary>A column with moments.</summary>
-    /// <exception cref="InvalidInputException">There is none of this name, or it holds something else.</exception>
+    /// <summary>Finds a timestamp column.</summary>
+    /// <exception cref="InvalidInputException">The column does not exist or has another kind.</exception>
     public static DatasetColumn Date(
         string table,
         IReadOnlyList<DatasetColumn> schema,
@@ -29,8 +29,8 @@ public static class FeatureColumns
             ),
         };
 
-    /// <summary>A column by which rows are found.</summary>
-    /// <exception cref="InvalidInputException">There is none of this name, or it holds what nobody is found by.</exception>
+    /// <summary>Finds an entity key column.</summary>
+    /// <exception cref="InvalidInputException">The column does not exist or its kind cannot be a key.</exception>
     public static DatasetColumn Key(
         string table,
         IReadOnlyList<DatasetColumn> schema,
@@ -49,15 +49,14 @@ public static class FeatureColumns
             var key => key,
         };
 
-    /// <summary>A column.</summary>
-    /// <exception cref="InvalidInputException">There is none of this name.</exception>
+    /// <exception cref="InvalidInputException">The column does not exist.</exception>
     public static DatasetColumn Find(
         string table,
         IReadOnlyList<DatasetColumn> schema,
         string name
     ) => schema.FirstOrDefault(column => column.Name == name) ?? throw Missing(table, schema, name);
 
-    /// <summary>The error for a column that isn't there.</summary>
+    /// <summary>Creates the exception for a missing column.</summary>
     public static InvalidInputException Missing(
         string table,
         IReadOnlyList<DatasetColumn> schema,
@@ -89,7 +88,7 @@ public static class FeatureColumns
         );
     }
 
-    /// <summary>What a kind is, for people.</summary>
+    /// <summary>Describes a column kind for messages.</summary>
     public static string Describe(ColumnKind kind) =>
         kind switch
         {

@@ -3,15 +3,15 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>A feature of a view, as people write it.</summary>
+/// <summary>A feature's definition in a feature view document.</summary>
 public sealed record FeatureDocument
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The feature's name.</summary>
     [Key("The feature's name.")]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public required string Name { get; init; }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The source column or SQL expression.</summary>
     [Key(
         "A column, or a SQL expression over the row's columns.",
         Unset = "the column with the feature's name"

@@ -7,16 +7,15 @@ using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Writes rows as events of a <see cref="FeatureLayout"/>, texts behind. Not thread-safe.</summary>
+/// <summary>Serializes rows as events in a <see cref="FeatureLayout"/>, with strings at the end. Not thread-safe.</summary>
 public sealed class FeatureEventWriter(FeatureLayout layout)
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(layout.EventSize);
 
-    /// <summary>A row's event, until the next one is written.</summary>
-    /// <param name="time">When it happened.</param>
-    /// <param name="known">From when it was known.</param>
-    /// <param name="values">Its values, in the layout's order.</param>
-    /// <param name="row">The row.</param>
+    /// <summary>Serializes a row. The result is valid until the next call.</summary>
+    /// <param name="time">The event time.</param>
+    /// <param name="known">The availability time.</param>
+    /// <param name="values">The value columns, in layout order.</param>
     public ReadOnlySpan<byte> Write(
         long time,
         long known,
@@ -84,7 +83,7 @@ public sealed class FeatureEventWriter(FeatureLayout layout)
         return target[..(length + layout.RevisionSize)];
     }
 
-    // Null: missing, or a text.
+    // Returns null for a missing value or a string.
     private static long? Bits(ColumnKind kind, ColumnBatch values, int row) =>
         kind switch
         {

@@ -7,11 +7,10 @@ using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Gathers events in any order, and makes a <see cref="FeatureBlock"/> of each key's. Not thread-safe.</summary>
-/// <param name="layout">The events'.</param>
+/// <summary>Collects events in any order and builds one <see cref="FeatureBlock"/> per key. Not thread-safe.</summary>
 /// <param name="byContent">
-/// Which of two events counts that happened and were known at the same moments: the one with the greater bytes, where events have no order
-/// of their own; else the one that was added last. Such events come from a topic, so their blocks keep what later corrections need.
+/// The tie-break for equal event and availability times. If true, the event with the greater bytes wins; otherwise the last one added. True is
+/// for topic events, which have no inherent order and whose blocks keep what later corrections need.
 /// </param>
 public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
 {
@@ -30,10 +29,10 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     /// <summary>See <see cref="FeatureFileMetadata.SameTime"/>.</summary>
     public long SameTime => _revisions.SameTime;
 
-    /// <summary>A key's hash, the same everywhere and for ever.</summary>
+    /// <summary>Hashes a key. The result must be stable across machines and releases.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> key) => XxHash3.HashToUInt64(key);
 
-    /// <summary>Bytes of an event's record.</summary>
+    /// <summary>Returns the size of an event record in bytes.</summary>
     public static int RecordSize(int keyLength, int eventLength) =>
         RecordHeader + keyLength + eventLength;
 
@@ -55,7 +54,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         content.CopyTo(target[(RecordHeader + key.Length)..]);
     }
 
-    /// <summary>Adds records that stand one after the other. They must not change.</summary>
+    /// <summary>Adds contiguous records. The memory must not change afterwards.</summary>
     public void AddRecords(ReadOnlyMemory<byte> records)
     {
         var bytes = records.Span;
@@ -124,8 +123,8 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
     }
 
     /// <summary>Writes a block for each key, in the order of their hashes.</summary>
-    /// <param name="target">Takes the blocks, each at a multiple of 8.</param>
-    /// <param name="index">Told each key's hash and where in the target its block begins.</param>
+    /// <param name="target">Receives the blocks, aligned to 8 bytes.</param>
+    /// <param name="index">Receives each key's hash and its block's offset in the target.</param>
     /// <exception cref="InvalidInputException">A key has too many events.</exception>
     public void Write(ArrayBufferWriter<byte> target, Action<ulong, int> index)
     {
@@ -140,7 +139,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
                 end++;
             var group = entries[start..end];
             start = end;
-            // Two keys of one hash: a case that nobody lives to see, and that must not mix them all the same.
+            // A hash collision is extremely unlikely, but it must not mix two keys' events.
             while (group.Length > 0)
             {
                 var key = KeyOf(group[0]);
@@ -181,7 +180,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         return entries[..kept];
     }
 
-    /// <summary>Puts a key's entries first, all in their order.</summary>
+    /// <summary>Stably partitions the entries so that the given key's come first.</summary>
     private int Part(Span<Entry> group, ReadOnlySpan<byte> key)
     {
         List<Entry> own = [];
@@ -239,7 +238,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         target.Advance(block.Length);
     }
 
-    /// <summary>From which moment on each event could count, in order, and which counts best from then on: the last of the events in their order.</summary>
+    /// <summary>Writes the availability index: the sorted times from which each event is usable, each with the latest event usable by then.</summary>
     private static void WriteKnown(Span<byte> target, ReadOnlySpan<Entry> entries)
     {
         var since = new long[entries.Length];
@@ -259,7 +258,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         }
     }
 
-    /// <summary>Texts are found from the block's beginning.</summary>
+    /// <summary>Rebases string offsets to the start of the block.</summary>
     private void Move(Span<byte> place, int by)
     {
         for (var i = 0; i < layout.Kinds.Count; i++)

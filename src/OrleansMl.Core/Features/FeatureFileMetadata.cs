@@ -2,22 +2,19 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>What a feature file says of itself.</summary>
 public sealed record FeatureFileMetadata
 {
-    /// <summary>What each value of its events is.</summary>
+    /// <summary>The kind of each event value.</summary>
     public required IReadOnlyList<ColumnKind> Kinds { get; init; }
 
-    /// <summary>Whether its events have a moment from which they were known.</summary>
+    /// <summary>Whether events have an availability time.</summary>
     public bool HasKnown { get; init; }
 
-    /// <summary>Keys.</summary>
     public long Keys { get; init; }
 
-    /// <summary>Events.</summary>
     public long Events { get; init; }
 
-    /// <summary>The newest event's moment; null: there is none.</summary>
+    /// <summary>The latest event time, or null if there are no events.</summary>
     public long? Newest { get; init; }
 
     /// <summary>Events that a correction replaces; null: none.</summary>

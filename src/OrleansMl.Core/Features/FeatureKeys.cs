@@ -5,19 +5,16 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Spells keys, so that the number 7 of one table and the text '7' of another are the same. Not thread-safe.</summary>
-/// <param name="columns">Those that make up the key.</param>
+/// <summary>Encodes entity keys canonically, so that the number 7 in one table matches the string '7' in another. Not thread-safe.</summary>
 public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
 {
-    // Between the parts of a key; no text that people write has it.
+    // Separates the parts of a composite key; it does not occur in ordinary text.
     private const byte Separator = 0x1f;
 
     private byte[] _bytes = new byte[64];
     private int _length;
 
-    /// <summary>The key of a row, UTF-8, until the next one is read; empty: a part is missing.</summary>
-    /// <param name="values">The columns' values.</param>
-    /// <param name="row">The row.</param>
+    /// <summary>Returns a row's key as UTF-8, valid until the next call. Empty if any part is missing.</summary>
     public ReadOnlySpan<byte> Of(IReadOnlyList<ColumnBatch> values, int row)
     {
         ArgumentNullException.ThrowIfNull(values);
@@ -49,7 +46,7 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
         return _bytes.AsSpan(0, _length);
     }
 
-    /// <summary>The same of parts that are spelt already; empty: one is missing.</summary>
+    /// <summary>Encodes a key from already formatted parts. Empty if any part is missing.</summary>
     public ReadOnlySpan<byte> Of(IReadOnlyList<string?> parts)
     {
         ArgumentNullException.ThrowIfNull(parts);

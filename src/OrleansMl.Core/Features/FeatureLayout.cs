@@ -4,14 +4,12 @@ using OrleansMl.Core.Features.Corrections;
 namespace OrleansMl.Core.Features;
 
 /// <summary>
-/// How an event of a view lies in memory and in files: its moment, from when it was known, which values are missing, then each value in
-/// 8 bytes. A text's are its place behind the event and its length. Immutable.
+/// The binary layout of an event in memory and on disk: event time, availability time, missing-value mask, then 8 bytes per value. A string's
+/// slot holds the offset and length of its bytes, which follow the event. Immutable.
 /// </summary>
 public sealed class FeatureLayout
 {
-    /// <summary>The layout of events with these values.</summary>
-    /// <param name="kinds">What each value is.</param>
-    /// <param name="hasKnown">Whether events have a moment from which they were known; else that was at once.</param>
+    /// <param name="hasKnown">Whether events have an availability time. Otherwise they are available immediately.</param>
     public FeatureLayout(IReadOnlyList<ColumnKind> kinds, bool hasKnown)
     {
         ArgumentNullException.ThrowIfNull(kinds);
@@ -21,16 +19,16 @@ public sealed class FeatureLayout
         EventSize = ValuesAt + (kinds.Count * sizeof(long));
     }
 
-    /// <summary>What each value is.</summary>
+    /// <summary>The kind of each event value.</summary>
     public IReadOnlyList<ColumnKind> Kinds { get; }
 
-    /// <summary>Whether events have a moment from which they were known.</summary>
+    /// <summary>Whether events have an availability time.</summary>
     public bool HasKnown { get; }
 
     /// <summary>How the writer resolves corrections. Readers do not need it: a block stores the result.</summary>
     public CorrectionRule Corrections { get; init; }
 
-    /// <summary>Bytes of an event without its texts.</summary>
+    /// <summary>An event's size in bytes, excluding its strings.</summary>
     public int EventSize { get; }
 
     /// <summary>Bytes of the <see cref="EventRevision"/> that follows an event's texts until the event is put into a block.</summary>

@@ -4,7 +4,6 @@ using OrleansMl.Core.Features.Windows;
 namespace OrleansMl.Core.Features;
 
 /// <summary>Computes a view's features at a point in time from one key's events, for training sets and online reads alike. Immutable.</summary>
-/// <param name="features">The features.</param>
 /// <param name="validFor">The time to live after a key's newest event, in microseconds; null: unlimited.</param>
 public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? validFor)
 {
@@ -14,16 +13,14 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     private readonly PlannedFeature[] _features = [.. features];
     private readonly long _leastGap = features.Min(feature => feature.Gap);
 
-    /// <summary>The features.</summary>
     public IReadOnlyList<PlannedFeature> Features => _features;
 
     /// <summary>Whether the view is a static lookup table: its events have the time 0, and every read sees all of them.</summary>
     public bool IsStatic { get; init; }
 
-    /// <summary>Reads features.</summary>
     /// <param name="events">The key's events.</param>
     /// <param name="moment">The point in time.</param>
-    /// <param name="asked">Places among <see cref="Features"/>.</param>
+    /// <param name="asked">Indices into <see cref="Features"/>.</param>
     /// <param name="sink">Receives each requested feature once.</param>
     /// <param name="timelines">Speeds up many reads of the same key; null: each window is scanned.</param>
     /// <returns>Whether the key had a valid event, and the time of the newest.</returns>

@@ -4,7 +4,7 @@ using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Rows of a view's table as events by key. Not thread-safe.</summary>
+/// <summary>Converts rows of a view's source table to keyed events. Not thread-safe.</summary>
 public sealed class FeatureRows : IDisposable
 {
     private readonly FeatureViewPlan _plan;
@@ -19,7 +19,6 @@ public sealed class FeatureRows : IDisposable
     private readonly int _where = -1;
     private readonly IRowProgram? _program;
 
-    /// <summary>Prepares for a view.</summary>
     /// <exception cref="Contracts.InvalidInputException">An expression is wrong.</exception>
     public FeatureRows(FeatureViewPlan plan, IRowExpressions sql)
     {
@@ -53,7 +52,7 @@ public sealed class FeatureRows : IDisposable
             _program = sql.Prepare(plan.Columns, expressions);
     }
 
-    /// <summary>Takes an event with its key; both are gone when it returns.</summary>
+    /// <summary>Receives a key and its event. Both spans are valid only during the call.</summary>
     public delegate void Taker(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
 
     /// <summary>The rows so far that could not become events.</summary>
@@ -62,10 +61,8 @@ public sealed class FeatureRows : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _program?.Dispose();
 
-    /// <summary>Hands over the rows as events.</summary>
+    /// <summary>Passes each row to the callback as an event.</summary>
     /// <param name="columns">The values of <see cref="FeatureViewPlan.Columns"/>.</param>
-    /// <param name="rows">How many.</param>
-    /// <param name="take">Takes each.</param>
     public void Read(IReadOnlyList<ColumnBatch> columns, int rows, Taker take)
     {
         ArgumentNullException.ThrowIfNull(columns);

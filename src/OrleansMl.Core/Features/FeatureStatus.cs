@@ -1,14 +1,13 @@
 namespace OrleansMl.Core.Features;
 
-/// <summary>Whether a view knew anything of a key at a moment.</summary>
+/// <summary>Whether a view had data for a key at a point in time.</summary>
 public enum FeatureStatus
 {
-    /// <summary>It did.</summary>
     Known,
 
-    /// <summary>Nothing had happened yet, or it was not known.</summary>
+    /// <summary>No event had occurred or become available yet.</summary>
     Unseen,
 
-    /// <summary>What it knew was too old.</summary>
+    /// <summary>The available data had expired.</summary>
     Outdated,
 }

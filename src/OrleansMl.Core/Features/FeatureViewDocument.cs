@@ -10,7 +10,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>A feature view as people write it: whose values, where they come from, and from when on they were known.</summary>
+/// <summary>A feature view's definition: its entity keys, its source and when its values become available.</summary>
 public sealed record FeatureViewDocument : IUsesResources
 {
     private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
@@ -26,7 +26,7 @@ public sealed record FeatureViewDocument : IUsesResources
         "corrections",
     ];
 
-    /// <summary>What it is.</summary>
+    /// <summary>A description of the view.</summary>
     [Key(
         "A description of the view. Searching for feature views also matches this text.",
         Unset = "none"
@@ -34,12 +34,12 @@ public sealed record FeatureViewDocument : IUsesResources
     [Text("a string of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 
-    /// <summary>Whom to ask.</summary>
+    /// <summary>The contact for the view.</summary>
     [Key("The view's owner.", Unset = "the user who first saved it")]
     [Text("a string of 1 to 200 characters", 200)]
     public string Owner { get; init; } = "";
 
-    /// <summary>The table.</summary>
+    /// <summary>The source dataset.</summary>
     [Key(
         "The source dataset. Each row holds an event or the feature values of one entity.",
         Unset = "the source is set by 'topic', 'view' or 'model'"
@@ -47,7 +47,7 @@ public sealed record FeatureViewDocument : IUsesResources
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public DatasetReference? Dataset { get; init; }
 
-    /// <summary>The events.</summary>
+    /// <summary>The source topic.</summary>
     [Key(
         "The source topic. Each event is a JSON object with the same columns as the view's dataset. If that dataset does not exist, it is created from the events.",
         Unset = "none"
@@ -55,7 +55,7 @@ public sealed record FeatureViewDocument : IUsesResources
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public string? Topic { get; init; }
 
-    /// <summary>Another view.</summary>
+    /// <summary>The source feature view.</summary>
     [Key(
         "Another feature view to use as the source. Features are computed on demand from the source view's features.",
         Unset = "none"
@@ -67,12 +67,12 @@ public sealed record FeatureViewDocument : IUsesResources
     )]
     public string? View { get; init; }
 
-    /// <summary>A model.</summary>
+    /// <summary>The source model.</summary>
     [Key("A model whose predictions are used as features.", Unset = "none")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Model { get; init; }
 
-    /// <summary>Whose values they are.</summary>
+    /// <summary>The entity key columns.</summary>
     [Key("The entity key columns.", Unset = "the keys of the source view or model")]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -129,12 +129,12 @@ public sealed record FeatureViewDocument : IUsesResources
     [Form(typeof(DurationRule))]
     public TimeSpan? Gap { get; init; }
 
-    /// <summary>Which rows count.</summary>
+    /// <summary>The row filter.</summary>
     [Key("A SQL condition; rows that don't meet it are excluded.", Unset = "all rows count")]
     [Text("a SQL condition", 2_000)]
     public string? Where { get; init; }
 
-    /// <summary>The values.</summary>
+    /// <summary>The features that the view provides.</summary>
     [Key(
         "The features that the view provides.",
         Unset = "every column except key and time columns"
@@ -142,12 +142,12 @@ public sealed record FeatureViewDocument : IUsesResources
     [Form(typeof(ShortListRule), typeof(FeatureDocument), 1, 1_000)]
     public IReadOnlyList<FeatureDocument> Features { get; init; } = [];
 
-    /// <summary>When nothing new is a reason to look.</summary>
+    /// <summary>How long the view may go without new data before it is stale.</summary>
     [Key("How long the view can go without new data before it is stale.", Unset = "never stale")]
     [Form(typeof(DurationRule))]
     public TimeSpan? StaleAfter { get; init; }
 
-    /// <summary>Where the values come from, for people.</summary>
+    /// <summary>A human-readable description of the source.</summary>
     public string Source =>
         Topic is not null ? $"topic {Topic}"
         : View is not null ? $"view {View}"
@@ -162,7 +162,7 @@ public sealed record FeatureViewDocument : IUsesResources
     [JsonIgnore]
     public bool IsNewerThan020 { get; private init; }
 
-    /// <summary>What decides about the values, as text: two documents with the same give the same values.</summary>
+    /// <summary>The serialized settings that affect feature values. Documents with the same string produce the same values.</summary>
     [JsonIgnore]
     public string Meaning =>
         JsonSerializer.Serialize(
@@ -175,7 +175,7 @@ public sealed record FeatureViewDocument : IUsesResources
             ContractsJson.Options
         );
 
-    /// <summary>Reads a document; false with every error when something is wrong.</summary>
+    /// <summary>Parses a document, or returns false with all errors.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out FeatureViewDocument? document,
@@ -196,8 +196,8 @@ public sealed record FeatureViewDocument : IUsesResources
             out errors
         );
 
-    /// <summary>Reads a document that was checked before.</summary>
-    /// <exception cref="InvalidInputException">It is wrong.</exception>
+    /// <summary>Parses a previously validated document.</summary>
+    /// <exception cref="InvalidInputException">The document is invalid.</exception>
     public static FeatureViewDocument Parse(string text) =>
         TryParse(text, out var document, out var errors)
             ? document

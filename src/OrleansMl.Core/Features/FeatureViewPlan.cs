@@ -5,16 +5,15 @@ using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>A view that met the table that its values come from: what is read of it, what is kept of a row, and what is told of that.</summary>
+/// <summary>A feature view bound to its source schema: the columns to read, the values to store and the features computed from them.</summary>
 public sealed record FeatureViewPlan
 {
-    /// <summary>Whose values they are.</summary>
     public required IReadOnlyList<DatasetColumn> Keys { get; init; }
 
     /// <summary>The event time; null: the view is a static lookup table.</summary>
     public required DatasetColumn? Time { get; init; }
 
-    /// <summary>From when they were known; null: at once.</summary>
+    /// <summary>The availability-time column, or null if rows are available immediately.</summary>
     public DatasetColumn? Known { get; init; }
 
     /// <summary>Whether <c>available_at</c> names the event time column, so that late events cannot be recognized.</summary>
@@ -26,26 +25,25 @@ public sealed record FeatureViewPlan
     /// <summary>How corrections are recognized.</summary>
     public required EventIdentity Identity { get; init; }
 
-    /// <summary>The table's columns that are needed, each once; those above among them.</summary>
+    /// <summary>The distinct source columns required, including the key and time columns.</summary>
     public required IReadOnlyList<DatasetColumn> Columns { get; init; }
 
-    /// <summary>What is kept of a row: a column, or an expression.</summary>
+    /// <summary>The columns or expressions stored per row.</summary>
     public required IReadOnlyList<RowExpression> Values { get; init; }
 
-    /// <summary>Which rows count; null: all.</summary>
+    /// <summary>The row filter, or null for all rows.</summary>
     public RowExpression? Where { get; init; }
 
-    /// <summary>What is told of the rows.</summary>
+    /// <summary>Computes the features from the stored events.</summary>
     public required FeatureReader Reader { get; init; }
 
-    /// <summary>How a row is kept.</summary>
     public FeatureLayout Layout =>
         new([.. Values.Select(value => value.Kind)], Known is not null)
         {
             Corrections = Identity.Rule,
         };
 
-    /// <summary>Whether a value is a column as it stands.</summary>
+    /// <summary>Checks whether a value is an unmodified column.</summary>
     public bool IsColumn(RowExpression value) =>
         Columns.Any(column => column.Name == value.Sql && column.Kind == value.Kind);
 
@@ -57,10 +55,8 @@ public sealed record FeatureViewPlan
         );
 
     /// <summary>Plans a view over a table.</summary>
-    /// <param name="view">The view.</param>
     /// <param name="table">The table's name, for errors.</param>
-    /// <param name="schema">Its columns.</param>
-    /// <exception cref="InvalidInputException">A column is lacking, or can't be what it is asked to be.</exception>
+    /// <exception cref="InvalidInputException">A column is missing or unsuitable for its role.</exception>
     public static FeatureViewPlan Of(
         FeatureViewDocument view,
         string table,
@@ -106,7 +102,7 @@ public sealed record FeatureViewPlan
         List<PlannedFeature> planned = [];
         foreach (var feature in features)
         {
-            // How many rows there are needs no column.
+            // A row count needs no column.
             var counts = feature.Take is FeatureAggregation.Count && feature.Value == feature.Name;
             var value =
                 counts && !schema.Any(column => column.Name == feature.Name)
@@ -149,7 +145,7 @@ public sealed record FeatureViewPlan
                 && (view.Topic is null || view.Known != FeatureColumns.Published),
             HasTopic = view.Topic is not null,
             Identity = identity,
-            // An expression may name any column that rows of SQL have.
+            // An expression may reference any column that is exposed to SQL.
             Columns =
             [
                 .. schema.Where(column =>
@@ -179,7 +175,7 @@ public sealed record FeatureViewPlan
     )
     {
         if (schema.FirstOrDefault(column => column.Name == feature.Value) is not { } column)
-            // A single word that is no column is a mistake that SQL would call a missing column, too, but without the nearest one.
+            // SQL would also reject an unknown bare name, but without suggesting the nearest column.
             return feature.Value.All(c => char.IsLetterOrDigit(c) || c == '_')
                 ? throw FeatureColumns.Missing(table, schema, feature.Value)
                 : new RowExpression(feature.Name, feature.Value, FeatureTypes.KindOf(feature));

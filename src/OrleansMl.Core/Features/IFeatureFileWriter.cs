@@ -1,17 +1,15 @@
 namespace OrleansMl.Core.Features;
 
-/// <summary>Puts events in order, however many: what memory doesn't hold waits on disk. Its files go when it is disposed. Not thread-safe.</summary>
+/// <summary>Sorts any number of events, spilling to disk as needed. Deletes its files on disposal. Not thread-safe.</summary>
 public interface IFeatureFileWriter : IDisposable
 {
-    /// <summary>Adds an event.</summary>
-    /// <param name="key">Whose it is.</param>
-    /// <param name="content">As <see cref="FeatureEventWriter"/> wrote it.</param>
+    /// <param name="content">The event as serialized by <see cref="FeatureEventWriter"/>.</param>
     void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
 
-    /// <summary>Where the file is once it is written.</summary>
+    /// <summary>The output file's path.</summary>
     string FilePath { get; }
 
-    /// <summary>What the file says of itself; null: it is not written yet.</summary>
+    /// <summary>The file's metadata, or null until it is written.</summary>
     FeatureFileMetadata? Facts { get; }
 
     /// <summary>Writes the file, once.</summary>

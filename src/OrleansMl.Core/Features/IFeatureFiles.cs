@@ -1,15 +1,13 @@
 namespace OrleansMl.Core.Features;
 
-/// <summary>Files of features. Implemented by OrleansMl.Data.</summary>
+/// <summary>Creates and opens feature files. Implemented by OrleansMl.Data.</summary>
 public interface IFeatureFiles
 {
-    /// <summary>Begins one.</summary>
-    /// <param name="layout">Its events'.</param>
-    /// <param name="events">How many there will be, about.</param>
+    /// <param name="events">The estimated number of events.</param>
     /// <param name="byContent">See <see cref="FeatureEvents"/>.</param>
     IFeatureFileWriter Create(FeatureLayout layout, long events, bool byContent);
 
-    /// <summary>Opens one; it is let go of when nobody refers to it any more. The file may be deleted meanwhile.</summary>
-    /// <exception cref="InvalidDataException">It is none.</exception>
+    /// <summary>Opens a feature file, which is released once unreferenced. The file may be deleted while open.</summary>
+    /// <exception cref="InvalidDataException">The file is not a feature file.</exception>
     IFeatureFile Open(string path);
 }

@@ -2,10 +2,10 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Features;
 
-/// <summary>Expressions that are ready to run. Not thread-safe.</summary>
+/// <summary>Compiled row expressions. Not thread-safe.</summary>
 public interface IRowProgram : IDisposable
 {
-    /// <summary>What the expressions give for some rows, a column each.</summary>
-    /// <exception cref="Contracts.InvalidInputException">One gave something else than its kind.</exception>
+    /// <summary>Evaluates the expressions on a batch, returning one column per expression.</summary>
+    /// <exception cref="Contracts.InvalidInputException">A result does not match its expression's kind.</exception>
     IReadOnlyList<ColumnBatch> Run(IReadOnlyList<ColumnBatch> columns, int rows);
 }

@@ -1,8 +1,6 @@
 namespace OrleansMl.Core.Federated;
 
 /// <summary>A request to reserve a round's privacy cost from the budgets of its devices.</summary>
-/// <param name="Job">The job.</param>
-/// <param name="Round">The round.</param>
 /// <param name="Devices">The numbers of the sampled devices.</param>
 /// <param name="Rho">The cost per device, as ρ.</param>
 /// <param name="MaxSpentRho">The most that a device may have spent or reserved before.</param>

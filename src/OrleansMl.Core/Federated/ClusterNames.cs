@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>Where the models of a job are registered.</summary>
+/// <summary>The names under which a job's models are registered.</summary>
 public static class ClusterNames
 {
-    /// <summary>The models' names: that of <see cref="FederatedModel.RegisterAs"/>, or, where there are several, one of each with <c>-cluster-0</c> and so on behind it.</summary>
+    /// <summary>Returns <see cref="FederatedModel.RegisterAs"/>, suffixed with <c>-cluster-0</c> and so on if the job has several models.</summary>
     public static IReadOnlyList<string> Of(FederatedModel model)
     {
         ArgumentNullException.ThrowIfNull(model);
@@ -19,7 +19,7 @@ public static class ClusterNames
             ];
     }
 
-    /// <summary>What a round tells of a model: the share of its examples that came from devices that chose it.</summary>
-    /// <param name="cluster">From 0.</param>
+    /// <summary>Returns the name of the metric for the fraction of a round's examples from devices that chose a model.</summary>
+    /// <param name="cluster">The zero-based cluster index.</param>
     public static string Share(int cluster) => $"cluster_{cluster}_share";
 }

@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The ask to draw devices for a round.</summary>
+/// <summary>A request to sample devices for a round.</summary>
 public sealed record CohortDraw
 {
-    /// <summary>How many, at most.</summary>
+    /// <summary>The maximum number of devices.</summary>
     public required int Count { get; init; }
 
     /// <summary>The same registry and seed give the same devices.</summary>
@@ -12,9 +12,9 @@ public sealed record CohortDraw
     /// <summary>The label sets that are eligible; null: all.</summary>
     public IReadOnlyList<int>? LabelSets { get; init; }
 
-    /// <summary>Devices that sit out.</summary>
+    /// <summary>Devices to exclude.</summary>
     public IReadOnlyCollection<long> Except { get; init; } = [];
 
-    /// <summary>Devices that spent more sit out too.</summary>
+    /// <summary>Devices that have spent more privacy budget than this are also excluded.</summary>
     public double MostPrivacyRho { get; init; } = double.PositiveInfinity;
 }

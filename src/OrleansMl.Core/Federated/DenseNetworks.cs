@@ -10,8 +10,8 @@ namespace OrleansMl.Core.Federated;
 public static class DenseNetworks
 {
     /// <summary>
-    /// A plan's network as dense layers in a row. Its raw values are the input features one after the other, an image row by row.
-    /// Null when it is something else, or is trained in a way that a device doesn't know: dropout, class weights, scaled targets.
+    /// Converts a plan to a sequence of dense layers whose input is the concatenated features, with images in row-major order. Returns null for
+    /// other architectures, or for training that devices do not support: dropout, class weights or scaled targets.
     /// </summary>
     public static DenseNetwork? TryOf(ModelPlan plan)
     {
@@ -56,11 +56,11 @@ public static class DenseNetworks
                 _ => null,
             };
 
-    /// <summary>The transform as <c>x · scale + shift</c>, for each raw value; null when it is none.</summary>
+    /// <summary>Expresses a transform as <c>x · scale + shift</c> per raw value, or returns null if that is not possible.</summary>
     private static (double[] Scale, double[] Shift)? ScalingOf(InputTransform transform) =>
         transform switch
         {
-            // With one channel, rows of pixels and planes of channels are the same order.
+            // With one channel, interleaved and planar layouts are identical.
             ImageTransform { Channels: 1 } image => (
                 Repeat(1 / (255.0 * image.Deviation[0]), image.Height * image.Width),
                 Repeat(-(double)image.Mean[0] / image.Deviation[0], image.Height * image.Width)
@@ -128,7 +128,7 @@ public static class DenseNetworks
 
     private static double[] Repeat(double value, int count) => [.. Enumerable.Repeat(value, count)];
 
-    /// <summary>One number for all where all are equal.</summary>
+    /// <summary>Collapses the array to one value if all are equal.</summary>
     private static double[] Shorten(double[] values) =>
         values.All(v => v == values[0]) ? [values[0]] : values;
 }

@@ -1,10 +1,13 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>Packs sorted numbers of devices: the difference of each to the one before, 7 bits a byte, lowest first. A drawn cohort takes two or three bytes a device.</summary>
+/// <summary>
+/// Packs sorted device numbers as delta-encoded varints (7 bits per byte, least significant first). A sampled cohort takes two or three bytes
+/// per device.
+/// </summary>
 public static class DeviceNumbers
 {
-    /// <summary>Packs numbers that rise strictly, from 1 on.</summary>
-    /// <exception cref="ArgumentException">They don't rise.</exception>
+    /// <summary>Packs strictly increasing numbers that are at least 1.</summary>
+    /// <exception cref="ArgumentException">The numbers are not strictly increasing.</exception>
     public static ReadOnlyMemory<byte> Pack(IReadOnlyList<long> sorted)
     {
         ArgumentNullException.ThrowIfNull(sorted);
@@ -26,7 +29,7 @@ public static class DeviceNumbers
         return packed.ToArray();
     }
 
-    /// <summary>The numbers, sorted.</summary>
+    /// <summary>Unpacks the numbers in ascending order.</summary>
     /// <exception cref="InvalidDataException">The bytes are not packed numbers.</exception>
     public static long[] Unpack(ReadOnlySpan<byte> packed)
     {

@@ -1,20 +1,19 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>What a silo learnt of a device.</summary>
+/// <summary>A silo's observations of a device.</summary>
 public sealed record DeviceReport
 {
-    /// <summary>Its number.</summary>
     public required long Device { get; init; }
 
-    /// <summary>Refusals for content: they lower its reputation.</summary>
+    /// <summary>Updates rejected for their content, which lower the device's reputation.</summary>
     public int Refusals { get; init; }
 
-    /// <summary>Refusals within 30 days with which the job has a device quarantined; 0: none do.</summary>
+    /// <summary>The job's quarantine threshold in rejections within 30 days. 0 disables quarantine.</summary>
     public int QuarantineAfter { get; init; }
 
-    /// <summary>Bytes of weights that it got.</summary>
+    /// <summary>Bytes of weights that the device downloaded.</summary>
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes of updates that it sent.</summary>
+    /// <summary>Bytes of updates that the device uploaded.</summary>
     public long BytesUp { get; init; }
 }

@@ -3,15 +3,14 @@ namespace OrleansMl.Core.Federated;
 /// <summary>Whether a device may take part.</summary>
 public enum DeviceStatus
 {
-    /// <summary>Yes.</summary>
     Active = 0,
 
-    /// <summary>Not until an operator releases it: its updates were refused too often.</summary>
+    /// <summary>Excluded after too many rejected updates, until an operator releases it.</summary>
     Quarantined = 1,
 
-    /// <summary>Never.</summary>
+    /// <summary>Permanently excluded.</summary>
     Blocked = 2,
 
-    /// <summary>Its owner asked to be forgotten.</summary>
+    /// <summary>The device's owner requested erasure.</summary>
     Deleted = 3,
 }

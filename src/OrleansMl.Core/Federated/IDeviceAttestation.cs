@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>An operator's own check of devices that register, for example by what their platform attests.</summary>
+/// <summary>An operator-supplied check on registering devices, such as platform attestation.</summary>
 public interface IDeviceAttestation
 {
-    /// <summary>Returns when the device may register.</summary>
-    /// <exception cref="Contracts.Trust.AccessRefusedException">It may not.</exception>
+    /// <summary>Throws unless the device may register.</summary>
+    /// <exception cref="Contracts.Trust.AccessRefusedException">Registration is denied.</exception>
     Task CheckAsync(DeviceRegistration device, CancellationToken cancellationToken);
 }

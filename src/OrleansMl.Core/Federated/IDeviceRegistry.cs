@@ -1,37 +1,34 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The devices: a row each, and nothing in memory.</summary>
+/// <summary>Stores one row per device and keeps none in memory.</summary>
 public interface IDeviceRegistry
 {
-    /// <summary>Adds a device, or finds the one with this secret, which is seen today and has these labels from now on.</summary>
+    /// <summary>Adds a device, or updates the last-seen date and labels of the one with this secret.</summary>
     /// <param name="secretHash">The first 16 bytes of the secret's SHA-256.</param>
-    /// <param name="labels">Its labels.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="Contracts.OverloadedException">The labels would be one set too many.</exception>
+    /// <exception cref="Contracts.OverloadedException">The labels would exceed the limit on distinct label sets.</exception>
     Task<DeviceRow> RegisterAsync(
         ReadOnlyMemory<byte> secretHash,
         IReadOnlyDictionary<string, string> labels,
         CancellationToken cancellationToken
     );
 
-    /// <summary>As <see cref="RegisterAsync"/> for up to 10,000 devices of the same labels; answers in their order.</summary>
-    /// <exception cref="Contracts.OverloadedException">The labels would be one set too many.</exception>
+    /// <summary>Performs <see cref="RegisterAsync"/> for up to 10,000 devices with the same labels. Results are in input order.</summary>
+    /// <exception cref="Contracts.OverloadedException">The labels would exceed the limit on distinct label sets.</exception>
     Task<IReadOnlyList<DeviceRow>> RegisterManyAsync(
         IReadOnlyList<ReadOnlyMemory<byte>> secretHashes,
         IReadOnlyDictionary<string, string> labels,
         CancellationToken cancellationToken
     );
 
-    /// <summary>A device; null when there is none of this number.</summary>
+    /// <summary>Returns a device, or null if it does not exist.</summary>
     Task<DeviceRow?> FindAsync(long number, CancellationToken cancellationToken);
 
-    /// <summary>All label sets.</summary>
     Task<IReadOnlyList<LabelSet>> ListLabelSetsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Draws active devices, each with the same chance; their numbers, sorted. Fewer when there are fewer.</summary>
+    /// <summary>Samples active devices uniformly and returns their sorted numbers. Returns fewer than requested if too few exist.</summary>
     Task<IReadOnlyList<long>> SampleAsync(CohortDraw draw, CancellationToken cancellationToken);
 
-    /// <summary>Active devices of these label sets (null: all); may be a minute old.</summary>
+    /// <summary>Counts active devices in the given label sets (null for all). The count may be a minute old.</summary>
     Task<long> CountAsync(IReadOnlyList<int>? labelSets, CancellationToken cancellationToken);
 
     /// <summary>Counts the devices that <see cref="SampleAsync"/> could return, ignoring the draw's count and seed. Not cached: reads all devices.</summary>
@@ -54,7 +51,7 @@ public interface IDeviceRegistry
         CancellationToken cancellationToken
     );
 
-    /// <summary>Adds refusals and bytes. An active device that was refused too often is quarantined with it.</summary>
+    /// <summary>Adds rejection and byte counts, and quarantines active devices with too many rejections.</summary>
     Task ReportAsync(IReadOnlyList<DeviceReport> reports, CancellationToken cancellationToken);
 
     /// <summary>Changes whether a device may take part.</summary>

@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>A silo's selector as the cluster feeds it. Thread-safe.</summary>
+/// <summary>The interface through which the cluster updates a silo's device selector. Thread-safe.</summary>
 public interface IOfferSink
 {
-    /// <summary>Replaces what it goes by; an older book than the present one does nothing.</summary>
+    /// <summary>Replaces the offer book. Ignores a book older than the current one.</summary>
     void Apply(OfferBook book);
 
-    /// <summary>What it did for each round of its book; silo and revision are the caller's to fill in.</summary>
+    /// <summary>Returns the admissions for each round in the book. The caller supplies the silo and revision.</summary>
     IReadOnlyList<RoundAdmissions> Report();
 
-    /// <summary>Ends when, since the last <see cref="Report"/>, it sent a device away because a round's share was used up: more may be had at once.</summary>
+    /// <summary>Completes once a device has been turned away for lack of round quota since the last <see cref="Report"/>, so that more can be requested immediately.</summary>
     Task WaitForShortageAsync(CancellationToken cancellationToken);
 }

@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>Rounds that are over, apart from their jobs' state because they are many.</summary>
+/// <summary>Stores finished rounds separately from job state, since there are many.</summary>
 public interface IRoundHistory
 {
-    /// <summary>Writes a round; one of the same number is replaced.</summary>
+    /// <summary>Writes a round, replacing any with the same number.</summary>
     Task PutAsync(string job, RoundRecord record, CancellationToken cancellationToken);
 
-    /// <summary>A job's rounds from a number on, in order.</summary>
+    /// <summary>Reads a job's rounds in order, starting at a round number.</summary>
     Task<IReadOnlyList<RoundRecord>> ReadAsync(
         string job,
         int from,

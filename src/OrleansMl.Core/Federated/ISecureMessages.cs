@@ -1,13 +1,13 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>What devices sent in the steps of secure aggregation, durable before anything is told that depends on it: a leaf that dies goes on where it was.</summary>
+/// <summary>Stores devices' secure aggregation messages. Each is durable before any response depends on it, so a failed leaf can resume.</summary>
 public interface ISecureMessages
 {
-    /// <summary>Writes a message, once for its leaf, step and device; durable when this returns. The leaf must be open in the <see cref="IUpdateLedger"/>.</summary>
+    /// <summary>Durably writes a message, at most once per leaf, step and device. The leaf must be open in the <see cref="IUpdateLedger"/>.</summary>
     /// <returns><see cref="LedgerResult.Closed"/> when the step is closed.</returns>
     Task<LedgerResult> AddAsync(SecureMessage message, CancellationToken cancellationToken);
 
-    /// <summary>Closes a step and those before it: no message is added to them after this returned. Repeating is harmless.</summary>
+    /// <summary>Closes a step and all earlier ones. They accept no messages after this returns. Idempotent.</summary>
     Task CloseStepAsync(
         string job,
         int round,
@@ -16,7 +16,7 @@ public interface ISecureMessages
         CancellationToken cancellationToken
     );
 
-    /// <summary>All that is there of a leaf.</summary>
+    /// <summary>Reads everything stored for a leaf.</summary>
     Task<SecureMessages> ReadAsync(
         string job,
         int round,
@@ -24,6 +24,6 @@ public interface ISecureMessages
         CancellationToken cancellationToken
     );
 
-    /// <summary>Forgets the messages of rounds before one.</summary>
+    /// <summary>Deletes the messages of all rounds before the given one.</summary>
     Task ForgetAsync(string job, int beforeRound, CancellationToken cancellationToken);
 }

@@ -2,21 +2,17 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>Told by gateways of devices' ways through rounds, for the rounds' records. Thread-safe.</summary>
+/// <summary>Collects gateways' reports of device progress for round records. Thread-safe.</summary>
 public interface IStepCounts
 {
-    /// <summary>Counts a device at a step of a round; a gateway tells each once.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="round">The round.</param>
+    /// <summary>Counts a device that reached a step. A gateway reports each device and step once.</summary>
     /// <param name="step">One of <see cref="RoundSteps"/>.</param>
     void Reached(string job, int round, string step);
 
-    /// <summary>Counts what a device got or sent for a round, as it went over the network.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="round">The round.</param>
+    /// <summary>Counts a device's bytes on the wire for a round.</summary>
     /// <param name="device">The device's number.</param>
-    /// <param name="down">Bytes of weights that it got.</param>
-    /// <param name="up">Bytes of updates that came from it, whatever became of them.</param>
+    /// <param name="down">Bytes of weights downloaded.</param>
+    /// <param name="up">Bytes of updates uploaded, whether accepted or not.</param>
     void Moved(string job, int round, long device, long down, long up);
 
     /// <summary>Counts a check-in that got no task because the device does not meet a requirement of the round.</summary>

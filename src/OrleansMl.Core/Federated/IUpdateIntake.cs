@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The way of an update from a gateway into its round: checked, stored, written into the ledger.</summary>
+/// <summary>Validates and stores updates from a gateway and records them in the round's ledger.</summary>
 public interface IUpdateIntake
 {
-    /// <summary>Takes an update; when the answer accepts it, it counts whatever dies. The same again gets the same answer.</summary>
-    /// <exception cref="Contracts.OverloadedException">Too many wait; nothing was written.</exception>
-    /// <exception cref="Contracts.UnavailableException">The database or the round's silo is away; the device may repeat.</exception>
+    /// <summary>Submits an update. Once accepted, it counts despite any crash. Idempotent.</summary>
+    /// <exception cref="Contracts.OverloadedException">Too many updates are queued. Nothing was written.</exception>
+    /// <exception cref="Contracts.UnavailableException">The database or the round's silo is unavailable. The device may retry.</exception>
     Task<UpdateAnswer> SubmitAsync(
         TaskClaims task,
         UpdateBody body,

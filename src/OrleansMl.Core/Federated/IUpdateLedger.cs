@@ -1,29 +1,27 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The truth about who contributed to a round: an update counts if and only if its row was written while its leaf was open.</summary>
+/// <summary>The source of truth for round contributions: an update counts if and only if its row was written while its leaf was open.</summary>
 public interface IUpdateLedger
 {
-    /// <summary>Opens a round's leaves, numbered from 0; those that are there stay as they are.</summary>
+    /// <summary>Opens a round's leaves, numbered from 0. Existing leaves are unchanged.</summary>
     Task OpenAsync(string job, int round, int leaves, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Writes an update, once for its job, base round and device, together with the reference of its artifact (owner
-    /// <c>federated/JOB/ROUND</c>); durable when this returns. Calls that come while others are being written share the next
-    /// transaction.
+    /// Durably writes an update and its artifact reference (owner <c>federated/JOB/ROUND</c>), at most once per job, base round and device.
+    /// Calls that arrive during a write share the next transaction.
     /// </summary>
-    /// <param name="update">The update.</param>
-    /// <param name="alone">Whether it gets a transaction of its own.</param>
-    /// <param name="cancellationToken">Ends the wait; the update may have been written.</param>
+    /// <param name="alone">Whether to use a separate transaction.</param>
+    /// <param name="cancellationToken">Cancels the wait; the update may still have been written.</param>
     Task<LedgerResult> AddAsync(
         UpdateEntry update,
         bool alone,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Closes a leaf: nothing is added to it after this returned. Repeating is harmless.</summary>
+    /// <summary>Closes a leaf. It accepts no updates after this returns. Idempotent.</summary>
     Task FenceAsync(string job, int round, int leaf, CancellationToken cancellationToken);
 
-    /// <summary>A leaf's updates by their devices' numbers; without their inline bytes unless <paramref name="withData"/>.</summary>
+    /// <summary>Reads a leaf's updates in device order. Includes inline bytes only if <paramref name="withData"/> is set.</summary>
     IAsyncEnumerable<UpdateEntry> ReadAsync(
         string job,
         int round,
@@ -32,10 +30,10 @@ public interface IUpdateLedger
         CancellationToken cancellationToken
     );
 
-    /// <summary>Keeps what a fenced leaf's updates came to. Repeating is harmless.</summary>
+    /// <summary>Stores a fenced leaf's aggregate result. Idempotent.</summary>
     Task SealAsync(string job, int round, LeafResult result, CancellationToken cancellationToken);
 
-    /// <summary>The results of the leaves that are sealed, by number.</summary>
+    /// <summary>Returns the sealed leaves' results, ordered by leaf number.</summary>
     Task<IReadOnlyList<LeafResult>> FindSealedAsync(
         string job,
         int round,
@@ -43,16 +41,15 @@ public interface IUpdateLedger
     );
 
     /// <summary>
-    /// Counts a round that succeeded for each device that an update of it is from, and forgets the updates' content, in one transaction: once,
-    /// however often and by whomever this is repeated.
+    /// Credits a successful round to each contributing device and deletes the updates' content, in one transaction. Takes effect once,
+    /// regardless of retries or caller.
     /// </summary>
-    /// <param name="job">The job.</param>
     /// <param name="round">The round; its leaves are sealed.</param>
-    /// <param name="privacyRho">What it cost each device of its privacy, as ρ.</param>
-    /// <param name="cancellationToken">Ends the wait; it may have been counted.</param>
+    /// <param name="privacyRho">The round's privacy cost per device, as ρ.</param>
+    /// <param name="cancellationToken">Cancels the wait; the round may still have been counted.</param>
     Task CountAsync(string job, int round, double privacyRho, CancellationToken cancellationToken);
 
-    /// <summary>Forgets the updates of rounds before one: their content alone, so that a repeat still gets its answer, or all.</summary>
+    /// <summary>Deletes the updates of earlier rounds, either entirely or only their content, so that retries still get their original response.</summary>
     Task ForgetAsync(
         string job,
         int beforeRound,

@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>What the ledger did with an update.</summary>
+/// <summary>The outcome of a ledger write.</summary>
 public enum LedgerResult
 {
-    /// <summary>It counts, durably.</summary>
+    /// <summary>The update was recorded durably.</summary>
     Added = 0,
 
-    /// <summary>The same content was there before, and counts once.</summary>
+    /// <summary>The same content was already recorded and counts once.</summary>
     Repeated = 1,
 
-    /// <summary>Another update of this device from this base was there before.</summary>
+    /// <summary>A different update from this device and base round was already recorded.</summary>
     OtherContent = 2,
 
-    /// <summary>The leaf takes none any more.</summary>
+    /// <summary>The leaf no longer accepts updates.</summary>
     Closed = 3,
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>What a silo's selector goes by: replaced as a whole.</summary>
+/// <summary>The offers that a silo's selector works from. Always replaced as a whole.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OfferBook")]
 public sealed record OfferBook

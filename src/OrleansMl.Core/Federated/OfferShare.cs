@@ -5,11 +5,10 @@ namespace OrleansMl.Core.Federated;
 [Alias("oml.OfferShare")]
 public sealed record OfferShare
 {
-    /// <summary>The round.</summary>
     [Id(0)]
     public required RoundOffer Offer { get; init; }
 
-    /// <summary>Devices in all since the round opened, those accepted already included. Without meaning where devices were drawn.</summary>
+    /// <summary>The cumulative device quota since the round opened, including devices already admitted. Unused for sampled cohorts.</summary>
     [Id(1)]
     public required int Share { get; init; }
 }

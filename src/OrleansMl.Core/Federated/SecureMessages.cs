@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The steps of secure aggregation in a leaf, as far as they came.</summary>
+/// <summary>A leaf's secure aggregation progress.</summary>
 /// <param name="Closed">The last closed step; -1: none.</param>
-/// <param name="Messages">By step, then by device.</param>
+/// <param name="Messages">The messages, ordered by step and then by device.</param>
 public sealed record SecureMessages(int Closed, IReadOnlyList<SecureMessage> Messages);

@@ -1,19 +1,18 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>What a silo's selector tells when it asks for the next <see cref="OfferBook"/>.</summary>
+/// <summary>The report that a silo's selector sends when requesting the next <see cref="OfferBook"/>.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SelectorReport")]
 public sealed record SelectorReport
 {
-    /// <summary>The silo's name.</summary>
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>The revision of the book that it has; 0: none.</summary>
+    /// <summary>The revision of the selector's current book, or 0 if it has none.</summary>
     [Id(1)]
     public long Seen { get; init; }
 
-    /// <summary>What it did for each open round that it knows.</summary>
+    /// <summary>The admissions for each open round known to the selector.</summary>
     [Id(2)]
     public IReadOnlyList<RoundAdmissions> Admitted { get; init; } = [];
 }

@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>An update's bytes as a gateway received them: in memory or in a file, which stay the gateway's and are gone after the call.</summary>
+/// <summary>An update's bytes as a gateway received them, in memory or in a file. The gateway owns them, and they are valid only during the call.</summary>
 public sealed record UpdateBody
 {
-    /// <summary>The bytes' hash, computed while they came.</summary>
+    /// <summary>The content hash, computed during the upload.</summary>
     public required ArtifactId Content { get; init; }
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The content length.</summary>
     public required long Bytes { get; init; }
 
     /// <summary>The bytes; empty when they are in <see cref="File"/>.</summary>

@@ -3,16 +3,15 @@ using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Core.Federated;
 
-/// <summary>An update in the ledger. Job, base round and device name it.</summary>
+/// <summary>A ledger entry for an update, identified by job, base round and device.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UpdateEntry")]
 public sealed record UpdateEntry
 {
-    /// <summary>The job.</summary>
     [Id(0)]
     public required string Job { get; init; }
 
-    /// <summary>The round whose base it was made from.</summary>
+    /// <summary>The round whose weights the update was trained from.</summary>
     [Id(1)]
     public required int BaseRound { get; init; }
 
@@ -20,7 +19,7 @@ public sealed record UpdateEntry
     [Id(2)]
     public required long Device { get; init; }
 
-    /// <summary>The round in which it counts; differs from <see cref="BaseRound"/> in buffered rounds alone.</summary>
+    /// <summary>The round in which the update counts. Differs from <see cref="BaseRound"/> only in buffered rounds.</summary>
     [Id(3)]
     public required int Round { get; init; }
 
@@ -28,19 +27,18 @@ public sealed record UpdateEntry
     [Id(4)]
     public required int Leaf { get; init; }
 
-    /// <summary>Its bytes' hash.</summary>
+    /// <summary>The content hash.</summary>
     [Id(5)]
     public required ArtifactId Content { get; init; }
 
-    /// <summary>Its size.</summary>
     [Id(6)]
     public required long Bytes { get; init; }
 
-    /// <summary>The bytes of a small one; a larger one is an artifact, and this is empty.</summary>
+    /// <summary>A small update's bytes. Empty for a larger one, which is stored as an artifact.</summary>
     [Id(7)]
     public ReadOnlyMemory<byte> Inline { get; init; }
 
-    /// <summary>What its sum goes by.</summary>
+    /// <summary>The metadata used for aggregation.</summary>
     [Id(8)]
     public required UpdateFacts Facts { get; init; }
 }

@@ -1,20 +1,20 @@
 namespace OrleansMl.Core.Flows;
 
-/// <summary>The ask to run a flow for several causes of before. The flow's grain alone makes one.</summary>
+/// <summary>A request to run a flow for several past triggers. Only the flow's grain creates one.</summary>
 public sealed record BackfillDocument
 {
-    /// <summary>The kind of such work.</summary>
+    /// <summary>The task kind.</summary>
     public const string Kind = "backfill";
 
-    /// <summary>The most runs.</summary>
+    /// <summary>The maximum number of runs per backfill.</summary>
     public const int MostRuns = 1_000;
 
-    /// <summary>What is run; its cause is replaced.</summary>
+    /// <summary>The run template, whose trigger is replaced for each run.</summary>
     public required FlowRunDocument Run { get; init; }
 
-    /// <summary>The runs' ids with what they are for.</summary>
+    /// <summary>The run IDs and their triggers.</summary>
     public required IReadOnlyList<BackfillTrigger> Causes { get; init; }
 
-    /// <summary>Runs at a time.</summary>
+    /// <summary>The maximum number of concurrent runs.</summary>
     public required int Parallel { get; init; }
 }

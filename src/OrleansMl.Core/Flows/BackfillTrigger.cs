@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Flows;
 
-/// <summary>One cause of before.</summary>
-/// <param name="Run">The id of its run: the same as if the flow had run then.</param>
-/// <param name="Cause">What it is for.</param>
+/// <summary>A past trigger to backfill.</summary>
+/// <param name="Run">The run ID, the same as if the flow had run at the time.</param>
+/// <param name="Cause">The trigger.</param>
 /// <param name="Due">When it was due.</param>
 public sealed record BackfillTrigger(string Run, string Cause, DateTimeOffset Due);

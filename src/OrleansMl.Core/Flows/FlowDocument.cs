@@ -8,16 +8,16 @@ namespace OrleansMl.Core.Flows;
 /// <summary>A workflow: its steps, schedule and triggers.</summary>
 public sealed record FlowDocument
 {
-    /// <summary>When it runs by itself.</summary>
+    /// <summary>The schedule for automatic runs.</summary>
     [Key("The schedule on which the flow runs.", Unset = "no schedule")]
     public FlowTimetable? Schedule { get; init; }
 
-    /// <summary>What else it runs for.</summary>
+    /// <summary>Other events that trigger a run.</summary>
     [Key("Triggers that start the flow, in addition to its schedule.", Unset = "none")]
     [Count(1, 20)]
     public IReadOnlyList<FlowTrigger> Triggers { get; init; } = [];
 
-    /// <summary>What becomes of a cause while a run goes on.</summary>
+    /// <summary>How a trigger is handled while a run is active.</summary>
     [Key(
         "What happens when a run is triggered while an earlier one is active: queue the new run, skip it, or cancel the earlier run."
     )]
@@ -33,17 +33,17 @@ public sealed record FlowDocument
     [Form(typeof(StepInputRule), "a mapping of names to values")]
     public StepInput? Parameters { get; init; }
 
-    /// <summary>Steps at a time.</summary>
+    /// <summary>The maximum number of concurrent steps.</summary>
     [Key("Maximum number of concurrent steps.")]
     [Range(1, 1_000)]
     public int Parallel { get; init; } = 32;
 
-    /// <summary>What is done.</summary>
+    /// <summary>The steps, keyed by name.</summary>
     [Key("The steps by name. Names consist of letters, digits and _.")]
     [Count(1, FlowPlan.MostSteps, Keys = "step names")]
     public required IReadOnlyDictionary<string, StepDocument> Steps { get; init; }
 
-    /// <summary>Reads a flow; false with every error when something is wrong.</summary>
+    /// <summary>Parses a flow, or returns false with all errors.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out FlowPlan? plan,

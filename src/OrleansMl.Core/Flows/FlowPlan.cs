@@ -4,10 +4,10 @@ using OrleansMl.Core.Documents.Expressions;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>A flow whose steps know what they wait for. Immutable.</summary>
+/// <summary>A flow with its step dependencies resolved. Immutable.</summary>
 public sealed partial class FlowPlan
 {
-    /// <summary>The most steps of one run, each item of a list counted.</summary>
+    /// <summary>The maximum number of steps per run, counting each list item.</summary>
     public const int MostSteps = 2_500;
 
     /// <summary>The name under which steps reference parameters. It is not reserved: released flows may have a step of this name, which wins.</summary>
@@ -32,16 +32,16 @@ public sealed partial class FlowPlan
     private FlowPlan(FlowDocument document, IReadOnlyList<PlannedStep> steps) =>
         (Document, Steps) = (document, steps);
 
-    /// <summary>As it was written.</summary>
+    /// <summary>The source document.</summary>
     public FlowDocument Document { get; }
 
-    /// <summary>Its steps, in the document's order.</summary>
+    /// <summary>The steps in document order.</summary>
     public IReadOnlyList<PlannedStep> Steps { get; }
 
     /// <summary>Whether the flow uses a spelling that silos of release 0.2.0 cannot read.</summary>
     public bool HasNewSpellings { get; private init; }
 
-    /// <summary>A step and all that need it, one through another.</summary>
+    /// <summary>Returns a step and its transitive dependents.</summary>
     /// <exception cref="Contracts.InvalidInputException">There is no such step.</exception>
     public IReadOnlySet<string> From(string step)
     {
@@ -171,7 +171,7 @@ public sealed partial class FlowPlan
             ended.Add(next);
         if (ended.Count == needs.Count)
             return null;
-        // Whoever is left waits for somebody who is left: following them comes around.
+        // Every remaining step depends on another remaining step, so following the dependencies finds a cycle.
         List<string> way = [needs.Keys.First(name => !ended.Contains(name))];
         while (true)
         {

@@ -4,31 +4,30 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>The ask to run a flow. It declares no keys: the flow's grain alone makes one.</summary>
+/// <summary>A request to run a flow. It declares no keys, since only the flow's grain creates one.</summary>
 public sealed record FlowRunDocument : IUsesResources
 {
-    /// <summary>The kind of such work.</summary>
+    /// <summary>The task kind.</summary>
     public const string Kind = "flow";
 
     /// <summary>How long a run is kept after its end.</summary>
     public static TimeSpan KeptFor { get; } = TimeSpan.FromDays(30);
 
-    /// <summary>The flow.</summary>
     public required string Flow { get; init; }
 
-    /// <summary>Its revision.</summary>
+    /// <summary>The flow's revision.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>Its document as it was then.</summary>
+    /// <summary>The flow's document at that revision.</summary>
     public required string Text { get; init; }
 
-    /// <summary>What it runs for.</summary>
+    /// <summary>The run's trigger.</summary>
     public required string Cause { get; init; }
 
     /// <summary>When it was due.</summary>
     public required DateTimeOffset Due { get; init; }
 
-    /// <summary>How somebody asked for it; null: it runs by itself.</summary>
+    /// <summary>The manual run request, or null for an automatic run.</summary>
     public FlowRunRequest? Ask { get; init; }
 
     /// <inheritdoc/>

@@ -29,10 +29,8 @@ public sealed class FlowRunScheduler
 
     /// <summary>Creates the state of a new or resumed run.</summary>
     /// <param name="run">The run's document.</param>
-    /// <param name="id">The run's id.</param>
     /// <param name="plan">The flow's plan.</param>
     /// <param name="before">The state reached by an earlier attempt, or null. Steps that did not succeed there run again.</param>
-    /// <param name="time">The clock.</param>
     public FlowRunScheduler(
         FlowRunDocument run,
         string id,

@@ -3,9 +3,9 @@ using OrleansMl.Core.Schedules;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>When a flow runs by itself. Short outages cost no run: each time has its own.</summary>
+/// <summary>A flow's schedule. Each scheduled time gets its own run, so short outages skip none.</summary>
 public sealed record FlowTimetable : Timetable
 {
-    /// <summary>Makes it with a flow's defaults.</summary>
+    /// <summary>Applies the defaults for flows.</summary>
     public FlowTimetable() => Misfire = MisfirePolicy.FireAll;
 }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>Something beside the clock that a flow runs for; one of its keys.</summary>
+/// <summary>An event that starts a flow outside its schedule. Set one of the keys.</summary>
 public sealed record FlowTrigger : IUsesResources
 {
     /// <summary>A new version of a dataset.</summary>
@@ -17,7 +17,7 @@ public sealed record FlowTrigger : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Dataset { get; init; }
 
-    /// <summary>Another flow's end.</summary>
+    /// <summary>The completion of another flow.</summary>
     [Key("Start the flow when a run of the named flow succeeds.", Unset = "none")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Flow { get; init; }
@@ -35,7 +35,7 @@ public sealed record FlowTrigger : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Topic { get; init; }
 
-    /// <summary>What it waits for, by the name that notices have: <c>data/parcels</c>.</summary>
+    /// <summary>The notification subject to subscribe to, such as <c>data/parcels</c>.</summary>
     public string Subject =>
         Dataset is not null ? Notices.Data(Dataset)
         : Flow is not null ? Notices.Flow(Flow)

@@ -1,10 +1,8 @@
 namespace OrleansMl.Core.Flows;
 
-/// <summary>A step with what has to end before it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Document">What the document says of it.</param>
-/// <param name="Needs">Steps that end first.</param>
-/// <param name="Condition">What must hold; null: nothing.</param>
+/// <summary>A step with its dependencies.</summary>
+/// <param name="Needs">The steps that must finish first.</param>
+/// <param name="Condition">The condition for running, or null if there is none.</param>
 public sealed record PlannedStep(
     string Name,
     StepDocument Document,

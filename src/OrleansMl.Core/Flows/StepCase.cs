@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Flows;
 
-/// <summary>What the steps before one must have come to for it to be done.</summary>
+/// <summary>The outcome that a step requires of its dependencies.</summary>
 public enum StepCase
 {
     /// <summary>All succeeded.</summary>
     Succeeded = 0,
 
-    /// <summary>One of them did not.</summary>
+    /// <summary>At least one did not succeed.</summary>
     Failed = 1,
 
-    /// <summary>All ended, however.</summary>
+    /// <summary>All finished, with any outcome.</summary>
     Ended = 2,
 }

@@ -18,16 +18,15 @@ public sealed class StepCondition
 
     private StepCondition(Expression root) => _root = root;
 
-    /// <summary>The values that it names.</summary>
+    /// <summary>The names that the condition references.</summary>
     public IReadOnlyList<string> Names => [.. _root.Names.Select(name => name.Text).Distinct()];
 
-    /// <summary>Reads one.</summary>
-    /// <exception cref="FormatException">It can't be read; the message has the column.</exception>
+    /// <exception cref="FormatException">The condition is invalid. The message includes the column.</exception>
     public static StepCondition Parse(string text) => new(ExpressionParser.Parse(text, Language));
 
-    /// <summary>Whether it holds.</summary>
-    /// <param name="find">A value by its name.</param>
-    /// <exception cref="InvalidInputException">Its values don't fit it.</exception>
+    /// <summary>Evaluates the condition.</summary>
+    /// <param name="find">Resolves a name to its value.</param>
+    /// <exception cref="InvalidInputException">A value has the wrong type for the condition.</exception>
     public bool Holds(Func<string, JsonElement> find) =>
         Evaluate(_root, find) as bool? ?? throw Unfit(_root, "true or false");
 

@@ -11,7 +11,7 @@ public sealed record StepDocument
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Do { get; init; }
 
-    /// <summary>Its document.</summary>
+    /// <summary>The step's arguments.</summary>
     [Key(
         "The step's arguments. Each type of step takes different ones. To use a result of an earlier step, write ${step.value}.",
         Unset = "none"
@@ -19,7 +19,7 @@ public sealed record StepDocument
     [Form(typeof(StepInputRule), "a mapping of the step's arguments")]
     public StepInput? With { get; init; }
 
-    /// <summary>Steps that have to end first, beside those whose results it names.</summary>
+    /// <summary>Steps that must finish first, in addition to those whose results this step references.</summary>
     [Key(
         "Steps that must finish before this one starts. If this step uses another step's result, it waits for that step automatically.",
         Unset = "none"
@@ -28,7 +28,7 @@ public sealed record StepDocument
     [Count(1, FlowPlan.MostSteps)]
     public IReadOnlyList<string> After { get; init; } = [];
 
-    /// <summary>Whether it is done.</summary>
+    /// <summary>The condition for running the step.</summary>
     [Key(
         "Run the step only if this condition holds, for example train.accuracy > 0.8 and not check.is_blocked.",
         Unset = "no condition"
@@ -36,7 +36,7 @@ public sealed record StepDocument
     [Text("a condition", 2_000)]
     public string? If { get; init; }
 
-    /// <summary>What it is done for, one by one.</summary>
+    /// <summary>A list of items; the step runs once for each.</summary>
     [Key(
         "A list of items, given as a literal list or as ${step.value}. The step runs once for each item, and ${item} holds the current item.",
         Unset = "the step runs once"
@@ -44,14 +44,14 @@ public sealed record StepDocument
     [Form(typeof(StepInputRule), "a list, or ${step.value}")]
     public StepInput? ForEach { get; init; }
 
-    /// <summary>What the steps before it came to.</summary>
+    /// <summary>The required outcome of the preceding steps.</summary>
     [Key(
         "When to run the step. With 'succeeded', it runs if all preceding steps succeeded. With 'failed', it runs if any of them did not succeed. With 'ended', it runs in both cases."
     )]
     [Words("succeeded", "failed", "ended")]
     public StepCase When { get; init; }
 
-    /// <summary>How often it is tried again.</summary>
+    /// <summary>The maximum number of retries.</summary>
     [Key("Number of retries after a failure.")]
     [Range(0, 100)]
     public int Retries { get; init; }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>What a flow's document gives to something else, with places for values: <c>${train.version}</c>.</summary>
+/// <summary>A template in a flow document, with placeholders such as <c>${train.version}</c>.</summary>
 public sealed partial class StepInput
 {
     private readonly DocumentNode _node;
@@ -17,17 +17,16 @@ public sealed partial class StepInput
         Names = [.. Texts(node).SelectMany(NamesIn).Distinct()];
     }
 
-    /// <summary>The names of the values that it needs.</summary>
+    /// <summary>The names that the placeholders reference.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>Whether it is a mapping.</summary>
     public bool IsMapping => _node is MappingNode;
 
     /// <summary>Checks whether this is a mapping with the key at its top level.</summary>
     internal bool HasKey(string key) => (_node as MappingNode)?.Find(key) is not null;
 
-    /// <summary>The document with the values in their places.</summary>
-    /// <param name="find">A value by its name.</param>
+    /// <summary>Renders the template with its placeholders substituted.</summary>
+    /// <param name="find">Resolves a name to its value.</param>
     public string Write(Func<string, JsonElement> find)
     {
         ArgumentNullException.ThrowIfNull(find);
@@ -39,10 +38,9 @@ public sealed partial class StepInput
     }
 
     /// <summary>
-    /// The document as far as it is known before a run, and the keys whose values are not. Those have a value that no key takes, so that
-    /// whoever reads it judges the other keys one by one and concludes nothing from all together.
+    /// Renders the template with the values known before a run, and lists the unresolved keys. These get a value that no key accepts, so the
+    /// parser validates the other keys individually and skips cross-key rules.
     /// </summary>
-    /// <param name="known">The values that are known.</param>
     public (string Document, IReadOnlyList<string> Open) Draft(StepValues known)
     {
         ArgumentNullException.ThrowIfNull(known);
@@ -89,11 +87,11 @@ public sealed partial class StepInput
         }
     }
 
-    /// <summary>The same as JSON.</summary>
-    /// <param name="find">A value by its name.</param>
+    /// <summary>Renders the template as JSON.</summary>
+    /// <param name="find">Resolves a name to its value.</param>
     public JsonElement ToJson(Func<string, JsonElement> find) => ToJson(Put(_node, find));
 
-    /// <summary>A value as it would stand in a document: <c>3</c> is a number, <c>[a, b]</c> a list.</summary>
+    /// <summary>Parses text as a document value: <c>3</c> is a number and <c>[a, b]</c> a list.</summary>
     internal static JsonElement Read(string text)
     {
         var (limits, node) = (new DocumentLimits(), (DocumentNode?)null);
@@ -122,7 +120,7 @@ public sealed partial class StepInput
                 return list with { Items = [.. list.Items.Select(item => Put(item, find))] };
             case ScalarNode { Text: var text } scalar
                 when Place().Match(text) is { Success: true } first:
-                // Alone it stays what it is: a number, a list.
+                // A lone placeholder keeps its value's type, such as number or list.
                 return first.Length == text.Length
                     ? ToNode(find(first.Groups["name"].Value))
                     : scalar with

@@ -3,8 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>Anything, with places for values.</summary>
-/// <param name="expected">What is expected.</param>
+/// <summary>Accepts any value, which may contain placeholders.</summary>
 internal sealed class StepInputRule(string expected) : ValueRule
 {
     public override string Expected => expected;

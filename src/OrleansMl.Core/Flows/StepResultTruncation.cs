@@ -4,12 +4,12 @@ using OrleansMl.Contracts.Flows;
 namespace OrleansMl.Core.Flows;
 
 /// <summary>
-/// What a run keeps of its steps: all that other steps name, and of the rest what fits the step's share, so that a run of thousands of steps
-/// is as small to write down as a run may be. The whole stays where it was made.
+/// Truncates stored step results so that even a run with thousands of steps stays within its size limit. Keeps everything that other steps
+/// reference, plus whatever else fits the step's budget. The step's task keeps the full result.
 /// </summary>
 internal sealed class StepResultTruncation
 {
-    /// <summary>Characters that all single steps share; the items of all lists share as many.</summary>
+    /// <summary>The character budget shared by all single steps. List items share a second budget of the same size.</summary>
     private const int Room = 100_000;
 
     private const int LargestShare = 8_000;
@@ -33,10 +33,10 @@ internal sealed class StepResultTruncation
         _lists = plan.Steps.Count(step => step.Document.ForEach is not null);
     }
 
-    /// <summary>A step as it is kept.</summary>
+    /// <summary>Truncates a step's result for storage.</summary>
     /// <param name="step">The step, or an item of it.</param>
-    /// <param name="name">Its name in the document.</param>
-    /// <param name="items">How many items its list has; null: it is no item.</param>
+    /// <param name="name">The step's name in the document.</param>
+    /// <param name="items">The length of the step's list, or null if it is not a list item.</param>
     public FlowStep Fit(FlowStep step, string name, int? items)
     {
         var share = Math.Min(LargestShare, Room / (items * _lists ?? _steps));

@@ -6,19 +6,17 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Flows;
 
-/// <summary>The values that a run's steps may name.</summary>
+/// <summary>The values that a run's steps may reference.</summary>
 public sealed class StepValues
 {
-    // Steps read on their own threads while others end.
+    // Steps read on their own threads while other steps finish.
     private ImmutableDictionary<string, JsonElement> _values;
 
     private StepValues(IEnumerable<KeyValuePair<string, JsonElement>> values) =>
         _values = values.ToImmutableDictionary();
 
-    /// <summary>Those that are there from the beginning.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="id">Its id.</param>
-    /// <param name="plan">The flow.</param>
+    /// <summary>Creates a run's initial values.</summary>
+    /// <param name="id">The run's ID.</param>
     public static StepValues Begin(FlowRunDocument run, string id, FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(run);
@@ -41,7 +39,7 @@ public sealed class StepValues
             );
         if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
             values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
-        // For another cause, as by hand, it is the newest version.
+        // Other triggers, such as a manual run, use the newest version.
         else if (
             plan.Document.Triggers.Select(trigger => trigger.Dataset).OfType<string>().ToList()
             is [var only]
@@ -52,15 +50,15 @@ public sealed class StepValues
         return new StepValues(values);
     }
 
-    /// <summary>Those that are known before any run: the flow's own, and the ones given in their place.</summary>
-    /// <exception cref="InvalidInputException">One is given that the flow doesn't have.</exception>
+    /// <summary>Creates the values known before any run: the flow's parameters with any overrides.</summary>
+    /// <exception cref="InvalidInputException">An override names an unknown parameter.</exception>
     public static StepValues Of(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return new(Parameters(plan, given));
     }
 
-    /// <summary>Whether there is something under a name's first part.</summary>
+    /// <summary>Checks whether a name's first segment is defined.</summary>
     public bool Has(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -70,11 +68,11 @@ public sealed class StepValues
     /// <summary>Adds a step's result.</summary>
     public void Add(string step, JsonElement result) => _values = _values.SetItem(step, result);
 
-    /// <summary>The same with one more.</summary>
+    /// <summary>Returns a copy with one more value.</summary>
     public StepValues With(string name, JsonElement value) => new(_values.SetItem(name, value));
 
-    /// <summary>A value by its name: <c>train.metrics.accuracy</c>.</summary>
-    /// <exception cref="InvalidInputException">There is none.</exception>
+    /// <summary>Resolves a name such as <c>train.metrics.accuracy</c>.</summary>
+    /// <exception cref="InvalidInputException">The value does not exist.</exception>
     public JsonElement Find(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -106,7 +104,7 @@ public sealed class StepValues
         return value;
     }
 
-    // is_blocked is isBlocked: documents write the one, JSON has the other.
+    // Documents write is_blocked where JSON has isBlocked.
     internal static bool AreAlike(string name, string asked) =>
         name.Replace("_", "", StringComparison.Ordinal)
             .Equals(

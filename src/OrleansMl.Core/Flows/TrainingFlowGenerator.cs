@@ -7,13 +7,10 @@ namespace OrleansMl.Core.Flows;
 /// <summary>Makes a flow of a training configuration that proved itself: its hyperparameters become the flow's parameters.</summary>
 public static class TrainingFlowGenerator
 {
-    /// <summary>Where a configuration has what people turn.</summary>
+    /// <summary>The configuration sections that hold hyperparameters.</summary>
     private static readonly string[] Sections = ["trainer", "trees"];
 
-    /// <summary>A flow that checks new rows of the dataset, trains on them, and lets the new version take over if it is better.</summary>
-    /// <param name="configuration">The training configuration.</param>
-    /// <param name="model">The model.</param>
-    /// <param name="dataset">The dataset.</param>
+    /// <summary>Generates a flow that validates a dataset's new rows, trains on them and promotes the new version if it is better.</summary>
     /// <exception cref="InvalidInputException">The configuration can't be read.</exception>
     public static string Write(string configuration, string model, string dataset)
     {
@@ -25,7 +22,7 @@ public static class TrainingFlowGenerator
             || reading.Failed
         )
             throw new InvalidInputException("The training run's configuration could not be read.");
-        // Its own rule would move the alias before the flow's step has compared anything.
+        // The configuration's own promotion rule would move the alias before the flow's comparison step.
         DocumentNode trained = read with
         {
             Entries = [.. read.Entries.Where(entry => entry.Key.Text != "promotion")],

@@ -3,7 +3,6 @@ namespace OrleansMl.Core.Graphs;
 /// <summary>An FP32 initializer that training can change.</summary>
 /// <param name="Name">The initializer's name.</param>
 /// <param name="Path">Its place in the module hierarchy, such as <c>encoder.layer.0.query.weight</c>. It differs from the name if the exporter generated that.</param>
-/// <param name="Shape">Its dimensions.</param>
 public sealed record GraphParameter(string Name, string Path, IReadOnlyList<long> Shape)
 {
     /// <summary>For a running mean or variance of batch normalization, the name of the layer's scale; null for a weight.</summary>

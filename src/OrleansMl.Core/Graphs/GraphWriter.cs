@@ -94,7 +94,7 @@ public sealed class GraphWriter(GraphProto graph)
             I = value,
         };
 
-    /// <summary>An attribute of one real number.</summary>
+    /// <summary>Creates a float attribute.</summary>
     public static AttributeProto Real(string name, float value) =>
         new()
         {
@@ -115,7 +115,7 @@ public sealed class GraphWriter(GraphProto graph)
         return attribute;
     }
 
-    /// <summary>An attribute of one text.</summary>
+    /// <summary>Creates a string attribute.</summary>
     public static AttributeProto Text(string name, string value) =>
         new()
         {
@@ -124,7 +124,7 @@ public sealed class GraphWriter(GraphProto graph)
             S = ByteString.CopyFromUtf8(value),
         };
 
-    /// <summary>An attribute of texts.</summary>
+    /// <summary>Creates a string list attribute.</summary>
     public static AttributeProto TextList(string name, IEnumerable<string> values)
     {
         var attribute = new AttributeProto

@@ -71,7 +71,6 @@ internal sealed class ParameterFinder
     }
 
     /// <summary>Returns the parameters in the order of the initializers.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="declared">Whether each weight is trainable, by name; null if the file does not list its weights.</param>
     public static List<GraphParameter> Find(
         OnnxModel model,

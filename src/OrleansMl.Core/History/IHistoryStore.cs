@@ -11,7 +11,6 @@ public interface IHistoryStore
     /// </summary>
     /// <param name="batch">The batch.</param>
     /// <param name="maxSubjects">The maximum number of subjects per scope.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The subjects that were not stored because of the limit.</returns>
     Task<IReadOnlyList<HistorySubject>> AddAsync(
         HistoryBatch batch,

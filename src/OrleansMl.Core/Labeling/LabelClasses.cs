@@ -63,7 +63,6 @@ public sealed class LabelClasses
     }
 
     /// <summary>Converts a column of votes or labels. Missing values become <see cref="None"/>.</summary>
-    /// <param name="column">The column.</param>
     /// <param name="values">A batch of its values.</param>
     /// <param name="none">The value that stands for no class; null: -1, unless that is a class.</param>
     /// <param name="indexes">Receives one index per row.</param>

@@ -18,7 +18,7 @@ public record LabelTaskDocument : IUsesResources
     )]
     public required string Labeling { get; init; }
 
-    /// <summary>The rows.</summary>
+    /// <summary>The dataset version to label.</summary>
     [Key(
         "The dataset version whose rows are labeled.",
         Unset = "the dataset named in the labeling definition"

@@ -21,7 +21,7 @@ public sealed record LabelingDocument
     [Text("a string of 1 to 2000 characters", 2_000)]
     public string Description { get; init; } = "";
 
-    /// <summary>The rows.</summary>
+    /// <summary>The dataset to label.</summary>
     [Key("The dataset whose rows are labeled.")]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }

@@ -19,7 +19,7 @@ public sealed record LabelingFunctionDocument
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
 
-    /// <summary>The name.</summary>
+    /// <summary>The function's name.</summary>
     [Key(
         "The function's name. A name is required unless you set the key 'columns' or 'use'.",
         Unset = "the name of the vote column or of the reused function"
@@ -87,7 +87,7 @@ public sealed record LabelingFunctionDocument
     )]
     public LookupDocument? Lookup { get; init; }
 
-    /// <summary>A model.</summary>
+    /// <summary>A model to use as the labeling function.</summary>
     [Key(
         "A model to use as the labeling function. It votes for the class that it predicts.",
         Unset = "none"

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Labeling;
 /// <summary>The table in which a labeling function looks rows up.</summary>
 public sealed record LookupDocument
 {
-    /// <summary>The table.</summary>
+    /// <summary>The lookup dataset.</summary>
     [Key("The dataset that serves as the lookup table.")]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }

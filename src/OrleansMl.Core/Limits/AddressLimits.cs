@@ -6,10 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Core.Limits;
 
-/// <summary>
-/// What an address may ask of this silo without a good key: a bucket an address, of IPv6 a network of 64 bits, which one host has for
-/// itself. Bounded; thread-safe.
-/// </summary>
+/// <summary>Rate-limits unauthenticated requests on this silo, with one bucket per IPv4 address or IPv6 /64 (one host's allocation). Bounded and thread-safe.</summary>
 public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider time)
 {
     private const double BurstSeconds = 10;
@@ -23,11 +20,11 @@ public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider t
             : null;
     private long _sweptAt = time.GetTimestamp();
 
-    /// <summary>Addresses that are remembered.</summary>
+    /// <summary>The number of tracked addresses.</summary>
     public int Count => _buckets.Count;
 
-    /// <summary>Takes a request.</summary>
-    /// <returns>Zero: let it through; else after how long another may be.</returns>
+    /// <summary>Counts a request against its address's limit.</summary>
+    /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
     public TimeSpan Take(IPAddress? address)
     {
         if (
@@ -50,7 +47,7 @@ public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider t
         return _buckets.GetOrAdd(key, _ => Make(_rate, time));
     }
 
-    // Who has a full bucket is as one never seen. At most once a second: a flood of addresses must not buy a scan each.
+    // A full bucket is equivalent to no entry. Sweep at most once per second, so a flood of addresses cannot trigger a scan each.
     private bool Sweep(long now)
     {
         var swept = Volatile.Read(ref _sweptAt);

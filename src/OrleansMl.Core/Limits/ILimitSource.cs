@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Core.Limits;
 
-/// <summary>Where shares of limits come from.</summary>
+/// <summary>Grants silos their shares of cluster-wide limits.</summary>
 public interface ILimitSource
 {
     /// <summary>Renews this silo's share of a subject's limit.</summary>

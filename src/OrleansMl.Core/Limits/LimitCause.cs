@@ -1,35 +1,35 @@
 namespace OrleansMl.Core.Limits;
 
-/// <summary>Why a request is not let through.</summary>
+/// <summary>The reason a request was not admitted.</summary>
 public enum LimitCause
 {
-    /// <summary>It is.</summary>
+    /// <summary>The request was admitted.</summary>
     None,
 
     /// <summary>This silo holds no share of the limit now.</summary>
     Share,
 
-    /// <summary>Nothing is set aside of the quota any more: more may be had.</summary>
+    /// <summary>This silo's quota reservation is used up, but more may be available.</summary>
     Quota,
 
-    /// <summary>Requests a second.</summary>
+    /// <summary>The limit on requests per second.</summary>
     Requests,
 
-    /// <summary>Rows a second.</summary>
+    /// <summary>The limit on rows per second.</summary>
     Rows,
 
-    /// <summary>Bytes a second.</summary>
+    /// <summary>The limit on bytes per second.</summary>
     Bytes,
 
-    /// <summary>Requests at a time.</summary>
+    /// <summary>The limit on concurrent requests.</summary>
     Concurrent,
 
     /// <summary>The quota is used up.</summary>
     Exhausted,
 
-    /// <summary>It has more rows than may ever come at once.</summary>
+    /// <summary>The request has more rows than can ever be admitted at once.</summary>
     TooManyRows,
 
-    /// <summary>It has more bytes than may ever come at once.</summary>
+    /// <summary>The request has more bytes than can ever be admitted at once.</summary>
     TooManyBytes,
 }

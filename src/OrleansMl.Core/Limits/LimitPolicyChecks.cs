@@ -4,11 +4,11 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Limits;
 
-/// <summary>Says what is wrong with limits.</summary>
+/// <summary>Validates limit policies.</summary>
 public static class LimitPolicyChecks
 {
-    /// <summary>Lets limits of a key pass that may be set.</summary>
-    /// <exception cref="InvalidInputException">They may not; the message names all problems.</exception>
+    /// <summary>Validates an API key's limits.</summary>
+    /// <exception cref="InvalidInputException">The limits are invalid. The message lists all problems.</exception>
     public static void Require(LimitPolicy? limits)
     {
         var problems = Problems(limits).ToList();
@@ -16,7 +16,7 @@ public static class LimitPolicyChecks
             throw new InvalidInputException(string.Join(' ', problems));
     }
 
-    /// <summary>The problems of a model's limits: how many calls run or wait at a time is its batching's to say, and all its callers are equal.</summary>
+    /// <summary>Validates a model's limits. Its batching policy controls concurrency and queuing, and all its callers have equal priority.</summary>
     public static IEnumerable<string> ProblemsOfModel(LimitPolicy? limits)
     {
         foreach (var problem in Problems(limits))
@@ -27,7 +27,7 @@ public static class LimitPolicyChecks
             yield return "limits.lowPriority: only supported for API keys, not for models.";
     }
 
-    /// <summary>The problems, each with its key's name; none means that they may be set.</summary>
+    /// <summary>Returns the validation errors, each naming its key.</summary>
     public static IEnumerable<string> Problems(LimitPolicy? limits)
     {
         foreach (var problem in DeclaredRanges.PolicyProblems(limits, "limits"))

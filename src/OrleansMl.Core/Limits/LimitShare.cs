@@ -15,7 +15,7 @@ internal sealed class LimitShare
     /// <summary>The lease's number.</summary>
     public long Number => Volatile.Read(ref _number);
 
-    /// <summary>The clock's timestamp from which on it is no longer the silo's.</summary>
+    /// <summary>The clock timestamp at which the share expires.</summary>
     public long Until => Volatile.Read(ref _until);
 
     public TokenBucket? Requests { get; private init; }
@@ -24,16 +24,15 @@ internal sealed class LimitShare
 
     public TokenBucket? Bytes { get; private init; }
 
-    /// <summary>Requests at a time; 0: not limited.</summary>
+    /// <summary>The concurrency limit, or 0 for unlimited.</summary>
     public int Concurrent { get; private init; }
 
-    /// <summary>Makes a share; what was in the buckets of the one before is in its own.</summary>
-    /// <param name="policy">The limits.</param>
-    /// <param name="before">The share before; null: none is held.</param>
-    /// <param name="lease">The lease's number, part and end.</param>
-    /// <param name="idleSeconds">Without a share before: for how long the buckets have been filling.</param>
+    /// <summary>Creates a share, carrying over the previous share's tokens.</summary>
+    /// <param name="before">The previous share, or null if none is held.</param>
+    /// <param name="lease">The lease's number, fraction and expiry.</param>
+    /// <param name="idleSeconds">How long the buckets have been refilling, if there is no previous share.</param>
     /// <param name="now">The clock's timestamp.</param>
-    /// <param name="frequency">The clock's ticks a second.</param>
+    /// <param name="frequency">Clock ticks per second.</param>
     public static LimitShare Make(
         LimitPolicy policy,
         LimitShare? before,
@@ -63,21 +62,21 @@ internal sealed class LimitShare
             if (rate is not { } perSecond || lease.Part <= 0)
                 return null;
             var mine = perSecond * lease.Part;
-            // Less than one would let nothing through for ever.
+            // A capacity below one would never admit anything.
             var room = Math.Max(1, BurstOf(perSecond, burst) * lease.Part);
             var level =
                 left
                 ?? (
                     before is null ? mine * idleSeconds
                     : before.Part <= 0 ? 0
-                    // A limit that is new begins with its burst.
+                    // A new limit starts with a full burst.
                     : room
                 );
             return new TokenBucket(mine, room, level, now, frequency);
         }
     }
 
-    /// <summary>Takes a later lease of the same part.</summary>
+    /// <summary>Applies a renewed lease for the same fraction.</summary>
     public void Extend(long number, long until)
     {
         Volatile.Write(ref _number, number);

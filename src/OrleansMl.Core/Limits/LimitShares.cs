@@ -1,13 +1,12 @@
 namespace OrleansMl.Core.Limits;
 
 /// <summary>
-/// Shares one limit between silos. The shares that silos may hold make at most 1 at every moment: what one gives up is given to another
-/// only when the first has confirmed it or its lease has ended. Shares follow the demand, the least first (max-min fair): who asks
-/// for no more than an equal part gets it. Not thread-safe.
+/// Divides one limit among silos with max-min fairness: a silo that demands no more than an equal share gets its demand. Outstanding shares
+/// never total more than 1, because a reduction is reassigned only after its silo confirms it or its lease expires. Not thread-safe.
 /// </summary>
 public sealed class LimitShares
 {
-    // A silo that was quiet lately still answers its next request without a wait.
+    // Lets a recently idle silo serve its next request without waiting.
     private const double LeastDemand = 0.02;
     private readonly Dictionary<string, Entry> _entries = [];
     private readonly HashSet<string> _unheard;
@@ -17,13 +16,13 @@ public sealed class LimitShares
     private long _endedAt;
     private long _number;
 
-    /// <summary>Begins, or goes on after a failover.</summary>
-    /// <param name="lease">How long a share holds, in the clock's ticks.</param>
-    /// <param name="idle">For how long nobody can have used the limit, in ticks.</param>
-    /// <param name="unheard">Silos that may hold shares of which nothing is known any more.</param>
-    /// <param name="number">A number above those of every lease before.</param>
+    /// <summary>Starts from scratch or resumes after a failover.</summary>
+    /// <param name="lease">The lease duration in clock ticks.</param>
+    /// <param name="idle">How long the limit is known to have been unused, in ticks.</param>
+    /// <param name="unheard">Silos that may still hold shares of unknown size.</param>
+    /// <param name="number">A number greater than every earlier lease number.</param>
     /// <param name="now">The clock's timestamp.</param>
-    /// <param name="frequency">The clock's ticks a second.</param>
+    /// <param name="frequency">Clock ticks per second.</param>
     public LimitShares(
         long lease,
         long idle,
@@ -43,11 +42,11 @@ public sealed class LimitShares
 
     /// <summary>Gives a silo its share.</summary>
     /// <param name="instance">The silo.</param>
-    /// <param name="held">The number of the lease that it holds; 0: none.</param>
+    /// <param name="held">The silo's current lease number, or 0 if it has none.</param>
     /// <param name="share">That lease's share.</param>
-    /// <param name="demand">What it was asked for, in parts of the whole limit.</param>
+    /// <param name="demand">The silo's demand, as a fraction of the whole limit.</param>
     /// <param name="now">The clock's timestamp.</param>
-    /// <returns>The lease's number, its share, and seconds for which nobody can have used the limit.</returns>
+    /// <returns>The lease number, its share, and the seconds for which the limit is known to have been unused.</returns>
     public (long Number, double Share, double IdleSeconds) Renew(
         string instance,
         long held,
@@ -74,7 +73,7 @@ public sealed class LimitShares
         entry.Demand = double.IsFinite(demand) ? Math.Clamp(demand, LeastDemand, 1e6) : 1e6;
         entry.ExpiresAt = now + _lease;
         var free = 1 - _entries.Values.Where(e => e != entry).Sum(e => e.Outstanding);
-        // Of what unheard silos may hold, one that holds nothing gets no more than its part; one that does, nothing.
+        // Unreported silos may hold the remainder: a silo without a lease gets at most an equal part of it, and one with a lease gets none.
         if (_unheard.Count > 0)
             free = held > 0 ? Math.Min(free, claimed) : free / (_unheard.Count + 1);
         var granted = Math.Max(0, Math.Min(Target(entry), free));
@@ -112,7 +111,7 @@ public sealed class LimitShares
             _entries.Remove(instance);
     }
 
-    // The part that each would have if all were told at once.
+    // The share that a silo would get if all were reassigned at once.
     private double Target(Entry of)
     {
         var rest = 1.0;
@@ -122,13 +121,13 @@ public sealed class LimitShares
             var equal = rest / count;
             if (entry.Demand > equal)
             {
-                // Nobody who asks for more than the equal part gets less than it.
+                // A silo that demands more than the equal share gets at least that share.
                 return of.Demand >= entry.Demand ? equal : of.Demand;
             }
             rest -= entry.Demand;
             count--;
         }
-        // All have what they ask for; what is left is shared, so that a rise finds room.
+        // All demands are met, so divide the surplus as headroom.
         return of.Demand + (rest / _entries.Count);
     }
 
@@ -138,7 +137,7 @@ public sealed class LimitShares
 
         public double Granted { get; set; }
 
-        // The most that the silo may still go by: more than what was granted last until it has confirmed that.
+        // The largest share that the silo may still be using. It exceeds the last grant until the silo confirms a reduction.
         public double Outstanding { get; set; }
 
         public double Demand { get; set; }

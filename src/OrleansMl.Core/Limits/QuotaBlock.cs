@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Limits;
 
-/// <summary>What this silo has set aside of a subject's quotas for one day. Thread-safe; allocates nothing.</summary>
+/// <summary>This silo's reservation from a subject's quotas for one day. Thread-safe and allocation-free.</summary>
 internal sealed class QuotaBlock(
     DateOnly day,
     long endsAt,
@@ -33,14 +33,14 @@ internal sealed class QuotaBlock(
     public bool TakeRows(long count, long now) =>
         !limitsRows || (now < endsAt && Take(ref _rows, count));
 
-    /// <summary>Adds what was granted.</summary>
+    /// <summary>Adds a grant to the reservation.</summary>
     public void Add(long requests, long rows)
     {
         Interlocked.Add(ref _requests, requests);
         Interlocked.Add(ref _rows, rows);
     }
 
-    /// <summary>Takes all that is left, to give it back.</summary>
+    /// <summary>Drains the remaining reservation so that it can be returned.</summary>
     public (long Requests, long Rows) Empty() =>
         (
             Math.Max(0, Interlocked.Exchange(ref _requests, 0)),

@@ -1,47 +1,46 @@
 namespace OrleansMl.Core.Limits;
 
 /// <summary>
-/// A token bucket without a lock, as one number: the time at which it will be full again (the generic cell rate algorithm). Over any
-/// time t it gives at most rate × t + burst tokens. What costs more than the burst is given only from a full bucket and paid back
-/// before anything else is given. Thread-safe; allocates nothing.
+/// A lock-free token bucket stored as one number: the time at which it will be full again (the generic cell rate algorithm). It grants at most
+/// rate × t + burst tokens in any interval t. A cost above the burst requires a full bucket and must be repaid before any further grant.
+/// Thread-safe and allocation-free.
 /// </summary>
 public sealed class TokenBucket
 {
-    // Set once, when a successor takes over what is in it.
+    // Set once, when a successor takes over the remaining tokens.
     private const long Closed = long.MaxValue;
 
     private readonly double _ticksPerToken;
     private long _fullAt;
 
-    /// <summary>Makes a bucket.</summary>
-    /// <param name="rate">Tokens a second, more than 0.</param>
-    /// <param name="burst">The most tokens in it, more than 0.</param>
-    /// <param name="level">Tokens in it now; negative: owed.</param>
+    /// <param name="rate">Tokens per second, above 0.</param>
+    /// <param name="burst">The capacity, above 0.</param>
+    /// <param name="level">The initial token count; negative for a debt.</param>
     /// <param name="now">The clock's timestamp.</param>
-    /// <param name="frequency">The clock's ticks a second.</param>
+    /// <param name="frequency">Clock ticks per second.</param>
     public TokenBucket(double rate, double burst, double level, long now, long frequency)
     {
         Rate = rate;
         Burst = burst;
         _ticksPerToken = frequency / rate;
-        // A full one is full for whoever read the clock a moment before it was made, too.
+        // A full bucket must also appear full to callers that read the clock just before its creation.
         _fullAt = level >= burst ? long.MinValue / 2 : now + Ticks(burst - level);
     }
 
-    /// <summary>Tokens a second.</summary>
+    /// <summary>Tokens per second.</summary>
     public double Rate { get; }
 
-    /// <summary>The most tokens in it.</summary>
+    /// <summary>The bucket's capacity.</summary>
     public double Burst { get; }
 
     /// <summary>Takes tokens.</summary>
-    /// <param name="cost">How many, more than 0.</param>
+    /// <param name="cost">The number of tokens, above 0.</param>
     /// <param name="now">The clock's timestamp.</param>
-    /// <returns>0: taken; more: ticks until they may be there; less: the bucket was replaced, ask its successor.</returns>
+    /// <returns>0 on success; if positive, the ticks until tokens may be available; if negative, the bucket was replaced and the caller should use its successor.</returns>
     public long Take(double cost, long now)
     {
         var price = Ticks(cost);
-        // The bucket may lack so much of being full.
+        // The largest deficit that still allows this cost.
         var room = (long)(Math.Max(0, Burst - cost) * _ticksPerToken);
         while (true)
         {
@@ -57,8 +56,8 @@ public sealed class TokenBucket
         }
     }
 
-    /// <summary>Takes tokens for what was used already, down to a debt.</summary>
-    /// <returns>Whether it was taken; else the bucket was replaced.</returns>
+    /// <summary>Charges for usage that has already occurred, going into debt if necessary.</summary>
+    /// <returns>False if the bucket was replaced.</returns>
     public bool Charge(double cost, long now)
     {
         var price = Ticks(cost);
@@ -75,14 +74,14 @@ public sealed class TokenBucket
         }
     }
 
-    /// <summary>Gives back what <see cref="Take"/> gave at the same moment.</summary>
+    /// <summary>Refunds tokens that <see cref="Take"/> has just granted.</summary>
     public void Return(double cost)
     {
         var price = Ticks(cost);
         while (true)
         {
             var fullAt = Volatile.Read(ref _fullAt);
-            // A successor doesn't get it: less than there is, never more.
+            // A successor does not get the refund, which errs towards fewer tokens.
             if (
                 fullAt == Closed
                 || Interlocked.CompareExchange(ref _fullAt, fullAt - price, fullAt) == fullAt
@@ -91,14 +90,14 @@ public sealed class TokenBucket
         }
     }
 
-    /// <summary>Tokens in it now; negative: owed.</summary>
+    /// <summary>Returns the current token count; negative for a debt.</summary>
     public double LevelAt(long now)
     {
         var fullAt = Volatile.Read(ref _fullAt);
         return fullAt == Closed ? 0 : Level(fullAt, now);
     }
 
-    /// <summary>Ends this bucket: nothing is taken from it any more, and what was in it is the answer.</summary>
+    /// <summary>Closes the bucket to further use and returns its remaining tokens.</summary>
     public double Close(long now)
     {
         var fullAt = Interlocked.Exchange(ref _fullAt, Closed);
@@ -108,7 +107,7 @@ public sealed class TokenBucket
     private double Level(long fullAt, long now) =>
         Burst - (Math.Max(0, fullAt - now) / _ticksPerToken);
 
-    // Upwards: what rounding takes is never given away.
+    // Round up so that rounding never grants extra tokens.
     private long Ticks(double tokens) =>
         (long)Math.Min(long.MaxValue / 8, Math.Ceiling(tokens * _ticksPerToken));
 }

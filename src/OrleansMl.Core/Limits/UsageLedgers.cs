@@ -3,17 +3,15 @@ using OrleansMl.Contracts.Serving.Limits;
 namespace OrleansMl.Core.Limits;
 
 /// <summary>
-/// The rules of counts and quotas. Silos set requests aside before they let them through, so that used and set aside together never
-/// pass a quota, whatever silo is lost: what it had set aside counts as used. Pure.
+/// Pure functions for usage and quota accounting. Silos reserve quota before admitting requests, and a lost silo's reservation counts as used,
+/// so usage plus reservations never exceeds a quota.
 /// </summary>
 public static class UsageLedgers
 {
-    /// <summary>Takes a report.</summary>
+    /// <summary>Applies a silo's usage report.</summary>
     /// <param name="ledger">The counts so far.</param>
-    /// <param name="report">What a silo used and needs; a number that was taken already changes nothing.</param>
-    /// <param name="policy">The limits.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="lostAfter">After so long without a report a silo is taken for lost.</param>
+    /// <param name="report">A silo's usage and demand. A report number that was already applied changes nothing.</param>
+    /// <param name="lostAfter">The time without a report after which a silo is considered lost.</param>
     public static (UsageLedger Ledger, UsageGrant Grant) Apply(
         UsageLedger ledger,
         UsageReport report,
@@ -35,7 +33,7 @@ public static class UsageLedgers
             ledger = ledger with { Today = Add(ledger.Today, report.Used) };
         if (IsSameMonth(day, today))
             ledger = ledger with { Month = Add(ledger.Month, report.Used) };
-        // What is left of another day counts against this one too, until the silo has given it back: too little rather than too much.
+        // Conservatively count another day's leftover reservation against today until the silo returns it.
         var mine = new UsageHolding
         {
             Instance = report.Instance,
@@ -81,12 +79,12 @@ public static class UsageLedgers
         return (ledger with { Holdings = [.. others, mine] }, grant);
     }
 
-    /// <summary>The ledger as it stands at a time: a new day or month begins with nothing used.</summary>
+    /// <summary>Advances the ledger to a time, resetting usage on a new day or month.</summary>
     public static UsageLedger Roll(UsageLedger ledger, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(ledger);
         var today = DateOnly.FromDateTime(now.UtcDateTime);
-        // A clock that was set back changes nothing: the counts go on under the day that had begun.
+        // If the clock was set back, keep counting under the day already begun.
         if (today <= ledger.Day)
             return ledger;
         return ledger with
@@ -97,7 +95,7 @@ public static class UsageLedgers
         };
     }
 
-    /// <summary>What nobody has used or set aside.</summary>
+    /// <summary>Returns the quota that is neither used nor reserved.</summary>
     public static QuotaRest Rest(UsageLedger ledger, LimitPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(ledger);
@@ -129,7 +127,7 @@ public static class UsageLedgers
         };
     }
 
-    // What a lost silo had set aside, it may have used.
+    // A lost silo may have used its whole reservation.
     private static UsageLedger Fold(UsageLedger ledger, string reporting, DateTimeOffset before)
     {
         foreach (
@@ -173,7 +171,7 @@ public static class UsageLedgers
         : b is null ? a
         : Math.Min(a.Value, b.Value);
 
-    // Nobody sets aside more than half of an equal part of what is left, so that the others find something.
+    // Reserve at most half of an equal share of the remainder, to leave some for other silos.
     private static long Grant(long wanted, long needed, long? left, int silos)
     {
         if (left is not { } rest || rest < needed)

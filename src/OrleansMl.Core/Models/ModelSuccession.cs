@@ -4,13 +4,13 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Core.Models;
 
 /// <summary>
-/// Who is called once a new version is there. Calls without a version get the champion, or where there is none the newest
-/// version; neither changes to one with other inputs or outputs unless a person moves the alias.
+/// Decides which version serves calls after a new one is registered. Unversioned calls go to the champion, or else the newest version, and
+/// never switch to different inputs or outputs unless a user moves the alias.
 /// </summary>
-/// <param name="Promotion">The rules' decision, held back where callers would notice.</param>
-/// <param name="Held">The version that gets the alias <c>champion</c> so that its callers keep it; null: none has to.</param>
-/// <param name="Follows">Whether <c>champion</c> is there for that reason alone, and so goes to every newer version that its callers can take.</param>
-/// <param name="Notes">What people should know of it.</param>
+/// <param name="Promotion">The promotion rules' decision, withheld if it would break callers.</param>
+/// <param name="Held">The version to pin as <c>champion</c> so that its callers keep it, or null if unnecessary.</param>
+/// <param name="Follows">Whether <c>champion</c> exists only as such a pin, and so advances to every newer compatible version.</param>
+/// <param name="Notes">Notes for the user.</param>
 public sealed record ModelSuccession(
     PromotionDecision? Promotion,
     int? Held,
@@ -18,10 +18,10 @@ public sealed record ModelSuccession(
     IReadOnlyList<string> Notes
 )
 {
-    /// <summary>Whether the new version takes the calls that come without one, whoever gets them.</summary>
+    /// <summary>Whether the new version is compatible with unversioned calls, whichever version serves them.</summary>
     public bool Fits { get; init; } = true;
 
-    /// <summary>The versions whose callers may be concerned; their signatures are needed to decide.</summary>
+    /// <summary>Returns the versions whose callers may be affected. The decision needs their signatures.</summary>
     public static IReadOnlyList<int> Concerned(ModelSnapshot model, string alias)
     {
         ArgumentNullException.ThrowIfNull(model);
@@ -30,12 +30,11 @@ public sealed record ModelSuccession(
             : [.. new[] { Served(model), Holder(model, alias) ?? Served(model) }.Distinct()];
     }
 
-    /// <summary>Decides.</summary>
-    /// <param name="model">As it is before the new version.</param>
-    /// <param name="follows">As the last decision or move left it.</param>
-    /// <param name="next">What the new version takes and gives.</param>
-    /// <param name="promotion">What the rules decided; null without any.</param>
-    /// <param name="signatures">Those of the concerned versions.</param>
+    /// <param name="model">The model before the new version is added.</param>
+    /// <param name="follows">The value left by the last decision or alias move.</param>
+    /// <param name="next">The new version's signature.</param>
+    /// <param name="promotion">The promotion rules' decision, or null if there are no rules.</param>
+    /// <param name="signatures">The affected versions' signatures.</param>
     public static ModelSuccession Decide(
         ModelSnapshot model,
         bool follows,

@@ -1,10 +1,10 @@
 namespace OrleansMl.Core.Models;
 
-/// <summary>A constant of an ONNX model's graph, 32-bit floats, as it lies in the file.</summary>
-/// <param name="Name">In the graph.</param>
+/// <summary>The location of a 32-bit float initializer in an ONNX file.</summary>
+/// <param name="Name">The name in the graph.</param>
 /// <param name="Shape">Dimensions, row-major.</param>
-/// <param name="Offset">Its first byte in the file.</param>
-/// <param name="Bytes">Its length.</param>
+/// <param name="Offset">The byte offset in the file.</param>
+/// <param name="Bytes">The length in bytes.</param>
 public sealed record OnnxInitializer(
     string Name,
     IReadOnlyList<long> Shape,

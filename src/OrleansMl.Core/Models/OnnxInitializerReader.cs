@@ -4,8 +4,8 @@ using static Google.Protobuf.WireFormat;
 namespace OrleansMl.Core.Models;
 
 /// <summary>
-/// Walks the protocol buffer of an ONNX file and notes where its constants of 32-bit floats lie; all else is skipped. Field numbers
-/// are those of onnx.proto, whose messages never renumber.
+/// Scans an ONNX protobuf for the locations of its 32-bit float initializers, skipping everything else. Field numbers come from onnx.proto,
+/// which never renumbers them.
 /// </summary>
 internal static class OnnxInitializerReader
 {
@@ -46,7 +46,7 @@ internal static class OnnxInitializerReader
         return found;
     }
 
-    /// <summary>A constant; null when it isn't of floats, or its bytes lie in another file.</summary>
+    /// <summary>Reads an initializer. Returns null if it is not a float tensor or uses external data.</summary>
     private static OnnxInitializer? ReadTensor(Stream stream, long tensorEnd)
     {
         var (name, type) = ("", 0L);

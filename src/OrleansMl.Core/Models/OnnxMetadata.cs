@@ -3,15 +3,15 @@ using static Google.Protobuf.WireFormat;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>The texts by key that an ONNX file may hold beside its graph.</summary>
+/// <summary>Reads and writes an ONNX file's key-value metadata.</summary>
 public static class OnnxMetadata
 {
     private const int ModelMetadata = 14;
     private const int EntryKey = 1;
     private const int EntryValue = 2;
 
-    /// <summary>The text under a key, or null.</summary>
-    /// <exception cref="InvalidDataException">That is no ONNX file.</exception>
+    /// <summary>Returns a key's value, or null.</summary>
+    /// <exception cref="InvalidDataException">The stream is not an ONNX file.</exception>
     public static string? Find(Stream stream, string key)
     {
         string? found = null;
@@ -45,7 +45,7 @@ public static class OnnxMetadata
         return found;
     }
 
-    /// <summary>Adds a text at the file's end, where a protocol buffer takes further entries of a list.</summary>
+    /// <summary>Appends an entry to the end of the file, which protobuf merges into the repeated field.</summary>
     public static void Add(Stream stream, string key, string value)
     {
         stream.Position = stream.Length;

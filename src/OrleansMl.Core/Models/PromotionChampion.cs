@@ -3,9 +3,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>The version behind the alias <c>champion</c>: what <c>champion.…</c> in a rule means.</summary>
-/// <param name="Version">Its number.</param>
-/// <param name="Evaluations">Its scores.</param>
+/// <summary>The version with the alias <c>champion</c>, which <c>champion.…</c> refers to in a rule.</summary>
 /// <param name="Warnings">Its warnings; null if it was not checked.</param>
 public sealed record PromotionChampion(
     int Version,

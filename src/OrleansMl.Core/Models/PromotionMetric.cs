@@ -6,7 +6,7 @@ using OrleansMl.Core.Documents.Expressions;
 namespace OrleansMl.Core.Models;
 
 /// <summary>A metric that a promotion rule names: <c>[champion.][split.]metric</c>, a report's <c>[champion.]section.metric</c>, or a count of warnings: <c>[champion.]warnings[.code]</c>.</summary>
-/// <param name="OfChampion">A metric of the champion.</param>
+/// <param name="OfChampion">Whether the metric refers to the champion.</param>
 /// <param name="Split">The split it was measured on; null: test, else validation, else cross_validation.</param>
 /// <param name="Metric">The metric's name, or the warning code; empty for all warnings.</param>
 internal sealed record PromotionMetric(bool OfChampion, string? Split, string Metric)
@@ -19,8 +19,7 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
     /// <summary>The metric of a report that the name means; null for any other name.</summary>
     public ReportedMetric? Reported { get; private init; }
 
-    /// <summary>Reads a name.</summary>
-    /// <exception cref="ExpressionException">It names no metric.</exception>
+    /// <exception cref="ExpressionException">The name does not identify a metric.</exception>
     public static PromotionMetric Of(Expression name)
     {
         string[] parts = name.Text.Split('.');

@@ -10,7 +10,6 @@ public static class PromotionPolicy
     /// <summary>The alias that <c>champion.…</c> in a rule means.</summary>
     public const string ChampionAlias = "champion";
 
-    /// <summary>Rules at the most.</summary>
     public const int MaxRules = 32;
 
     /// <summary>Reads rules.</summary>
@@ -32,12 +31,11 @@ public static class PromotionPolicy
         return parsed;
     }
 
-    /// <summary>Applies the rules, all of which must hold; null when there are none: then no alias moves.</summary>
+    /// <summary>Evaluates the rules, all of which must hold. Returns null if there are none, in which case no alias moves.</summary>
     /// <param name="alias">The alias to move.</param>
-    /// <param name="previous">The version that has it now.</param>
-    /// <param name="rules">The rules.</param>
+    /// <param name="previous">The version that currently has the alias.</param>
     /// <param name="candidate">The new version's scores.</param>
-    /// <param name="champion">The version behind <see cref="ChampionAlias"/>.</param>
+    /// <param name="champion">The version with <see cref="ChampionAlias"/>.</param>
     /// <param name="warnings">The new version's warnings; null if it was not checked.</param>
     /// <param name="reports">The new version's reports, newest first.</param>
     public static PromotionDecision? Decide(

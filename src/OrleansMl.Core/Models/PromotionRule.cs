@@ -34,7 +34,7 @@ public sealed class PromotionRule
         TestsWarnings = names.Exists(name => name.CountsWarnings);
     }
 
-    /// <summary>As written.</summary>
+    /// <summary>The rule's source text.</summary>
     public string Text { get; }
 
     /// <summary>Whether the rule counts warnings.</summary>
@@ -49,15 +49,14 @@ public sealed class PromotionRule
     /// <summary>The training metrics that it names.</summary>
     internal IReadOnlyList<PromotionMetric> Metrics { get; }
 
-    /// <summary>Reads a rule.</summary>
-    /// <exception cref="FormatException">It can't be read; the message has the column.</exception>
+    /// <exception cref="FormatException">The rule is invalid. The message includes the column.</exception>
     public static PromotionRule Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return new PromotionRule(text);
     }
 
-    /// <summary>Reads a rule; false with the place and reason when it can't be read.</summary>
+    /// <summary>Parses a rule, or returns false with the error's position and reason.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out PromotionRule? rule,
@@ -79,9 +78,9 @@ public sealed class PromotionRule
     }
 
     /// <summary>
-    /// Judges a candidate. Without a champion, comparisons with it hold, under <c>not</c> too, so that they never keep
-    /// the first model back. An unknown metric, or one that is not a number, keeps the candidate back. So does a count of
-    /// warnings when <paramref name="warnings"/> is null, which means that the candidate was not checked.
+    /// Evaluates a candidate. Without a champion, comparisons with it pass, even under <c>not</c>, so they never block the first model. An
+    /// unknown or NaN metric blocks the candidate. So does a warning count when <paramref name="warnings"/> is null, which means that the
+    /// candidate was not checked.
     /// </summary>
     public PromotionVerdict Evaluate(
         IReadOnlyList<Evaluation> candidate,
@@ -112,7 +111,7 @@ public sealed class PromotionRule
 
         public bool Unknown { get; private set; }
 
-        // Every comparison is judged, so that the reason lists them all.
+        // No short-circuiting, so that the reason lists every comparison.
         public bool Evaluate(Expression node, bool negated)
         {
             if (node.Kind is ExpressionKind.Not)
@@ -158,7 +157,7 @@ public sealed class PromotionRule
             return holds;
         }
 
-        /// <summary>A number and how it came about; null when a metric in it is unknown.</summary>
+        /// <summary>Computes a value and its explanation. The value is null if a metric is unknown.</summary>
         private (double? Value, string Text) Compute(Expression node)
         {
             switch (node.Kind)

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Models;
 
-/// <summary>What a rule said of a candidate.</summary>
-/// <param name="Holds">Whether it holds; false when a metric that it names is unknown.</param>
-/// <param name="Reason">The rule, and each comparison with its figures.</param>
+/// <summary>The result of evaluating a rule for a candidate.</summary>
+/// <param name="Holds">Whether the rule passed. False if it references an unknown metric.</param>
+/// <param name="Reason">The rule and each comparison with its values.</param>
 public sealed record PromotionVerdict(bool Holds, string Reason);

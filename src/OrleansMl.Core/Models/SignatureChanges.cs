@@ -2,15 +2,15 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>Whether calls of one version of a model can go to another without their callers noticing.</summary>
+/// <summary>Detects breaking changes between two model versions' signatures.</summary>
 public static class SignatureChanges
 {
     /// <summary>
-    /// What would break, to follow the newer version's name (<c>needs the input 'weight'</c>); null when nothing would: every call
-    /// that fits the older version fits the newer one and is answered in the same form.
+    /// Describes a breaking change as a phrase to follow the newer version's name (<c>needs the input 'weight'</c>). Returns null if every
+    /// request valid for the older version is valid for the newer one and gets the same response format.
     /// </summary>
-    /// <param name="served">What callers have.</param>
-    /// <param name="next">What they would get.</param>
+    /// <param name="served">The current signature.</param>
+    /// <param name="next">The candidate signature.</param>
     public static string? Find(ModelSignature served, ModelSignature next)
     {
         ArgumentNullException.ThrowIfNull(served);
@@ -137,7 +137,7 @@ public static class SignatureChanges
             }
             : served;
 
-    // Probabilities come in the classes' order: with another one the same place means something else.
+    // Probabilities follow the class order, so reordering changes each index's meaning.
     private static string? OfClasses(IReadOnlyList<string> served, IReadOnlyList<string> next)
     {
         if (served.Count == 0 || served.SequenceEqual(next))

@@ -5,13 +5,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Models;
 
-/// <summary>
-/// Gives a tensor of numbers the datatype that a model takes, where that one holds every value of the other. So callers can send what
-/// they always sent when a newer version takes more exact values.
-/// </summary>
+/// <summary>Losslessly widens numeric tensors to a model's input datatype, so that existing callers keep working when a newer version takes a wider type.</summary>
 public static class TensorWidening
 {
-    // Digits: binary ones that it holds of every whole number.
+    // Digits: the bits of integer precision that the type represents exactly.
     private static readonly Dictionary<string, (int Digits, bool HasSign, bool IsWhole)> Numbers =
         new(StringComparer.Ordinal)
         {
@@ -29,7 +26,7 @@ public static class TensorWidening
             ["FP64"] = (53, true, false),
         };
 
-    /// <summary>Whether tensors of one datatype are taken for an input of another.</summary>
+    /// <summary>Checks whether one datatype can be widened to another.</summary>
     public static bool Widens(string from, string to) =>
         from != to
         && Numbers.TryGetValue(from, out var less)
@@ -38,7 +35,7 @@ public static class TensorWidening
         && (more.HasSign || !less.HasSign)
         && (less.IsWhole || !more.IsWhole);
 
-    /// <summary>The tensor in a wider datatype; itself where that isn't possible.</summary>
+    /// <summary>Converts a tensor to a wider datatype, or returns it unchanged if that is not possible.</summary>
     public static InferenceTensor Widen(InferenceTensor tensor, string datatype)
     {
         ArgumentNullException.ThrowIfNull(tensor);

@@ -2,11 +2,11 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>What a closed window did to a version's alerts.</summary>
-/// <param name="Standing">All that stand now, with their newest values.</param>
-/// <param name="Raised">Those of them that are new.</param>
-/// <param name="Cleared">Those that stand no more.</param>
-/// <param name="Streaks">By rule and feature: measurements past the bound, one after the other.</param>
+/// <summary>The changes to a version's alerts after a window closes.</summary>
+/// <param name="Standing">All active alerts, with their latest values.</param>
+/// <param name="Raised">The newly raised alerts.</param>
+/// <param name="Cleared">The alerts that are no longer active.</param>
+/// <param name="Streaks">Consecutive threshold violations, by rule and feature.</param>
 public sealed record AlertChanges(
     IReadOnlyList<AlertSnapshot> Standing,
     IReadOnlyList<AlertSnapshot> Raised,

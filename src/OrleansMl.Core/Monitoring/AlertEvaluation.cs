@@ -4,16 +4,14 @@ using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Measures a version's newest closed windows by the policy's rules, and says which alerts that raises and clears.</summary>
+/// <summary>Evaluates a policy's rules on a version's latest closed windows to raise and clear alerts.</summary>
 public static class AlertEvaluation
 {
     /// <summary>Evaluates after a window has closed.</summary>
-    /// <param name="policy">The policy.</param>
-    /// <param name="profile">What was counted by.</param>
+    /// <param name="profile">The profile used for counting.</param>
     /// <param name="closed">Closed windows, oldest first; the last is the one that has just closed.</param>
-    /// <param name="standing">The version's alerts that stand.</param>
-    /// <param name="streaks">What <see cref="AlertChanges.Streaks"/> was after the window before.</param>
-    /// <param name="now">When.</param>
+    /// <param name="standing">The version's active alerts.</param>
+    /// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
     public static AlertChanges AfterWindow(
         WatchPolicy policy,
         VersionProfile profile,
@@ -51,11 +49,9 @@ public static class AlertEvaluation
     }
 
     /// <summary>Returns the default alerts on missing values that an open window justifies already, so that a broken input is reported in seconds.</summary>
-    /// <param name="policy">The policy.</param>
-    /// <param name="profile">What was counted by.</param>
+    /// <param name="profile">The profile used for counting.</param>
     /// <param name="windows">The closed windows, oldest first, followed by the next one to close.</param>
     /// <param name="standing">The version's active alerts.</param>
-    /// <param name="now">When.</param>
     public static IReadOnlyList<AlertSnapshot> RaiseEarly(
         WatchPolicy policy,
         VersionProfile profile,

@@ -2,11 +2,9 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Turns measurements after a closed window into alerts that are raised, stay, or are cleared.</summary>
-/// <param name="model">The model.</param>
-/// <param name="standing">The alerts that stand and are judged.</param>
-/// <param name="streaks">What <see cref="AlertChanges.Streaks"/> was after the window before.</param>
-/// <param name="now">When.</param>
+/// <summary>Raises, keeps or clears alerts based on a closed window's measurements.</summary>
+/// <param name="standing">The active alerts to re-evaluate.</param>
+/// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
 internal sealed class AlertEvaluator(
     string model,
     IReadOnlyList<AlertSnapshot> standing,
@@ -19,12 +17,11 @@ internal sealed class AlertEvaluator(
     private readonly List<AlertSnapshot> _raised = [];
     private readonly List<AlertSnapshot> _cleared = [];
 
-    /// <summary>Judges one measurement.</summary>
-    /// <param name="rule">The rule.</param>
+    /// <summary>Evaluates one measurement.</summary>
     /// <param name="version">The version that was measured.</param>
     /// <param name="feature">The input or output; null: the whole model.</param>
-    /// <param name="value">The measurement; null: too little is known to say either way.</param>
-    /// <param name="key">Names rule and what is measured, for the streak.</param>
+    /// <param name="value">The measurement, or null if there is too little data to decide.</param>
+    /// <param name="key">The streak key, which identifies the rule and its subject.</param>
     /// <param name="id">The id that an alert raised now would have.</param>
     public void Judge(
         AlertRule rule,
@@ -78,7 +75,7 @@ internal sealed class AlertEvaluator(
         }
     }
 
-    /// <summary>All together; alerts that nothing was judged for are cleared with a reason.</summary>
+    /// <summary>Returns the accumulated changes. Alerts that were not evaluated are cleared with a reason.</summary>
     public AlertChanges Changes()
     {
         _cleared.AddRange(

@@ -5,11 +5,11 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>What takes a taken feature's place.</summary>
+/// <summary>Builds the baseline values that replace masked features.</summary>
 internal static class BaselineRows
 {
-    /// <summary>One row of an input, all baseline.</summary>
-    /// <exception cref="InvalidInputException">The mean is asked for, and nothing is known of the training data's.</exception>
+    /// <summary>Builds one input row consisting entirely of baseline values.</summary>
+    /// <exception cref="InvalidInputException">The mean baseline was requested, but the training data's mean is unknown.</exception>
     public static ReadOnlyMemory<byte> Of(
         InferenceTensor row,
         ExplanationBaseline baseline,

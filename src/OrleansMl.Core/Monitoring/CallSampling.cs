@@ -2,13 +2,13 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Decides which calls are looked at: by their id, so that the same call is in or out wherever it comes in.</summary>
+/// <summary>Samples calls by ID, so that the decision is the same wherever a call arrives.</summary>
 public static class CallSampling
 {
-    /// <summary>A number from 0 to below 1, the same for the same id: the call is in a share above it.</summary>
+    /// <summary>Hashes an ID to [0, 1). The call is sampled if the sampling rate exceeds the result.</summary>
     public static double Draw(ReadOnlySpan<char> id)
     {
-        // FNV-1a, then a finalizer, because the last characters of ids that count up reach only its low bits.
+        // FNV-1a plus a finalizer, because the last characters of sequential IDs affect only its low bits.
         var hash = 14695981039346656037;
         foreach (var c in id)
             hash = unchecked((hash ^ c) * 1099511628211);

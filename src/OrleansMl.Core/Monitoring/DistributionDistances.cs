@@ -5,22 +5,22 @@ using OrleansMl.Core.Datasets;
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>
-/// How far counts over bins or categories are from a reference's over the same. Shares p are the live ones, q the reference's.
-/// All need a value on either side.
+/// Distances between live and reference counts over the same bins or categories. p denotes the live proportions and q the reference's. Both
+/// sides must be non-empty.
 /// </summary>
 public static class DistributionDistances
 {
     /// <summary>
-    /// The share that an empty bin counts as in <see cref="PopulationStability"/>, where ln(0) would make one value of a bin
-    /// that the reference never had outweigh everything.
+    /// The proportion assumed for an empty bin in <see cref="PopulationStability"/>. Otherwise ln(0) would let one value in a bin absent from
+    /// the reference dominate.
     /// </summary>
     public const double LeastShare = 1e-4;
 
     /// <summary>
-    /// The population stability index, Σ (p − q) · ln(p / q): the sum of both Kullback-Leibler divergences (Jeffreys, 1946).
-    /// Credit scoring reads below 0.1 as no, 0.1 to 0.25 as some and above as a large change (Siddiqi, Credit Risk Scorecards,
-    /// 2006). Of n live values alike it is about (bins − 1) · (1/n + 1/m) for a reference of m (Yurdakul and Naranjo, Journal of
-    /// Risk Model Validation 14(3), 2020), so that few values need a larger bound. Shares below <see cref="LeastShare"/> count as that.
+    /// Computes the population stability index, Σ (p − q) · ln(p / q): the sum of both Kullback-Leibler divergences (Jeffreys, 1946). Credit
+    /// scoring treats below 0.1 as no shift, 0.1 to 0.25 as moderate and more as large (Siddiqi, Credit Risk Scorecards, 2006). Without drift
+    /// it is about (bins − 1) · (1/n + 1/m) for n live and m reference values (Yurdakul and Naranjo, Journal of Risk Model Validation 14(3),
+    /// 2020), so small samples need a higher threshold. Proportions are floored at <see cref="LeastShare"/>.
     /// </summary>
     public static double PopulationStability<T>(IReadOnlyList<T> live, IReadOnlyList<T> reference)
         where T : INumber<T>
@@ -37,8 +37,8 @@ public static class DistributionDistances
     }
 
     /// <summary>
-    /// The Jensen-Shannon distance to the base 2, the square root of <see cref="JensenShannonDivergence{T}"/>: a metric, 0 for the
-    /// same shares to 1 for none in common (Endres and Schindelin, IEEE Transactions on Information Theory 49(7), 2003).
+    /// Computes the base-2 Jensen-Shannon distance, the square root of <see cref="JensenShannonDivergence{T}"/>. It is a metric ranging from 0
+    /// for identical to 1 for disjoint distributions (Endres and Schindelin, IEEE Transactions on Information Theory 49(7), 2003).
     /// </summary>
     public static double JensenShannon<T>(IReadOnlyList<T> live, IReadOnlyList<T> reference)
         where T : INumber<T> => Math.Sqrt(JensenShannonDivergence(live, reference));
@@ -61,11 +61,11 @@ public static class DistributionDistances
             if (q > 0)
                 sum += q * Math.Log2(q / middle);
         }
-        // Rounding may leave the sum of the same shares a little off zero.
+        // Rounding can leave identical distributions slightly off zero.
         return Math.Clamp(sum / 2, 0, 1);
     }
 
-    /// <summary>The L∞ (Chebyshev) distance, max |p − q|: the largest change of any one share, which says at once what it is about.</summary>
+    /// <summary>Computes the L∞ (Chebyshev) distance, max |p − q|: the largest change in any one proportion, which is easy to interpret.</summary>
     public static double Chebyshev<T>(IReadOnlyList<T> live, IReadOnlyList<T> reference)
         where T : INumber<T>
     {
@@ -76,12 +76,9 @@ public static class DistributionDistances
         return most;
     }
 
-    /// <summary>
-    /// Two histograms with borders of their own as counts over the same parts: both are cut at all borders, and each part keeps its share
-    /// by width.
-    /// </summary>
-    /// <param name="live">A histogram as points of its cumulative distribution: borders, and how much lies at or below each.</param>
-    /// <param name="reference">The other.</param>
+    /// <summary>Rebins two histograms onto the union of their edges, dividing counts in proportion to width.</summary>
+    /// <param name="live">The live histogram as CDF points: edges with cumulative counts.</param>
+    /// <param name="reference">The reference histogram in the same form.</param>
     public static (double[] Live, double[] Reference) Cut(
         IReadOnlyList<QuantilePoint> live,
         IReadOnlyList<QuantilePoint> reference
@@ -99,7 +96,7 @@ public static class DistributionDistances
     private static double[] PartsOf(IReadOnlyList<QuantilePoint> histogram, double[] borders)
     {
         double[] ranks = [.. borders.Select(border => QuantilePoints.RankAt(histogram, border))];
-        // What lies at the first border is a part of its own.
+        // The mass at the first edge gets its own bin.
         return [ranks[0], .. ranks.Skip(1).Zip(ranks, (rank, before) => rank - before)];
     }
 

@@ -3,19 +3,19 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>How one input or output is counted, and what the reference has of it. Immutable.</summary>
+/// <summary>The binning and reference distribution of one input or output. Immutable.</summary>
 public sealed record FeatureProfile
 {
-    /// <summary>What a category that is none of <see cref="Categories"/> but in the reference is counted as.</summary>
+    /// <summary>The bucket for reference categories that are not in <see cref="Categories"/>.</summary>
     public const string Other = "(other)";
 
-    /// <summary>What a category that the reference never had is counted as.</summary>
+    /// <summary>The bucket for categories absent from the reference.</summary>
     public const string Unseen = "(unseen)";
 
     private const int MinFreeTextRows = 20;
     private const double FreeTextFraction = 0.95;
 
-    /// <summary>Its name in the signature.</summary>
+    /// <summary>The name in the signature.</summary>
     public required string Name { get; init; }
 
     /// <summary>Its table column, if that has another name.</summary>
@@ -33,41 +33,40 @@ public sealed record FeatureProfile
     /// <summary>Categories: how many occur only once in the reference, which predicts how often an unseen one will arrive.</summary>
     public int Singletons { get; init; }
 
-    /// <summary>Whether it is an output.</summary>
     public required bool IsOutput { get; init; }
 
-    /// <summary>Its datatype in the Open Inference Protocol.</summary>
+    /// <summary>The Open Inference Protocol datatype.</summary>
     public required string Datatype { get; init; }
 
     /// <summary>Whether values are categories, not numbers.</summary>
     public required bool IsCategory { get; init; }
 
-    /// <summary>Numbers: what a raw value is multiplied by before it is counted; 1/255 for an image's bytes.</summary>
+    /// <summary>The factor applied to raw numeric values before counting; 1/255 for image bytes.</summary>
     public double Scale { get; init; } = 1;
 
-    /// <summary>Whether the largest element of a row stands for the row: the confidence of probabilities.</summary>
+    /// <summary>Whether a row is represented by its largest element, which for probabilities is the confidence.</summary>
     public bool Largest { get; init; }
 
-    /// <summary>Numbers: upper ends of all bins but the last, ascending; a value at an end is in its bin. Empty: not binned.</summary>
+    /// <summary>The ascending, inclusive upper edges of all numeric bins but the last. Empty if not binned.</summary>
     public IReadOnlyList<double> Edges { get; init; } = [];
 
-    /// <summary>Categories with a count of their own, then <see cref="Other"/> and <see cref="Unseen"/>.</summary>
+    /// <summary>The individually counted categories, followed by <see cref="Other"/> and <see cref="Unseen"/>.</summary>
     public IReadOnlyList<string> Categories { get; init; } = [];
 
     /// <summary>The bin of each of the reference's categories.</summary>
     public FrozenDictionary<string, int> CategoryBins { get; init; } =
         FrozenDictionary<string, int>.Empty;
 
-    /// <summary>Whether the reference's values are all known, so that another is unseen and not just other.</summary>
+    /// <summary>Whether all reference categories are known, so that an unknown one counts as unseen rather than other.</summary>
     public bool CategoriesComplete { get; init; }
 
-    /// <summary>The reference's values by bin or category; empty: nothing to compare with.</summary>
+    /// <summary>The reference counts by bin or category. Empty if there is nothing to compare with.</summary>
     public IReadOnlyList<long> Expected { get; init; } = [];
 
-    /// <summary>Share of the reference's rows without a value; null: no reference.</summary>
+    /// <summary>The reference's fraction of missing values, or null without a reference.</summary>
     public double? ExpectedMissing { get; init; }
 
-    /// <summary>Numbers: the reference's middle value; null: no outliers are looked for.</summary>
+    /// <summary>A numeric feature's reference center: the median, or the mean as a fallback. Null disables outlier detection.</summary>
     public double? Center { get; init; }
 
     /// <summary>Numbers: the reference's spread, above 0: its interquartile range / 1.349, or its standard deviation where more than half of it is one value.</summary>
@@ -76,7 +75,6 @@ public sealed record FeatureProfile
     /// <summary>Numbers: the reference's mean, after <see cref="Scale"/>.</summary>
     public double? Mean { get; init; }
 
-    /// <summary>How many counts it takes.</summary>
     public int BinCount =>
         IsCategory ? Categories.Count
         : Edges.Count == 0 ? 0
@@ -105,7 +103,7 @@ public sealed record FeatureProfile
             || rule.Feature == DescribedInput;
     }
 
-    /// <summary>The bin of a number: the first whose upper end is not below it.</summary>
+    /// <summary>Returns the first bin whose upper edge is at least the value.</summary>
     public int BinOf(double value)
     {
         var isSingle = Datatype == "FP32";
@@ -133,7 +131,7 @@ public sealed record FeatureProfile
         : CategoriesComplete ? Categories.Count - 1
         : Categories.Count - 2;
 
-    /// <summary>A bin in words.</summary>
+    /// <summary>Returns a bin's display label.</summary>
     public string Label(int bin) =>
         IsCategory ? Categories[bin]
         : bin == 0 ? $"(-∞, {Edges[0]:G6}]"

@@ -5,7 +5,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Values of one input or output as a data set's column. Not thread-safe.</summary>
+/// <summary>Collects one input's or output's values as a dataset column. Not thread-safe.</summary>
 internal sealed class PayloadColumn
 {
     private readonly string _datatype;
@@ -23,7 +23,10 @@ internal sealed class PayloadColumn
 
     public DatasetColumn Column { get; }
 
-    /// <summary>A column for a tensor whose first dimension is the rows; null where none can hold it: several texts a row, or more dimensions than a data set's image has.</summary>
+    /// <summary>
+    /// Creates a column for a tensor whose first dimension is the batch. Returns null for several strings per row, or more dimensions than a
+    /// dataset image has.
+    /// </summary>
     public static PayloadColumn? For(string name, InferenceTensor tensor)
     {
         if (tensor.Shape.Count == 0)
@@ -62,15 +65,13 @@ internal sealed class PayloadColumn
         );
     }
 
-    /// <summary>A column of texts.</summary>
     public static PayloadColumn Text(string name) =>
         new(new DatasetColumn { Name = name, Kind = ColumnKind.Text }, TensorDatatypes.Bytes, 1);
 
-    /// <summary>A column of whole numbers.</summary>
     public static PayloadColumn Integer(string name) =>
         new(new DatasetColumn { Name = name, Kind = ColumnKind.Integer }, "INT64", 1);
 
-    /// <summary>Whether the tensor is like the one that the column was made for.</summary>
+    /// <summary>Checks whether a tensor matches the column's datatype and width.</summary>
     public bool Fits(InferenceTensor tensor) =>
         tensor.Datatype == _datatype
         && tensor.Shape.Count > 0

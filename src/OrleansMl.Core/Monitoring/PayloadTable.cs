@@ -7,13 +7,13 @@ using OrleansMl.Core.Tensors;
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>
-/// Copied calls as rows of a data set: the inputs under their own names, so that a model can be trained on them, the outputs with
-/// <c>output_</c> before theirs, and about the call <c>call_id</c>, <c>call_row</c>, <c>call_time</c> (milliseconds since 1970), <c>call_version</c>,
-/// <c>call_reference</c> and, where asked for, <c>call_caller</c>. Not thread-safe.
+/// Collects captured calls as dataset rows. Inputs keep their names so that a model can be trained on them, and outputs get the prefix
+/// <c>output_</c>. The metadata columns are <c>call_id</c>, <c>call_row</c>, <c>call_time</c> (milliseconds since 1970), <c>call_version</c>,
+/// <c>call_reference</c> and optionally <c>call_caller</c>. Not thread-safe.
 /// </summary>
 public sealed class PayloadTable
 {
-    // What a row takes beside its tensors, roughly: its texts and numbers.
+    // Approximate size of a row's metadata, excluding tensors.
     private const int RowBytes = 200;
 
     private readonly PayloadPolicy _policy;
@@ -24,7 +24,7 @@ public sealed class PayloadTable
     private readonly int _wanted;
     private readonly SplitAssigner _splitter = new(new SplitPolicy());
 
-    /// <summary>A table for calls like this one.</summary>
+    /// <summary>Creates a table whose schema matches the given call.</summary>
     public PayloadTable(WatchedCall call, PayloadPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -55,10 +55,9 @@ public sealed class PayloadTable
     /// <summary>Rows so far.</summary>
     public int Rows => _splits.Count;
 
-    /// <summary>Bytes that the rows take, roughly.</summary>
+    /// <summary>The rows' approximate size in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The columns.</summary>
     public IReadOnlyList<DatasetColumn> Schema =>
         [
             .. _about.Select(c => c.Column),
@@ -66,7 +65,7 @@ public sealed class PayloadTable
             .. _tensors.Select(t => t.Column.Column),
         ];
 
-    /// <summary>The bytes that a call would take.</summary>
+    /// <summary>Estimates a call's size in bytes.</summary>
     public static long BytesOf(WatchedCall call)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -74,7 +73,7 @@ public sealed class PayloadTable
             + call.Inputs.Concat(call.Outputs).Sum(tensor => (long)tensor.Data.Length);
     }
 
-    /// <summary>Adds a call's rows; false, and nothing is added, when its tensors are not like those of the table's first call.</summary>
+    /// <summary>Adds a call's rows. Returns false and adds nothing if its tensors do not match the first call's.</summary>
     public bool TryAdd(WatchedCall call)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -106,7 +105,6 @@ public sealed class PayloadTable
         return true;
     }
 
-    /// <summary>The rows.</summary>
     public DatasetBatch ToBatch() =>
         new(
             Rows,

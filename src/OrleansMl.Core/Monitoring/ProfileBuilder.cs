@@ -14,25 +14,23 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Makes a version's profile of its signature, the reference's statistics and the policy.</summary>
+/// <summary>Builds a version's profile from its signature, the reference statistics and the policy.</summary>
 public static class ProfileBuilder
 {
-    /// <summary>Inputs and outputs that are watched; the rest is named as a problem.</summary>
+    /// <summary>The maximum number of monitored inputs and outputs. Any excess is reported as a problem.</summary>
     public const int MaxFeatures = 256;
 
-    /// <summary>Categories with a count of their own.</summary>
+    /// <summary>The maximum number of individually counted categories.</summary>
     public const int MaxCategories = 100;
 
-    // A column of whole numbers with at most so many values is read as categories where the model takes whole numbers.
+    // An integer column with at most this many distinct values is categorical if the model takes integers.
     private const int MaxIntegerCategories = 50;
 
-    // Interquartile range of a normal distribution of deviation 1.
+    // Interquartile range of the standard normal distribution.
     private const double NormalRange = 1.349;
 
-    /// <summary>Makes the profile.</summary>
-    /// <param name="version">The version.</param>
-    /// <param name="reference">The data set version to compare with; null: none.</param>
-    /// <param name="policy">The model's policy, checked.</param>
+    /// <param name="reference">The reference dataset version, or null if there is none.</param>
+    /// <param name="policy">The model's validated policy.</param>
     public static VersionProfile Build(
         ModelVersionSnapshot version,
         DatasetManifest? reference,
@@ -96,10 +94,8 @@ public static class ProfileBuilder
         };
     }
 
-    /// <summary>How a data set's column is counted beside itself.</summary>
-    /// <param name="column">The column.</param>
-    /// <param name="statistics">What is known of it.</param>
-    /// <param name="bins">Bins of numbers.</param>
+    /// <summary>Builds a profile for a dataset column, using its own statistics as the reference.</summary>
+    /// <param name="bins">The number of numeric bins.</param>
     internal static FeatureProfile OfColumn(
         DatasetColumn column,
         ColumnStatistics statistics,
@@ -154,7 +150,7 @@ public static class ProfileBuilder
             return Predictions(feature, predictions, policy.Bins);
         if (found is not { } known)
         {
-            // Probabilities have no column: what they look like is shown over their range.
+            // Probabilities have no reference column, so bin them over their range.
             if (isOutput && tensor.Datatype.StartsWith("FP", StringComparison.Ordinal))
                 return ModelOutputs.SuggestsProbabilities(tensor.Name)
                     ? feature with
@@ -370,7 +366,7 @@ public static class ProfileBuilder
     ) =>
         column.Kind switch
         {
-            // Of truth values that may be missing, the model takes numbers.
+            // The model takes nullable booleans as numbers.
             ColumnKind.Boolean => QuantilePoints.Of(
                 statistics.Values.Select(v => (bool.Parse(v.Value) ? 1.0 : 0, v.Count))
             ),
@@ -380,7 +376,7 @@ public static class ProfileBuilder
             _ => statistics.Quantiles,
         };
 
-    /// <summary>How many of a column's truth values are true.</summary>
+    /// <summary>Returns the fraction of true values in a boolean column.</summary>
     private static double? Share(DatasetColumn column, IReadOnlyList<QuantilePoint> points)
     {
         if (column.Kind != ColumnKind.Boolean || points.Count == 0)

@@ -7,7 +7,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Finds the data set's column of an input or output: named by the policy, by the training's configuration, or by its own name.</summary>
+/// <summary>Finds an input's or output's dataset column through the policy, the training configuration or its own name.</summary>
 internal sealed class ReferenceColumns
 {
     private readonly DatasetManifest? _manifest;
@@ -57,7 +57,7 @@ internal sealed class ReferenceColumns
             ? summary
             : null;
 
-    /// <summary>The column and what is known of it, or null.</summary>
+    /// <summary>Returns the column and its statistics, or null.</summary>
     public (DatasetColumn Column, ColumnStatistics Statistics)? Find(string tensor)
     {
         var name = _names.GetValueOrDefault(tensor, tensor);

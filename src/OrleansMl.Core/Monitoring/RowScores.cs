@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>How far each row of a call is from the reference, and by which input.</summary>
+/// <summary>Tracks each row's outlier score and the input responsible for it.</summary>
 internal sealed class RowScores
 {
     private double[] _scores = [];
@@ -18,7 +18,7 @@ internal sealed class RowScores
         _scores.AsSpan(0, rows).Clear();
     }
 
-    /// <summary>Notes a score when it is the row's largest so far; of what has no distance, infinity.</summary>
+    /// <summary>Records a score if it is the row's largest so far. Values with no defined distance score infinity.</summary>
     public void Note(int row, double score, int feature, string? value)
     {
         if (!(score > _scores[row]))
@@ -26,7 +26,7 @@ internal sealed class RowScores
         (_scores[row], _features[row], _values[row]) = (score, feature, value);
     }
 
-    /// <summary>Notes a number's score; its text is made only when it counts.</summary>
+    /// <summary>Records a numeric value's score, formatting the value only if it is kept.</summary>
     public void Note(int row, double score, int feature, double value, double threshold)
     {
         if (score > threshold && score > _scores[row])

@@ -4,9 +4,8 @@ using OrleansMl.Core.Monitoring.Distance;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>What one silo counts of a version: a counter a window, each kept until it is durable elsewhere. Thread-safe.</summary>
-/// <param name="profile">How to count.</param>
-/// <param name="limit">Windows held at most; past it the oldest is lost, when it could not be reported for as long.</param>
+/// <summary>One silo's monitoring counters for a version: one per window, each kept until it is persisted elsewhere. Thread-safe.</summary>
+/// <param name="limit">The maximum number of windows held. If reporting fails for longer, the oldest is dropped.</param>
 /// <param name="detector">The detector fitted for the profile; null if it has none.</param>
 public sealed class VersionCounter(
     VersionProfile profile,
@@ -22,13 +21,12 @@ public sealed class VersionCounter(
     private readonly RowScores _scores = new();
     private long _durable = long.MinValue;
 
-    /// <summary>How calls are counted.</summary>
     public VersionProfile Profile => profile;
 
     /// <summary>The references that were fitted for the profile's descriptors.</summary>
     public IReadOnlyList<DescriptorReference> Descriptors { get; init; } = [];
 
-    /// <summary>Whether all that was counted is durable elsewhere.</summary>
+    /// <summary>Whether all counts have been persisted elsewhere.</summary>
     public bool IsEmpty
     {
         get
@@ -39,10 +37,9 @@ public sealed class VersionCounter(
     }
 
     /// <summary>Counts a call.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="outliers">How outliers are found; null: not looked for.</param>
+    /// <param name="outliers">The outlier policy, or null to skip detection.</param>
     /// <param name="distantExamples">How many rows far from the reference to keep as examples.</param>
-    /// <returns>Its rows that were outliers.</returns>
+    /// <returns>The number of outlier rows in the call.</returns>
     public int Add(WatchedCall call, OutlierPolicy? outliers, int distantExamples = 0)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -51,7 +48,7 @@ public sealed class VersionCounter(
             call = Describe(call);
         lock (_gate)
         {
-            // A window that was closed elsewhere takes no more: a late call counts in the next.
+            // A window closed elsewhere is final, so a late call counts in the next one.
             var number = Math.Max(profile.WindowOf(call.At), _durable + 1);
             if (!_windows.TryGetValue(number, out var window))
             {
@@ -69,7 +66,7 @@ public sealed class VersionCounter(
         }
     }
 
-    /// <summary>All windows that are not durable, as counted so far; null: there is nothing to report.</summary>
+    /// <summary>Returns the current counts of all unpersisted windows, or null if there are none.</summary>
     public WatchReport? Report(string reporter)
     {
         lock (_gate)
@@ -96,7 +93,7 @@ public sealed class VersionCounter(
         }
     }
 
-    /// <summary>Forgets windows that are durable.</summary>
+    /// <summary>Drops windows that have been persisted.</summary>
     public void DropThrough(long window)
     {
         lock (_gate)
@@ -172,6 +169,6 @@ public sealed class VersionCounter(
     private static string? Shorten(string? value) =>
         value is { Length: > MaxValueLength } ? value[..MaxValueLength] : value;
 
-    // Examples ride in messages.
+    // Bounded because examples are sent in messages.
     private const int MaxValueLength = 200;
 }

@@ -7,13 +7,15 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>How a model version's calls are counted, and what they are compared with. Made alike on every silo from the same version, data set and policy.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Reference">What it is compared with; null: nothing.</param>
+/// <summary>
+/// Defines how a version's calls are counted and what they are compared with. Every silo derives the same profile from the same version,
+/// dataset and policy.
+/// </summary>
+/// <param name="Reference">The reference dataset version, or null if there is none.</param>
 /// <param name="WindowSeconds">Length of a window.</param>
 /// <param name="Features">Inputs, then outputs.</param>
-/// <param name="Problems">What is not watched or not compared, and why.</param>
-/// <param name="Key">Same key, same bins and windows: counts by it can be added.</param>
+/// <param name="Problems">Explains which features are not monitored or not compared.</param>
+/// <param name="Key">Profiles with the same key have the same bins and windows, so their counts can be added.</param>
 public sealed record VersionProfile(
     ModelVersionId Version,
     DatasetVersionId? Reference,
@@ -61,7 +63,6 @@ public sealed record VersionProfile(
     }
 
     /// <summary>Returns a call with a tensor for each column of its packed inputs.</summary>
-    /// <param name="call">The call.</param>
     /// <param name="except">Inputs to leave as they are.</param>
     public WatchedCall Unpack(WatchedCall call, IReadOnlyList<string> except)
     {
@@ -80,10 +81,10 @@ public sealed record VersionProfile(
         };
     }
 
-    /// <summary>The number of the window that a moment is in.</summary>
+    /// <summary>Returns the number of the window that contains a timestamp.</summary>
     public long WindowOf(DateTimeOffset at) => at.ToUnixTimeSeconds() / WindowSeconds;
 
-    /// <summary>When a window begins.</summary>
+    /// <summary>Returns a window's start time.</summary>
     public DateTimeOffset BeginOf(long window) =>
         DateTimeOffset.FromUnixTimeSeconds(window * WindowSeconds);
 }

@@ -3,10 +3,10 @@ using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Adds counts: over silos, over windows. In any order it gives the same numbers, but for rounding in sums of values.</summary>
+/// <summary>Merges counts across silos and windows. Order-independent, except for rounding in sums of values.</summary>
 public static class WatchCounts
 {
-    /// <summary>Two counts of the same profile; the result has the later window's number.</summary>
+    /// <summary>Adds two counts of the same profile. The result has the later window's number.</summary>
     public static WindowCounts Add(WindowCounts a, WindowCounts b)
     {
         ArgumentNullException.ThrowIfNull(a);
@@ -28,7 +28,7 @@ public static class WatchCounts
         };
     }
 
-    /// <summary>Several; null of none.</summary>
+    /// <summary>Sums counts, or returns null if there are none.</summary>
     public static WindowCounts? Sum(IEnumerable<WindowCounts> counts)
     {
         ArgumentNullException.ThrowIfNull(counts);
@@ -38,7 +38,7 @@ public static class WatchCounts
         return sum;
     }
 
-    /// <summary>Whether counts have the form of a profile.</summary>
+    /// <summary>Checks whether counts match a profile's shape.</summary>
     public static bool Fit(WindowCounts counts, VersionProfile profile)
     {
         ArgumentNullException.ThrowIfNull(counts);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Counts in words and measures.</summary>
+/// <summary>Turns window counts into reports and metrics.</summary>
 public static class WatchMeasures
 {
     /// <summary>A feature's measures; empty without a reference or rows.</summary>
@@ -59,13 +59,9 @@ public static class WatchMeasures
             );
     }
 
-    /// <summary>A window's report.</summary>
-    /// <param name="profile">What was counted by.</param>
-    /// <param name="counts">The counts.</param>
-    /// <param name="from">Its beginning.</param>
-    /// <param name="to">Its end.</param>
-    /// <param name="outliers">Whether outliers were looked for.</param>
-    /// <param name="histograms">Whether histograms are wanted.</param>
+    /// <param name="profile">The profile used for counting.</param>
+    /// <param name="outliers">Whether outlier detection was enabled.</param>
+    /// <param name="histograms">Whether to include histograms.</param>
     public static WindowReport Report(
         VersionProfile profile,
         WindowCounts counts,

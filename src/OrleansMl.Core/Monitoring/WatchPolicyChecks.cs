@@ -7,13 +7,13 @@ using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>Says what is wrong with a policy's section <c>watch</c>.</summary>
+/// <summary>Validates a policy's <c>watch</c> section.</summary>
 public static class WatchPolicyChecks
 {
     private const int MaxNames = 1_000;
     private const int MaxRules = 50;
 
-    /// <summary>The problems, each with the key's name.</summary>
+    /// <summary>Returns the validation errors, each naming its key.</summary>
     public static IEnumerable<string> Problems(WatchPolicy? watch)
     {
         if (watch is null)

@@ -11,7 +11,6 @@ public static class WatchReferences
 {
     /// <summary>Returns a warning for each unknown input, output or baseline.</summary>
     /// <param name="watch">The section, which has passed <see cref="WatchPolicyChecks"/>.</param>
-    /// <param name="model">The model.</param>
     /// <param name="signatures">The signatures of its versions in use.</param>
     public static IEnumerable<string> FindUnknown(
         WatchPolicy watch,

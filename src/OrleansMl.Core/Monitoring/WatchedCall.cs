@@ -4,30 +4,27 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
-/// <summary>An answered call that is looked at later, on its own memory.</summary>
+/// <summary>A completed call, copied to its own memory for later monitoring.</summary>
 public sealed record WatchedCall
 {
-    /// <summary>The version that answered.</summary>
+    /// <summary>The version that served the call.</summary>
     public required ModelVersionId Version { get; init; }
 
-    /// <summary>What the caller asked for: a number, an alias, or empty.</summary>
+    /// <summary>The reference that the caller used: a number, an alias or empty.</summary>
     public required string Reference { get; init; }
 
-    /// <summary>When it was answered.</summary>
+    /// <summary>When the call completed.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The request's id as the caller chose it, or one made here.</summary>
+    /// <summary>The caller's request ID, or a generated one.</summary>
     public required string CallId { get; init; }
 
-    /// <summary>Who asked.</summary>
     public string Caller { get; init; } = "";
 
-    /// <summary>The inputs.</summary>
     public required IReadOnlyList<InferenceTensor> Inputs { get; init; }
 
     /// <summary>The cells of the inputs that hold an imputed value, and are counted as missing; null if there are none.</summary>
     public IReadOnlyList<CellNote>? Imputed { get; init; }
 
-    /// <summary>The outputs.</summary>
     public required IReadOnlyList<InferenceTensor> Outputs { get; init; }
 }

@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Monitoring;
 /// <summary>Counts a version's calls in one window. Not thread-safe.</summary>
 internal sealed class WindowCounter(VersionProfile profile, long window)
 {
-    // Of one row of a large image or a long vector, so many elements are enough for a histogram.
+    // This many elements per row suffice for a histogram of a large image or long vector.
     private const int ElementsPerRow = 4_096;
 
     private readonly FeatureCounter[] _features =
@@ -21,7 +21,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
     private long _measured;
     private long _distant;
 
-    /// <summary>Counts a call; the scores tell how far its rows are off.</summary>
+    /// <summary>Counts a call and records its rows' outlier scores.</summary>
     public int Add(WatchedCall call, OutlierPolicy? outliers, RowScores scores)
     {
         var rows = call.Inputs.Count == 0 ? 0 : TensorElement.Rows(call.Inputs[0]);
@@ -76,7 +76,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
     )
     {
         var feature = profile.Features[index];
-        // An output without a batch dimension is one row of its own.
+        // An output without a batch dimension counts as one row.
         var own = Math.Max(1, TensorElement.Rows(tensor));
         var width = TensorElement.Elements(tensor) / own;
         var offset = 0;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Operations;
 
-/// <summary>The kinds of things in the catalogue.</summary>
+/// <summary>The kinds of catalog entries.</summary>
 public static class CatalogKinds
 {
     /// <summary>Datasets, by name.</summary>
@@ -15,7 +15,7 @@ public static class CatalogKinds
     /// <summary>Model versions, by <c>name@version</c>.</summary>
     public const string ModelVersion = "model-version";
 
-    /// <summary>Models with alerts that stand, by name.</summary>
+    /// <summary>Models with active alerts, by name.</summary>
     public const string StandingAlerts = "standing-alerts";
 
     /// <summary>Long-running inference, by id; the status is the phase.</summary>
@@ -33,7 +33,7 @@ public static class CatalogKinds
     /// <summary>Training runs, by id; the status is the phase.</summary>
     public const string TrainingRun = "training-run";
 
-    /// <summary>Work of kinds that have no list of their own, by id; the status is the phase.</summary>
+    /// <summary>Tasks of kinds without a dedicated list, by ID; the status is the phase.</summary>
     public const string Work = "work";
 
     /// <summary>Feature views, by name.</summary>
@@ -42,10 +42,10 @@ public static class CatalogKinds
     /// <summary>Labelings, by name.</summary>
     public const string Labeling = "labeling";
 
-    /// <summary>What searches have found, by their ids.</summary>
+    /// <summary>Search results, by search ID.</summary>
     public const string Found = "found";
 
-    /// <summary>What was made of what, by <c>thing made</c>; the status is the operation.</summary>
+    /// <summary>Lineage edges, keyed by <c>source result</c>; the status is the operation.</summary>
     public const string Derivation = "derivation";
 
     /// <summary>The names of private datasets, including those without versions, each followed by a space.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Tells a disk that is full from one that is broken: the first mends itself as soon as somebody frees space.</summary>
+/// <summary>Distinguishes a full disk, which recovers once space is freed, from a broken one.</summary>
 public static class DiskSpace
 {
     private const int NoSpaceLeft = 28;
@@ -14,10 +14,10 @@ public static class DiskSpace
         unchecked((int)0x80070027),
     ];
 
-    /// <summary>Whether something failed because a disk, or what a user may have of it, is full.</summary>
+    /// <summary>Checks whether a failure was caused by a full disk or an exhausted disk quota.</summary>
     public static bool IsFull(Exception exception) => FindFull(exception) is not null;
 
-    /// <summary>What the first error of a disk that is full says, with what was added to it on its way; null: no disk is.</summary>
+    /// <summary>Returns the disk-full error message, including context added by wrapping exceptions, or null if the disk is not full.</summary>
     public static string? FindFull(Exception exception)
     {
         ArgumentNullException.ThrowIfNull(exception);
@@ -35,7 +35,7 @@ public static class DiskSpace
             : null;
     }
 
-    /// <summary>For what a full disk makes others throw, such as a database: the same error as the disk's own.</summary>
+    /// <summary>Wraps another component's disk-full error, such as a database's, as the equivalent I/O error.</summary>
     public static IOException Full(Exception cause)
     {
         ArgumentNullException.ThrowIfNull(cause);

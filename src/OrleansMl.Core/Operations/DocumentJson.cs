@@ -7,7 +7,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Reads JSON that people write, in the contracts' form. A key that is not known is refused: a word misspelt would be a default in silence.</summary>
+/// <summary>Reads user-written JSON in the contracts' format. Rejects unknown keys, so that a typo cannot silently select a default.</summary>
 public static class DocumentJson
 {
     private const int MaxShown = 60;
@@ -15,9 +15,8 @@ public static class DocumentJson
     private static readonly JsonSerializerOptions Strict = Create();
 
     /// <summary>Reads a document.</summary>
-    /// <param name="utf8">The text.</param>
-    /// <returns>Null: the text is <c>null</c>.</returns>
-    /// <exception cref="JsonException">It is no such document; an unknown key is named, with the nearest known one.</exception>
+    /// <returns>Null if the JSON is <c>null</c>.</returns>
+    /// <exception cref="JsonException">The document is invalid. For an unknown key, the message suggests the nearest known one.</exception>
     public static T? Read<T>(ReadOnlySpan<byte> utf8)
     {
         try
@@ -30,10 +29,9 @@ public static class DocumentJson
         }
     }
 
-    /// <summary>Reads a document from its text, as the other does.</summary>
     public static T? Read<T>(string text) => Read<T>(Encoding.UTF8.GetBytes(text));
 
-    // Only what was refused is looked through.
+    // Runs only after deserialization has failed.
     private static string? UnknownKey<T>(ReadOnlySpan<byte> utf8)
     {
         try

@@ -2,22 +2,22 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Operations;
 
-/// <summary>An index over grains, kept by them: each writes its own row after its state, and again when it wakes. The grain's state is the truth.</summary>
+/// <summary>An index of grains. Each grain writes its own row after its state and again on activation. Grain state is the source of truth.</summary>
 public interface ICatalog
 {
-    /// <summary>Writes a row, in place of an older one of the same kind and key.</summary>
+    /// <summary>Writes a row, replacing any with the same kind and key.</summary>
     Task UpsertAsync(CatalogEntry entry, CancellationToken cancellationToken);
 
     /// <summary>Removes a row; nothing happens when there is none.</summary>
     Task RemoveAsync(string kind, string key, CancellationToken cancellationToken);
 
-    /// <summary>A page of rows.</summary>
+    /// <summary>Returns a page of rows.</summary>
     Task<IReadOnlyList<CatalogEntry>> ListAsync(
         CatalogQuery query,
         CancellationToken cancellationToken
     );
 
-    /// <summary>How many rows of a kind there are, by status.</summary>
+    /// <summary>Counts a kind's rows by status.</summary>
     Task<IReadOnlyDictionary<string, long>> CountAsync(
         string kind,
         CancellationToken cancellationToken

@@ -1,10 +1,9 @@
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Tells whoever waits that a thing has something new: a version, an alert, an end. They look for themselves what it is.</summary>
+/// <summary>Notifies subscribers of a change such as a new version, an alert or a completion. They read the details themselves.</summary>
 public interface IFlowNotifier
 {
-    /// <summary>Tells. When this returns it can't be lost; call it again where it may not have.</summary>
-    /// <param name="subject">The thing: <c>data/parcels</c>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Sends a notification, which is durable once this returns. Retry if the outcome is unknown.</summary>
+    /// <param name="subject">The changed resource, such as <c>data/parcels</c>.</param>
     Task NotifyAsync(string subject, CancellationToken cancellationToken);
 }

@@ -1,17 +1,15 @@
 namespace OrleansMl.Core.Operations;
 
-/// <summary>The names that notices have for things.</summary>
+/// <summary>Builds notification subjects.</summary>
 public static class Notices
 {
-    /// <summary>A dataset.</summary>
     public static string Data(string dataset) => $"data/{dataset}";
 
-    /// <summary>A flow.</summary>
     public static string Flow(string flow) => $"flow/{flow}";
 
-    /// <summary>A topic, whose events come by themselves.</summary>
+    /// <summary>Returns a topic's subject. Its events are delivered directly.</summary>
     public static string Topic(string topic) => $"topic/{topic}";
 
-    /// <summary>A model's alerts.</summary>
+    /// <summary>Returns the subject of a model's alerts.</summary>
     public static string Alert(string model) => $"alerts/{model}";
 }

@@ -3,31 +3,31 @@ namespace OrleansMl.Core.Operations;
 /// <summary>Keys of the metadata that each silo publishes; placement and the cluster's status read them.</summary>
 public static class SiloMetadataKeys
 {
-    /// <summary>The silo's name, which its slots' ids begin with.</summary>
+    /// <summary>The silo's name, which prefixes its slot IDs.</summary>
     public const string Name = "oml.name";
 
-    /// <summary>The software's version, with the first digits of its commit where that is known. Release 0.1.0 does not tell.</summary>
+    /// <summary>The software version, with the short commit hash if known. Release 0.1.0 does not publish it.</summary>
     public const string Version = "oml.version";
 
-    /// <summary>Its roles, comma-separated: <see cref="SiloRoles"/>.</summary>
+    /// <summary>The silo's comma-separated <see cref="SiloRoles"/>.</summary>
     public const string Roles = "oml.roles";
 
-    /// <summary>Kinds of its slots' accelerators, comma-separated: <c>cpu</c>, <c>cuda</c>. Empty without the role train.</summary>
+    /// <summary>The slots' comma-separated accelerator kinds: <c>cpu</c>, <c>cuda</c>. Empty without the train role.</summary>
     public const string Accelerators = "oml.accelerators";
 
-    /// <summary>Memory of its machine, in bytes, invariant digits.</summary>
+    /// <summary>The machine's memory in bytes, formatted with the invariant culture.</summary>
     public const string Memory = "oml.memory";
 
-    /// <summary>Where its gateway listens, with the role gateway.</summary>
+    /// <summary>The gateway's address, if the silo has the gateway role.</summary>
     public const string GatewayUrl = "oml.gateway";
 
-    /// <summary>Where its gateway takes gRPC, with the role gateway: the same address as <see cref="GatewayUrl"/> with TLS. Absent: nowhere.</summary>
+    /// <summary>The gateway's gRPC address, which equals <see cref="GatewayUrl"/> under TLS. Absent if the silo does not serve gRPC.</summary>
     public const string GrpcUrl = "oml.grpc";
 
-    /// <summary>Where its HTTP listens, whatever its roles: other silos fetch artifacts there.</summary>
+    /// <summary>The silo's HTTP address regardless of role, from which other silos fetch artifacts.</summary>
     public const string HttpUrl = "oml.http";
 
-    /// <summary>Before the name of each label, for example <c>oml.label.zone</c>.</summary>
+    /// <summary>The prefix of label keys, as in <c>oml.label.zone</c>.</summary>
     public const string LabelPrefix = "oml.label.";
 
     /// <summary>Present if the silo runs scripts and notebooks.</summary>

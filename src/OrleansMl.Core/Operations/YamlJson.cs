@@ -6,16 +6,15 @@ using YamlDotNet.RepresentationModel;
 
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Turns a YAML document into the JSON of the same meaning, by the core schema: what is read as JSON may be written as YAML.</summary>
+/// <summary>Converts YAML to equivalent JSON using the core schema, so that JSON inputs can also be written as YAML.</summary>
 public static class YamlJson
 {
     private const int MaxDepth = 32;
 
-    // Aliases count as often as they stand there: a few lines may stand for billions.
+    // Aliases count once per use, since a few lines can expand to billions of nodes.
     private const int MaxNodes = 10_000;
 
-    /// <summary>The document as JSON text.</summary>
-    /// <exception cref="InvalidInputException">It is no single YAML document of mappings, sequences and plain values; the message says where.</exception>
+    /// <exception cref="InvalidInputException">The input is not a single YAML document of mappings, sequences and scalars. The message gives the position.</exception>
     public static string Convert(string yaml)
     {
         ArgumentNullException.ThrowIfNull(yaml);
@@ -89,7 +88,7 @@ public static class YamlJson
         };
     }
 
-    // Only what begins like one: "nan" and "infinity" are words here.
+    // Require a numeric first character: "nan" and "infinity" are strings here.
     private static bool IsNumber(string text, out double number)
     {
         number = 0;

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Privacy;
 /// <summary>The fast Fourier transform in place, for lengths that are powers of 2 (Cooley and Tukey 1965).</summary>
 internal static class FourierTransform
 {
-    /// <summary>Sums with e^(−2πi·jk/n).</summary>
+    /// <summary>Computes the transform with the kernel e^(−2πi·jk/n).</summary>
     public static void Forward(Span<Complex> values) => Transform(values, -1);
 
     /// <summary>Undoes <see cref="Forward"/>.</summary>
@@ -30,7 +30,7 @@ internal static class FourierTransform
             if (i < j)
                 (values[i], values[j]) = (values[j], values[i]);
         }
-        // Each root by sine and cosine: products of roots would add up errors.
+        // Compute each root directly; multiplying roots would accumulate rounding errors.
         var roots = new Complex[count / 2];
         for (var i = 0; i < roots.Length; i++)
             roots[i] = Complex.FromPolarCoordinates(1, sign * 2 * Math.PI * i / count);

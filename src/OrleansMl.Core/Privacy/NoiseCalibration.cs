@@ -2,21 +2,21 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Privacy;
 
-/// <summary>Finds the noise for a budget.</summary>
+/// <summary>Calibrates noise to a privacy budget.</summary>
 public static class NoiseCalibration
 {
     private const double Least = 0.05;
     private const double Most = 1e6;
 
-    /// <summary>The smallest noise, to a thousandth and never below what is needed, with which all rounds stay within ε; below 0.05 it looks no further.</summary>
+    /// <summary>Finds the smallest noise that keeps all rounds within ε, to a thousandth and erring high. Does not search below 0.05.</summary>
     /// <param name="accountant">As for <see cref="PrivacyAccountants.Create(string)"/>.</param>
     /// <param name="epsilon">Above 0.</param>
     /// <param name="delta">Above 0, below 1.</param>
     /// <param name="rate">As for <see cref="IPrivacyAccountant.Add"/>.</param>
     /// <param name="rounds">At least 1.</param>
     /// <param name="unamplified">As for <see cref="PrivacyCharge.UnamplifiedProbability"/>.</param>
-    /// <returns>Its deviation as multiple of the largest contribution.</returns>
-    /// <exception cref="ArgumentException">The accountant is unknown, or no noise below a million would do.</exception>
+    /// <returns>The noise's standard deviation divided by the largest contribution.</returns>
+    /// <exception cref="ArgumentException">The accountant is unknown, or no noise below a million suffices.</exception>
     public static double FindNoise(
         string accountant,
         double epsilon,
@@ -47,7 +47,7 @@ public static class NoiseCalibration
                 ],
                 delta
             ) <= epsilon;
-        // The tight accountant is the slow one: it looks below what the other finds, which is never too little.
+        // PLD is tight but slow, so use the RDP result as the search's upper bound.
         var high =
             accountant == PrivacyAccountants.Rdp
                 ? 1.0

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace OrleansMl.Core.Privacy;
 
 /// <summary>
-/// Privacy loss distributions: the loss of all rounds is the sum of independent losses, whose distribution a Fourier transform gives (Koskela et al.
-/// 2020, arXiv 2006.07134; Gopi, Lee and Wutschitz 2021, arXiv 2106.02848). Losses are put on a grid so that δ never falls for any ε (Doroshenko et al.
-/// 2022, arXiv 2207.04380). Tight: what it gives is the mechanism's ε to a few parts in a thousand.
+/// Accounts with privacy loss distributions: the total loss is a sum of independent losses, whose distribution is computed by FFT (Koskela et
+/// al. 2020, arXiv 2006.07134; Gopi, Lee and Wutschitz 2021, arXiv 2106.02848). The discretization never underestimates δ for any ε (Doroshenko
+/// et al. 2022, arXiv 2207.04380). Tight to a few parts per thousand of the mechanism's ε.
 /// </summary>
 public sealed class PldAccountant : IPrivacyAccountant
 {
@@ -31,7 +31,7 @@ public sealed class PldAccountant : IPrivacyAccountant
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="delta"/> is below 1e-11: a transform's rounding errors would count. <see cref="RdpAccountant"/> takes any.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="delta"/> is below 1e-11, where FFT rounding errors matter. <see cref="RdpAccountant"/> has no such limit.</exception>
     public double Epsilon(double delta)
     {
         PrivacyAccountants.CheckDelta(delta);
@@ -40,7 +40,7 @@ public sealed class PldAccountant : IPrivacyAccountant
             return 0;
         if (_rounds.Any(round => round.Round.Noise == 0))
             return double.PositiveInfinity;
-        // A device more and a device less are two questions; the worse answer counts.
+        // Adding and removing a device are separate cases; take the worse.
         return Math.Max(
             new PrivacyLossSum(_rounds, added: false, delta).Epsilon(),
             new PrivacyLossSum(_rounds, added: true, delta).Epsilon()

@@ -2,16 +2,16 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Privacy;
 
-/// <summary>The accountants by their names in a job's configuration.</summary>
+/// <summary>Creates privacy accountants from their configured names.</summary>
 public static class PrivacyAccountants
 {
-    /// <summary>By Rényi divergences: a few milliseconds, up to some ten per cent above the truth.</summary>
+    /// <summary>Rényi differential privacy: takes a few milliseconds and overestimates by up to about ten percent.</summary>
     public const string Rdp = "rdp";
 
-    /// <summary>By the distribution of the privacy loss: some ten milliseconds, tight.</summary>
+    /// <summary>Privacy loss distributions: tight, and takes on the order of ten milliseconds.</summary>
     public const string Pld = "pld";
 
-    /// <summary>One that has seen no round.</summary>
+    /// <summary>Creates an accountant with no rounds.</summary>
     /// <exception cref="ArgumentException">The name is unknown.</exception>
     public static IPrivacyAccountant Create(string name) =>
         name switch

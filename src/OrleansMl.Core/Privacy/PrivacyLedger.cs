@@ -49,7 +49,6 @@ public static class PrivacyLedger
     /// <summary>Returns the accounts under a new policy.</summary>
     /// <param name="dataset">The dataset's name.</param>
     /// <param name="privacy">The current accounts; null if the dataset was never private.</param>
-    /// <param name="policy">The new policy.</param>
     /// <exception cref="ConflictException">The new budget is below what was spent.</exception>
     public static DatasetPrivacy Apply(
         string dataset,

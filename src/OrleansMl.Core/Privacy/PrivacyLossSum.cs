@@ -2,26 +2,22 @@ using System.Numerics;
 
 namespace OrleansMl.Core.Privacy;
 
-/// <summary>
-/// The distribution of the rounds' summed privacy loss, on a grid that just holds what matters for one δ. What the grid cuts off is counted as if it
-/// told everything.
-/// </summary>
+/// <summary>The distribution of the total privacy loss, on a grid just wide enough for one δ. Truncated mass counts as infinite loss.</summary>
 internal sealed class PrivacyLossSum
 {
     private const int Grid = 1 << 17;
     private const int Places = 40_000;
 
-    /// <summary>The part of δ that each end of the grid may cut off.</summary>
+    /// <summary>The fraction of δ that each end of the grid may truncate.</summary>
     private const double CutOff = 1e-3;
 
     private readonly IReadOnlyList<(SampledGaussian Round, long Steps)> _rounds;
     private readonly bool _added;
     private readonly double _delta;
 
-    /// <summary>Prepares.</summary>
-    /// <param name="rounds">With noise.</param>
-    /// <param name="added">Whether the loss is that of the world without the device against the one with it.</param>
-    /// <param name="delta">The δ to look at.</param>
+    /// <param name="rounds">The rounds, all with nonzero noise.</param>
+    /// <param name="added">Whether the loss compares the distribution without the device against the one with it.</param>
+    /// <param name="delta">The target δ.</param>
     public PrivacyLossSum(
         IReadOnlyList<(SampledGaussian Round, long Steps)> rounds,
         bool added,
@@ -65,8 +61,8 @@ internal sealed class PrivacyLossSum
     }
 
     /// <summary>
-    /// One round's loss on the grid, and the probability of losses that are wider than it. A loss between two places is shared between them so that its
-    /// probability stays in both worlds: δ can only grow by that.
+    /// Discretizes one round's loss and returns the probability mass beyond the grid. Mass between two grid points is split so that its
+    /// probability is preserved under both distributions, which can only increase δ.
     /// </summary>
     private (Complex[] Losses, double Cut) Discretize(SampledGaussian round, double step)
     {
@@ -97,12 +93,12 @@ internal sealed class PrivacyLossSum
         return (losses, cut);
     }
 
-    /// <summary>A number that the summed loss, times <paramref name="sign"/>, passes with at most the probability to cut off: the best Chernoff bound.</summary>
+    /// <summary>Returns the tightest Chernoff bound that the total loss times <paramref name="sign"/> exceeds with at most the truncation probability.</summary>
     private double Bound(int sign)
     {
         var allowed = Math.Log(_delta * CutOff);
         double At(double factor) => (LogMoment(sign * factor) - allowed) / factor;
-        // About the inverse of the loss's deviation; from there down or up, as long as it gets better: there is one best factor.
+        // Start near the inverse of the loss's standard deviation and move while the bound improves; it has a single optimum.
         var factor = 1 / Math.Sqrt(Math.Max(1e-300, LogMoment(1e-3) + LogMoment(-1e-3)) * 1e6);
         var best = At(factor);
         foreach (var move in new[] { 0.7, 1.4 })

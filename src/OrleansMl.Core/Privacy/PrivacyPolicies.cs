@@ -24,7 +24,6 @@ public static class PrivacyPolicies
             : throw DocumentError.ToExceptionListingAll("privacy policy", errors);
 
     /// <summary>Validates a policy.</summary>
-    /// <param name="policy">The policy.</param>
     /// <param name="schema">The dataset's columns; null if it has no version.</param>
     /// <exception cref="InvalidInputException">The policy is invalid.</exception>
     public static void Check(PrivacyPolicy policy, IReadOnlyList<DatasetColumn>? schema)
@@ -58,7 +57,6 @@ public static class PrivacyPolicies
     }
 
     /// <summary>Fills in a policy's row count if it has none.</summary>
-    /// <param name="policy">The policy.</param>
     /// <param name="trainingRows">The exact number of training rows.</param>
     public static PrivacyPolicy WithRows(PrivacyPolicy policy, long trainingRows)
     {

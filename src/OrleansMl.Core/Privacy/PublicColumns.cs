@@ -13,7 +13,6 @@ public static class PublicColumns
     private const long Frequent = 1_000_000_000;
 
     /// <summary>Returns what is wrong with a declaration, or null.</summary>
-    /// <param name="name">The column's name.</param>
     /// <param name="declared">The declaration.</param>
     /// <param name="schema">The dataset's columns; null if they are not known yet.</param>
     public static string? FindProblem(
@@ -47,7 +46,6 @@ public static class PublicColumns
     }
 
     /// <summary>Returns statistics that depend on nothing but a column's type and its declaration.</summary>
-    /// <param name="column">The column.</param>
     /// <param name="declared">Its valid declaration, or null.</param>
     public static ColumnStatistics ToStatistics(DatasetColumn column, PublicColumn? declared)
     {

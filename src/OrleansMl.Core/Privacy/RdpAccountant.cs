@@ -18,7 +18,7 @@ public sealed class RdpAccountant : IPrivacyAccountant
 
     private readonly double[] _sums;
 
-    // Most rounds are like the one before.
+    // Cached, since most rounds have the same parameters as the previous one.
     private readonly SampledGaussian? _last;
     private readonly double[] _lastDivergences;
 

@@ -10,28 +10,29 @@ internal readonly record struct SampledGaussian(double Noise, double Rate)
 {
     private const double Tails = 13;
 
-    /// <summary>ln(P / Q) at a place.</summary>
+    /// <summary>Computes ln(P / Q) at a point.</summary>
     public double Loss(double x)
     {
         var exponent = (2 * x - 1) / (2 * Noise * Noise);
-        // Neither form loses digits in its range.
+        // Each form is numerically stable in its range.
         return Rate == 1 ? exponent
             : exponent > 1 ? exponent + Math.Log(Rate + (1 - Rate) * Math.Exp(-exponent))
             : Log1P(Rate * ExpM1(exponent));
     }
 
     /// <summary>
-    /// Calls back for equally spaced places that hold all of Q·(P/Q)^<paramref name="power"/>, with Q's share of each. The sum over them of a
-    /// smooth function is its integral to all digits (the trapezoidal rule for analytic functions on a line).
+    /// Visits equally spaced points that cover the mass of Q·(P/Q)^<paramref name="power"/>, with Q's mass at each. Summing a smooth function
+    /// over them gives its integral to full precision (the trapezoidal rule for analytic functions on the real line).
     /// </summary>
-    /// <param name="power">Of the likelihood ratio.</param>
-    /// <param name="places">How many at least.</param>
-    /// <param name="visit">Takes the loss and ln of Q's share.</param>
+    /// <param name="power">The exponent of the likelihood ratio.</param>
+    /// <param name="places">The minimum number of points.</param>
+    /// <param name="visit">Receives the loss and the log of Q's mass.</param>
     public void Visit(double power, int places, Action<double, double> visit)
     {
         var from = (power < 0 ? LowestPeak(power) : 0) - Tails * Noise;
         var to = Math.Max(1, power) + Tails * Noise;
-        // A sixteenth of what bends: the bell, whose deviation is the noise; the loss, over the variance; and a negative power's narrower bell.
+        // Step by a sixteenth of the smallest length scale: the Gaussian's (the noise), the loss's (the variance), or a negative power's
+        // narrower Gaussian.
         var variance = Noise * Noise;
         var narrowest = 1 / Math.Sqrt((1 + Math.Max(0, -power) / (4 * variance)) / variance);
         var count = Math.Max(places, (int)((to - from) / (Math.Min(narrowest, variance) / 16)));
@@ -69,7 +70,7 @@ internal readonly record struct SampledGaussian(double Noise, double Rate)
         return largest + Math.Log(sum);
     }
 
-    /// <summary>Where Q·(P/Q)^power is largest for a negative power: x = power · (the sampled part of P at x).</summary>
+    /// <summary>Finds the peak of Q·(P/Q)^power for a negative power: x = power · (the sampled component's fraction of P at x).</summary>
     private double LowestPeak(double power)
     {
         if (Rate == 1)

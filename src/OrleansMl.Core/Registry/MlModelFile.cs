@@ -11,7 +11,6 @@ namespace OrleansMl.Core.Registry;
 /// <param name="Columns">The input columns of the signature, in order; empty if it names none.</param>
 public sealed record MlModelFile(string Flavor, string? OnnxPath, IReadOnlyList<string> Columns)
 {
-    /// <summary>The file's name.</summary>
     public const string Name = "MLmodel";
 
     /// <summary>The maximum size of the file.</summary>

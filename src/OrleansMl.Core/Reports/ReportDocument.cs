@@ -14,7 +14,7 @@ public sealed record ReportDocument : IUsesResources
     /// <summary>The most columns to group by.</summary>
     internal const int MaxGroups = 20;
 
-    /// <summary>The model.</summary>
+    /// <summary>The model version to report on.</summary>
     [Key("The model version to report on, selected by number, by alias or with 'latest'.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
@@ -25,12 +25,12 @@ public sealed record ReportDocument : IUsesResources
     )]
     public bool Full { get; init; }
 
-    /// <summary>The rows.</summary>
+    /// <summary>The evaluation dataset.</summary>
     [Key("The dataset to evaluate on.", Unset = "the model's training dataset")]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Dataset { get; init; }
 
-    /// <summary>The split.</summary>
+    /// <summary>The split to evaluate on.</summary>
     [Key(
         "The split to evaluate on. The value 'all' selects every row.",
         Unset = "the held-out rows if the model was trained on the dataset, otherwise all rows"

@@ -9,7 +9,6 @@ namespace OrleansMl.Core.Reports;
 public static class ReportRequests
 {
     /// <summary>Returns a definition that keeps the dataset, label and settings of a version's latest report.</summary>
-    /// <param name="model">The version.</param>
     /// <param name="latest">Its latest report; null if it has none.</param>
     /// <param name="dataset">The rows for a version without a report; null for the default.</param>
     /// <param name="full">Whether to request the full report.</param>

@@ -2,15 +2,15 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Core.Schedules;
 
-/// <summary>What a schedule owes at a moment.</summary>
-/// <param name="Fire">The time to make a job for; null: none.</param>
-/// <param name="Missed">The firings that are made up for by none; null: none.</param>
-/// <param name="Cursor">All that was due until then is decided with this.</param>
+/// <summary>The firings that are due for a schedule at a given time.</summary>
+/// <param name="Fire">The scheduled time to create a job for, or null if none.</param>
+/// <param name="Missed">The missed firings that will not be made up, or null if none.</param>
+/// <param name="Cursor">The time up to which all firings are now decided.</param>
 public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, DateTimeOffset Cursor)
 {
     /// <summary>
-    /// Of all times since the cursor only the newest may fire: the others are missed, and so is the newest when it is later than the
-    /// spec allows and the spec says to skip. Where each is to fire, it is the first that isn't late: ask again from its cursor.
+    /// Determines what is due since the cursor. Only the newest time may fire; older ones are missed, as is the newest if it is too late and
+    /// the policy is to skip. Under the fire-all policy, returns the first time that is not late; call again with its cursor.
     /// </summary>
     /// <returns>Null when nothing is due.</returns>
     public static DueFiring? At(
@@ -23,7 +23,7 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
         ArgumentNullException.ThrowIfNull(times);
         ArgumentNullException.ThrowIfNull(spec);
         var newest = times.Newest(cursor, now);
-        // Jitter is less than any gap, so that the one before has come.
+        // Jitter is smaller than any gap, so the previous firing is already due.
         if (newest is { } jittered && times.Jittered(jittered) > now)
             newest = times.Newest(cursor, jittered.AddTicks(-1));
         if (newest is not { } due)
@@ -52,7 +52,7 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
         );
     }
 
-    /// <summary>The times that will fire, those that are due already first.</summary>
+    /// <summary>Enumerates the times that will fire, starting with those already due.</summary>
     public static IEnumerable<DateTimeOffset> Coming(
         ScheduleTimes times,
         Timetable spec,
@@ -70,7 +70,7 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
             yield return cursor = next;
     }
 
-    /// <summary>The first that is due and not late.</summary>
+    /// <summary>Returns the first time that is due and not late.</summary>
     private static DateTimeOffset? First(
         ScheduleTimes times,
         Timetable spec,
@@ -79,7 +79,7 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
     )
     {
         var latest = now - spec.MisfireAfter;
-        // Jitter puts a time off: one that is due before may not be late yet.
+        // Jitter delays firings, so an earlier scheduled time may not be late yet.
         var begin = latest - spec.Jitter;
         var next = times.After(begin > cursor ? begin.AddTicks(-1) : cursor);
         while (next is { } time && times.Jittered(time) < latest)

@@ -1,18 +1,16 @@
 namespace OrleansMl.Core.Schedules;
 
-/// <summary>What a schedule must be.</summary>
+/// <summary>Validates schedules.</summary>
 public static class ScheduleChecks
 {
-    /// <summary>The most characters of a schedule's name: its jobs' ids have the time behind it.</summary>
+    /// <summary>The maximum length of a schedule's name, which leaves room for the timestamp suffix in its job IDs.</summary>
     public const int MaxName = 70;
 
     private static readonly TimeSpan LongestJitter = TimeSpan.FromHours(1);
 
-    /// <summary>What is wrong, each beginning with the document's key; none: it can be set.</summary>
+    /// <summary>Returns the validation errors, each starting with its document key.</summary>
     /// <param name="name">The schedule's name.</param>
-    /// <param name="spec">The schedule.</param>
     /// <param name="minInterval">The smallest gap between firings that is allowed.</param>
-    /// <param name="now">The time now.</param>
     public static IReadOnlyList<string> Problems(
         string name,
         Timetable spec,

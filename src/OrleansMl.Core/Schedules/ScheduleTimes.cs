@@ -7,9 +7,9 @@ using OrleansMl.Platform;
 namespace OrleansMl.Core.Schedules;
 
 /// <summary>
-/// The times that a schedule names: a cron expression in a time zone, between two bounds. Where clocks go forward, a time that does
-/// not exist comes at the next one that does; where they go back, an expression with <c>*</c>, a range or a step in its minute or
-/// hour comes in both of the equal hours, any other once, in the first (Cronos' rules). Immutable.
+/// A schedule's firing times: a cron expression in a time zone, between two bounds. When clocks go forward, a skipped time fires at the next
+/// valid one. When they go back, an expression with <c>*</c>, a range or a step in its minute or hour fires in both repeated hours, and any
+/// other only in the first (Cronos' rules). Immutable.
 /// </summary>
 public sealed class ScheduleTimes
 {
@@ -21,7 +21,7 @@ public sealed class ScheduleTimes
     private const string CronosPreamble = "The given cron expression has an invalid format. ";
     private const int GapsLookedAt = 1_500;
 
-    // Backwards the newest time is looked for in ever longer spans, so that a dense expression costs little and a rare one is found.
+    // Search backwards in growing spans, so that frequent expressions are cheap and rare ones are still found.
     private static readonly TimeSpan[] Spans =
     [
         TimeSpan.FromHours(2),
@@ -46,11 +46,9 @@ public sealed class ScheduleTimes
         _jitter = spec.Jitter;
     }
 
-    /// <summary>Reads the times; false when the expression or the zone can't be read.</summary>
-    /// <param name="name">The schedule's name: it decides the jitter.</param>
-    /// <param name="spec">The schedule.</param>
-    /// <param name="times">The times.</param>
-    /// <param name="problem">What is wrong, beginning with the key.</param>
+    /// <summary>Parses a schedule. Returns false if the expression or time zone is invalid.</summary>
+    /// <param name="name">The schedule's name, which seeds the jitter.</param>
+    /// <param name="problem">The error, starting with its key.</param>
     public static bool TryCreate(
         string name,
         Timetable spec,
@@ -88,7 +86,7 @@ public sealed class ScheduleTimes
         return false;
     }
 
-    /// <summary>The first time that is due after this one; null: none comes.</summary>
+    /// <summary>Returns the first scheduled time after the given one, or null if there is none.</summary>
     public DateTimeOffset? After(DateTimeOffset time)
     {
         var inclusive = time < _from;
@@ -97,14 +95,14 @@ public sealed class ScheduleTimes
             : null;
     }
 
-    /// <summary>The next times that are due after this one.</summary>
+    /// <summary>Enumerates the scheduled times after the given one.</summary>
     public IEnumerable<DateTimeOffset> Next(DateTimeOffset after, int count)
     {
         for (var i = 0; i < count && After(after) is { } next; i++, after = next)
             yield return next;
     }
 
-    /// <summary>The newest time that is due at this one or before, and after <paramref name="after"/>; null: none.</summary>
+    /// <summary>Returns the latest scheduled time after <paramref name="after"/> and at or before the given time, or null.</summary>
     public DateTimeOffset? Newest(DateTimeOffset after, DateTimeOffset time)
     {
         var (low, high) = (
@@ -129,7 +127,7 @@ public sealed class ScheduleTimes
         return null;
     }
 
-    /// <summary>How many times are due after the one and before the other, up to <see cref="MaxCounted"/>, and the first of them.</summary>
+    /// <summary>Counts the scheduled times strictly between two times, up to <see cref="MaxCounted"/>, and returns the first.</summary>
     public (int Count, DateTimeOffset First) Between(DateTimeOffset after, DateTimeOffset before)
     {
         var (count, first) = (0, after);
@@ -145,7 +143,7 @@ public sealed class ScheduleTimes
         return (count, first);
     }
 
-    /// <summary>The smallest gap between the times that come next; null: fewer than two come.</summary>
+    /// <summary>Returns the smallest gap between upcoming times, or null if fewer than two remain.</summary>
     public TimeSpan? SmallestGap(DateTimeOffset now)
     {
         TimeSpan? smallest = null;
@@ -159,7 +157,7 @@ public sealed class ScheduleTimes
         return smallest;
     }
 
-    /// <summary>When the firing that is due then comes: the same for the same schedule and time, wherever and whenever it is asked.</summary>
+    /// <summary>Applies jitter to a scheduled time. Deterministic for a given schedule and time.</summary>
     public DateTimeOffset Jittered(DateTimeOffset due)
     {
         if (_jitter <= TimeSpan.Zero)

@@ -4,10 +4,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Schedules;
 
-/// <summary>The times at which something begins by itself, and what becomes of those that nobody was there for.</summary>
+/// <summary>A recurring schedule and its policy for missed firings.</summary>
 public record Timetable
 {
-    /// <summary>When it fires.</summary>
+    /// <summary>The cron expression.</summary>
     [Key(
         "A cron expression with five fields: minute, hour, day of month, month and day of week. Macros such as @daily also work."
     )]
@@ -19,7 +19,7 @@ public record Timetable
     [Text("an IANA time zone", 100)]
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>What becomes of missed firings.</summary>
+    /// <summary>How missed firings are handled.</summary>
     [Key("How missed scheduled runs are handled.")]
     [Words("fire_once", "skip", "fire_all")]
     public MisfirePolicy Misfire { get; init; }
@@ -29,7 +29,7 @@ public record Timetable
     [Range(60, 30 * 24 * 60 * 60)]
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The most by which a firing is put off.</summary>
+    /// <summary>The maximum delay added to a firing.</summary>
     [Key(
         "Maximum jitter: each scheduled run is delayed by up to this many seconds.",
         Name = "jitter_seconds"
@@ -37,17 +37,17 @@ public record Timetable
     [Range(0, 3_600)]
     public TimeSpan Jitter { get; init; }
 
-    /// <summary>No firing is due before.</summary>
+    /// <summary>The earliest time at which a firing may be due.</summary>
     [Key("Earliest time of a scheduled run; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(TimestampRule))]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>No firing is due after.</summary>
+    /// <summary>The latest time at which a firing may be due.</summary>
     [Key("Latest time of a scheduled run; UTC unless an offset is given.", Unset = "no limit")]
     [Form(typeof(TimestampRule))]
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>That of a schedule of batch jobs.</summary>
+    /// <summary>Extracts a batch schedule's timetable.</summary>
     public static Timetable Of(BatchScheduleSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);

@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Core.Scoring;
 
-/// <summary>Where an attempt's work goes.</summary>
+/// <summary>Receives a scoring attempt's results.</summary>
 public interface IScoringReport
 {
-    /// <summary>A chunk is stored; recorded when this returns.</summary>
+    /// <summary>Reports a stored chunk, which is recorded once this returns.</summary>
     /// <exception cref="OperationCanceledException">The job was cancelled, or a newer attempt holds it.</exception>
     Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken);
 
-    /// <summary>Commits the scored rows; the same commit again gives the same version.</summary>
+    /// <summary>Commits the scored rows. Repeating a commit returns the same version.</summary>
     Task<DatasetVersionId> CommitAsync(
         string dataset,
         DatasetCommit commit,

@@ -4,10 +4,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Scoring;
 
-/// <summary>Gathers what is to be said about rows, in bounded memory.</summary>
+/// <summary>Collects notes about scored rows in bounded memory.</summary>
 public static class RowNotes
 {
-    /// <summary>The notes of rows and of those after them.</summary>
+    /// <summary>Merges the notes of two consecutive row ranges.</summary>
     public static JobNotes? Join(JobNotes? first, JobNotes? second)
     {
         if (first is null || second is null)
@@ -33,7 +33,7 @@ public static class RowNotes
         };
     }
 
-    /// <summary>The notes as sentences for people.</summary>
+    /// <summary>Formats the notes as sentences.</summary>
     public static IEnumerable<string> Sentences(JobNotes? notes)
     {
         if (notes is null)

@@ -4,14 +4,14 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Scoring;
 
-/// <summary>Rows of a batch with the model's answers.</summary>
+/// <summary>Rows of a batch with the model's predictions.</summary>
 internal sealed record ScoredRows(
     DatasetBatch Batch,
     int[] Rows,
     IReadOnlyList<InferenceTensor> Outputs
 )
 {
-    /// <summary>The kept columns and the outputs', with the rows' own splits.</summary>
+    /// <summary>Builds a batch of the kept columns and output columns, preserving each row's split.</summary>
     public DatasetBatch ToBatch(ScoringPlan plan) =>
         new(
             Rows.Length,

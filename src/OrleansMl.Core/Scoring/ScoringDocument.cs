@@ -23,7 +23,7 @@ public sealed record ScoringDocument
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
 
-    /// <summary>Its rows to score; null: all.</summary>
+    /// <summary>The split to score, or null for all rows.</summary>
     [Key("The split to score.", Unset = "all rows")]
     [Words("train", "validation", "test")]
     public string? Split { get; init; }
@@ -34,12 +34,12 @@ public sealed record ScoringDocument
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Keep { get; init; } = [];
 
-    /// <summary>Put before the outputs' names.</summary>
+    /// <summary>The prefix added to output column names.</summary>
     [Key("Prefix for the output column names.", Unset = "none")]
     [Text("a string of 1 to 50 characters", 50)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>The dataset to make a version of.</summary>
+    /// <summary>The dataset that receives the results as a new version.</summary>
     [Key(
         "The output dataset. The scored rows are saved as its next version.",
         Unset = "the results are stored as downloadable shards"
@@ -50,7 +50,7 @@ public sealed record ScoringDocument
     [Key("A database table or a bucket that also receives the results.", Unset = "none")]
     public DestinationDocument? WriteTo { get; init; }
 
-    /// <summary>Rows of a chunk; null: chosen.</summary>
+    /// <summary>Rows per chunk, or null to choose automatically.</summary>
     [Key(
         "Number of rows between progress checkpoints.",
         Unset = "8,192; fewer for wide rows and more for very large datasets"
@@ -58,7 +58,7 @@ public sealed record ScoringDocument
     [Range(1, 1_000_000)]
     public int? ChunkRows { get; init; }
 
-    /// <summary>How long what it made is kept.</summary>
+    /// <summary>How long the results are retained.</summary>
     [Key(
         "How long the job's results are kept after the job ends.",
         Name = "keep_seconds",
@@ -67,7 +67,7 @@ public sealed record ScoringDocument
     [Range(60, 3_650L * 24 * 60 * 60)]
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Reads a definition; false with every error when something is wrong.</summary>
+    /// <summary>Parses a definition, or returns false with all errors.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out ScoringDocument? document,
@@ -81,7 +81,7 @@ public sealed record ScoringDocument
             out errors
         );
 
-    /// <summary>The ask, with names as they stand.</summary>
+    /// <summary>Converts the document to a request, leaving references unresolved.</summary>
     public BatchAsk ToAsk() =>
         new()
         {

@@ -6,7 +6,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Scoring;
 
-/// <summary>What scoring a dataset version by a model takes and gives: checked when a job is submitted, and the same when it runs.</summary>
+/// <summary>The input and output columns for scoring a dataset version with a model. Validated at submission, and identical when the job runs.</summary>
 public sealed class ScoringPlan
 {
     private ScoringPlan(RowInputs rows, OutputColumns outputs, IReadOnlyList<DatasetColumn> kept)
@@ -27,7 +27,7 @@ public sealed class ScoringPlan
     /// <summary>The model's outputs as columns.</summary>
     public OutputColumns Outputs { get; }
 
-    /// <summary>Columns that stand beside the outputs.</summary>
+    /// <summary>Source columns copied to the result.</summary>
     public IReadOnlyList<DatasetColumn> Kept { get; }
 
     /// <summary>The columns of the result.</summary>
@@ -70,7 +70,7 @@ public sealed class ScoringPlan
             );
     }
 
-    /// <summary>Where the chunks are: shard, first row and rows of it, in the rows' order.</summary>
+    /// <summary>Enumerates the chunks in row order, each as a shard, first row and row count.</summary>
     public static IEnumerable<(int Shard, long Skip, long Take)> Chunks(
         DatasetManifest manifest,
         int chunkRows

@@ -5,12 +5,12 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Scoring;
 
-/// <summary>Tensors as an artifact: a uint32 length, so many bytes of JSON that names the tensors with their datatypes, shapes and sizes, then their bytes one after the other.</summary>
+/// <summary>The artifact format for tensors: a uint32 header length, a JSON header with names, datatypes, shapes and sizes, then the concatenated tensor data.</summary>
 public static class TensorFile
 {
     private const int MaxHeader = 16 << 20;
 
-    /// <summary>The tensors' bytes, the same for the same tensors.</summary>
+    /// <summary>Serializes tensors deterministically.</summary>
     public static byte[] Write(IReadOnlyList<InferenceTensor> tensors)
     {
         ArgumentNullException.ThrowIfNull(tensors);
@@ -33,7 +33,7 @@ public static class TensorFile
     }
 
     /// <summary>Reads what <see cref="Write"/> wrote; the tensors share the memory.</summary>
-    /// <exception cref="InvalidDataException">It is something else.</exception>
+    /// <exception cref="InvalidDataException">The data is not a tensor file.</exception>
     public static IReadOnlyList<InferenceTensor> Read(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < sizeof(uint))

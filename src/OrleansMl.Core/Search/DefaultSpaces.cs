@@ -74,7 +74,7 @@ internal static class DefaultSpaces
             );
     }
 
-    /// <summary>Rows that a model may learn from: all but those of the test.</summary>
+    /// <summary>Counts the rows available for training: all but the test split.</summary>
     public static long LearntRows(DatasetManifest dataset) =>
         dataset.Statistics.Where(split => split.Split != "test").Sum(split => split.Rows);
 }

@@ -16,10 +16,9 @@ internal sealed class EnsembleChoice
     private readonly double[][] _outcomes;
     private readonly bool _isNumber;
 
-    /// <summary>Prepares to choose.</summary>
-    /// <param name="answers">Of each candidate: probabilities by row and class, that of true, or numbers; NaN where there is none.</param>
+    /// <param name="answers">Each candidate's predictions: probabilities by row and class, probabilities of true, or numbers. NaN where there is none.</param>
     /// <param name="truths">Each row's class, 0 or 1, or number.</param>
-    /// <param name="isNumber">Whether numbers are predicted, and not classes.</param>
+    /// <param name="isNumber">True for regression, false for classification.</param>
     public EnsembleChoice(IReadOnlyList<float[]> answers, float[] truths, bool isNumber)
     {
         _isNumber = isNumber;

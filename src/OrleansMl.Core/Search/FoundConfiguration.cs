@@ -5,12 +5,12 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>Writes what a search found as a configuration that trains as it is.</summary>
+/// <summary>Writes a search's result as a ready-to-train configuration.</summary>
 internal static class FoundConfiguration
 {
     private const string Parts = "cross_validation";
 
-    /// <summary>Keys that each member of an ensemble has for itself.</summary>
+    /// <summary>Keys that are set separately for each ensemble member.</summary>
     private static readonly string[] Own = ["model_type", "trees", "combiner", "trainer"];
 
     /// <summary>Whether trials of these spaces differ in nothing that models of an ensemble share. Fine-tuned models form no ensemble.</summary>
@@ -18,13 +18,13 @@ internal static class FoundConfiguration
         spaces.All(space =>
             space.Space.Dimensions.All(dimension => Own.Contains(dimension.Path.Split('.', '[')[0]))
             && SearchSubject.ConfigOf(space.Space) is { StartFrom: null } config
-            // The mean of several quantiles is none.
+            // The mean of several quantile predictions is not a quantile.
             && !config.Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
         );
 
-    /// <summary>The configuration of one trial, or of several whose answers are averaged.</summary>
-    /// <param name="chosen">The trials with their spaces, and how much each counts.</param>
-    /// <param name="parts">How it is judged, YAML; null: as the trials were.</param>
+    /// <summary>Writes the configuration of one trial, or of an ensemble that averages several.</summary>
+    /// <param name="chosen">The trials with their search spaces and ensemble weights.</param>
+    /// <param name="parts">The cross-validation settings as YAML, or null to keep the trials' settings.</param>
     public static string Write(
         IReadOnlyList<(NamedSpace Space, SearchTrial Trial, int Weight)> chosen,
         string? parts = null
@@ -71,7 +71,7 @@ internal static class FoundConfiguration
         );
     }
 
-    /// <summary>As long as was enough on average: all rows are learnt from now, and none is left to tell when to stop.</summary>
+    /// <summary>Fixes the training length at the mean best iteration, since the final run trains on all rows and has none left for early stopping.</summary>
     private static MappingNode Settle(DocumentNode root, double length)
     {
         if (length <= 0)

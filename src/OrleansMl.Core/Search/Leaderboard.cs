@@ -11,10 +11,10 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>What a search has found, as people compare it.</summary>
+/// <summary>Ranks a search's trials for display.</summary>
 public sealed class Leaderboard
 {
-    /// <summary>Shown beside what is asked for, where there is such a metric.</summary>
+    /// <summary>Metrics shown in addition to the objectives, if available.</summary>
     private static readonly string[] More =
     [
         MetricNames.Accuracy,
@@ -46,19 +46,19 @@ public sealed class Leaderboard
         ];
     }
 
-    /// <summary>What it was made of.</summary>
+    /// <summary>The underlying search state.</summary>
     public SearchState State { get; }
 
     /// <summary>The search's task.</summary>
     public WorkSnapshot Search { get; }
 
-    /// <summary>What trials are compared by, the first one first.</summary>
+    /// <summary>The metrics by which trials are compared, primary first.</summary>
     public IReadOnlyList<string> Metrics { get; }
 
     /// <summary>Trials with scores, the best first.</summary>
     public IReadOnlyList<SearchTrial> Ranked { get; }
 
-    /// <summary>Says so where the first trials can't be told apart.</summary>
+    /// <summary>A note if the top trials are statistically indistinguishable.</summary>
     public string? Level
     {
         get
@@ -100,7 +100,7 @@ public sealed class Leaderboard
         }
     }
 
-    /// <summary>Reads what a search has found so far; null: nothing yet.</summary>
+    /// <summary>Reads a search's results so far, or returns null if there are none.</summary>
     public static Leaderboard? Of(WorkSnapshot work)
     {
         ArgumentNullException.ThrowIfNull(work);
@@ -113,7 +113,7 @@ public sealed class Leaderboard
             : null;
     }
 
-    /// <summary>What a trial is beside its scores: how much it counts in the model, or that none beats it in all metrics.</summary>
+    /// <summary>Describes a trial's ensemble weight or Pareto optimality.</summary>
     public string RemarkOn(SearchTrial trial)
     {
         ArgumentNullException.ThrowIfNull(trial);
@@ -179,7 +179,7 @@ public sealed class Leaderboard
             _ => TrialStatus.InProgress,
         };
 
-    /// <summary>A metric's value with its spread; empty where there is none.</summary>
+    /// <summary>Formats a metric with its spread. Empty if the metric is absent.</summary>
     public static string Score(
         IReadOnlyDictionary<string, double> metrics,
         IReadOnlyDictionary<string, double> spread,

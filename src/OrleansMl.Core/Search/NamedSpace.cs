@@ -1,8 +1,7 @@
 namespace OrleansMl.Core.Search;
 
-/// <summary>A space with a name, and what is tried in it before anything is known.</summary>
-/// <param name="Name">For people: <c>trees</c>.</param>
-/// <param name="Space">What is tried.</param>
+/// <summary>A named search space with its initial trials.</summary>
+/// <param name="Name">A display name, such as <c>trees</c>.</param>
 /// <param name="First">Values by key, in their order. They may also override keys that are otherwise fixed.</param>
 public sealed record NamedSpace(
     string Name,
@@ -19,10 +18,10 @@ public sealed record NamedSpace(
     /// <summary>Whether the time column is left out of the inputs. The members of an ensemble must agree in this.</summary>
     public bool OmitsTime { get; init; }
 
-    /// <summary>The same, with what was best elsewhere tried behind the first of its own values.</summary>
+    /// <summary>Returns a copy that tries earlier searches' best values right after its own first trial.</summary>
     public NamedSpace After(IEnumerable<IReadOnlyDictionary<string, string>> past)
     {
-        // A later release may try other keys.
+        // A later release may tune different keys.
         var keys = Space.Dimensions.Select(dimension => dimension.Path).ToHashSet();
         return this with
         {

@@ -3,24 +3,22 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Core.Search;
 
 /// <summary>
-/// Thinks of values where good ones were dense and others weren't: the tree-structured Parzen estimator of Bergstra et al. (2011), a key at a
-/// time.
+/// Samples each hyperparameter independently where good trials are dense and others are not: the tree-structured Parzen estimator of Bergstra
+/// et al. (2011).
 /// </summary>
 internal static class ParzenSampler
 {
-    /// <summary>Trials before which nothing is known.</summary>
+    /// <summary>The number of startup trials before the estimator is used.</summary>
     public const int Beginning = 8;
 
-    // Few candidates and wide bells: more of either and it never looks away from the first good place (measured on a sum of three keys).
+    // Few candidates and wide kernels keep the sampler exploring beyond the first good region (measured on a sum of three hyperparameters).
     private const int Candidates = 8;
     private const double GoodShare = 0.25;
     private const double Narrowest = 0.1;
     private const double Breadth = 0.6;
 
-    /// <summary>Values for each key.</summary>
-    /// <param name="space">The keys.</param>
-    /// <param name="known">Earlier values, the best first; empty: anything may be good.</param>
-    /// <param name="random">Drawn from.</param>
+    /// <summary>Samples a value for each dimension.</summary>
+    /// <param name="known">Earlier trials' values, best first. If empty, sampling is uniform.</param>
     /// <param name="beginning">With fewer known trials than this, the values are random; at least 2.</param>
     public static Dictionary<string, string> Draw(
         SearchSpace space,
@@ -55,7 +53,7 @@ internal static class ParzenSampler
         var (best, most) = (0.5, double.NegativeInfinity);
         for (var i = 0; i < Candidates; i++)
         {
-            // One in so many is drawn anywhere, as the densities allow for.
+            // One mixture component is uniform, matching the prior in the densities.
             var center = (int)random.NextBelow(good.Length + 1);
             var place =
                 center == good.Length
@@ -70,7 +68,7 @@ internal static class ParzenSampler
         return best;
     }
 
-    /// <summary>Bells around the places, and a flat one that belongs to none.</summary>
+    /// <summary>Evaluates a mixture of Gaussian kernels at the given points and a uniform prior.</summary>
     private static double Density(double[] places, double at)
     {
         var width = Width(places);
@@ -87,7 +85,7 @@ internal static class ParzenSampler
         var deviation = Math.Sqrt(
             places.Sum(place => (place - mean) * (place - mean)) / Math.Max(1, places.Length)
         );
-        // Scott's rule, narrower.
+        // Scott's rule, with a narrower bandwidth.
         return Math.Max(
             Narrowest,
             Breadth * deviation * Math.Pow(Math.Max(1, places.Length), -0.2)

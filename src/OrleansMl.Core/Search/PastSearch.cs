@@ -1,22 +1,21 @@
 namespace OrleansMl.Core.Search;
 
-/// <summary>What was best on a table in a search that ended.</summary>
+/// <summary>A finished search's best hyperparameters for a table.</summary>
 /// <param name="Dataset">The dataset's name.</param>
-/// <param name="Table">What it is like.</param>
-/// <param name="Best">By space, the values of its best trial.</param>
+/// <param name="Best">The best trial's values for each search space.</param>
 public sealed record PastSearch(
     string Dataset,
     TableTraits Table,
     IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Best
 )
 {
-    /// <summary>Tables from which on two have little in common.</summary>
+    /// <summary>The distance at which two tables are considered unrelated.</summary>
     private const double MostDistance = 2;
 
-    /// <summary>Searches that another one begins with.</summary>
+    /// <summary>The maximum number of searches used for a warm start.</summary>
     private const int Most = 2;
 
-    /// <summary>Those on the tables that are most like a new one. What was found on the same data set is no help: it would be tried again.</summary>
+    /// <summary>Returns the searches on the most similar tables. Excludes the same dataset, whose results would be tried again anyway.</summary>
     public static IReadOnlyList<PastSearch> Nearest(
         IEnumerable<PastSearch> past,
         string dataset,

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>What a model must keep to where it is served.</summary>
-/// <param name="Milliseconds">The most for a call of one row, 99 times of 100; null: any.</param>
-/// <param name="Bytes">The most for its file; null: any.</param>
+/// <summary>Serving constraints that a model must meet.</summary>
+/// <param name="Milliseconds">The maximum p99 latency of a single-row call, or null for no limit.</param>
+/// <param name="Bytes">The maximum model file size, or null for no limit.</param>
 public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
 {
-    /// <summary>Whether there is any.</summary>
+    /// <summary>Whether any constraint is set.</summary>
     public bool Any => Milliseconds is not null || Bytes is not null;
 
     /// <summary>Reads <c>latency_p99 &lt;= 1ms</c> and <c>size &lt;= 10MB</c>.</summary>
@@ -37,7 +37,7 @@ public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
         return new SearchConstraints(milliseconds, bytes);
     }
 
-    /// <summary>Why a trial's model doesn't keep to them; null: it does.</summary>
+    /// <summary>Describes a trial's constraint violation, or returns null if there is none.</summary>
     public string? Refuse(TrialResult result)
     {
         ArgumentNullException.ThrowIfNull(result);

@@ -3,28 +3,27 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>A key of which several values are tried.</summary>
-/// <param name="Path">Where it stands: <c>trees.num_leaves</c>.</param>
+/// <summary>A hyperparameter to tune.</summary>
+/// <param name="Path">The configuration path, such as <c>trees.num_leaves</c>.</param>
 internal sealed record SearchDimension(string Path)
 {
     private const int Digits = 3;
 
-    /// <summary>The least number.</summary>
+    /// <summary>The lower bound.</summary>
     public double From { get; init; }
 
-    /// <summary>The largest.</summary>
+    /// <summary>The upper bound.</summary>
     public double To { get; init; }
 
-    /// <summary>Whether twice as much is as far anywhere.</summary>
     public bool IsLogarithmic { get; init; }
 
-    /// <summary>Whether only whole numbers are tried.</summary>
+    /// <summary>Whether only integers are sampled.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>The values, where it isn't a range.</summary>
+    /// <summary>The options of a categorical dimension.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
-    /// <summary>The value at a place from 0 to below 1, as YAML.</summary>
+    /// <summary>Maps a position in [0, 1) to a YAML value.</summary>
     public string ValueAt(double place)
     {
         if (Choices.Count > 0)
@@ -36,14 +35,14 @@ internal sealed record SearchDimension(string Path)
             value = Math.Round(value);
         else if (value != 0)
         {
-            // People read these numbers, and a configuration is to be the same as what was tried.
+            // Round before the trial, so that the written configuration is readable and matches what was tried.
             var scale = Math.Pow(10, Digits - 1 - Math.Floor(Math.Log10(Math.Abs(value))));
             value = Math.Round(value * scale) / scale;
         }
         return Math.Clamp(value, From, To).ToString("R", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Where a value stands, from 0 to 1; of a choice its middle.</summary>
+    /// <summary>Maps a value to a position from 0 to 1. A choice maps to the midpoint of its interval.</summary>
     public double PlaceOf(string value)
     {
         if (Choices.Count > 0)
@@ -54,11 +53,10 @@ internal sealed record SearchDimension(string Path)
             : (number - From) / (To - From);
     }
 
-    /// <summary>The dimension that a node stands for; null: it is a value like others.</summary>
-    /// <param name="path">Where it stands in the configuration.</param>
-    /// <param name="key">Where it stands in the document.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="reading">Told what is wrong.</param>
+    /// <summary>Parses a node as a dimension, or returns null if it is an ordinary value.</summary>
+    /// <param name="path">The path within the training configuration.</param>
+    /// <param name="key">The path within the search document.</param>
+    /// <param name="reading">Receives errors.</param>
     public static SearchDimension? Find(
         string path,
         string key,
@@ -110,7 +108,7 @@ internal sealed record SearchDimension(string Path)
             From = least,
             To = most,
             IsLogarithmic = isLogarithmic,
-            // From 0 to 1 is a share.
+            // A range from 0 to 1 is a fraction, not an integer.
             IsWhole =
                 most > 1 && from.Text.All(char.IsAsciiDigit) && to.Text.All(char.IsAsciiDigit),
         };

@@ -10,12 +10,12 @@ using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>What a search looks for, and how long.</summary>
+/// <summary>A hyperparameter search's objective and budget.</summary>
 public sealed record SearchDocument : IUsesResources
 {
     private const int MostTrials = 1_000;
 
-    /// <summary>What is trained, with what is tried.</summary>
+    /// <summary>The training configuration, including the ranges to tune.</summary>
     [Key(
         "The training configuration to tune. To tune a setting, give it a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set 'dataset' and 'targets'.",
         Unset = "the search tunes the main hyperparameters of boosted trees, extra trees, linear models, kernel models and networks"
@@ -23,7 +23,7 @@ public sealed record SearchDocument : IUsesResources
     [Form(typeof(SearchSpaceRule))]
     public SearchSpace? Training { get; init; }
 
-    /// <summary>What to learn from, without a configuration.</summary>
+    /// <summary>The training dataset, if no configuration is given.</summary>
     [Key(
         "The dataset to train on. Applies only when no training configuration is given.",
         Unset = "the training configuration's dataset"
@@ -35,7 +35,7 @@ public sealed record SearchDocument : IUsesResources
     )]
     public string? Dataset { get; init; }
 
-    /// <summary>What to predict, without a configuration.</summary>
+    /// <summary>The target columns, if no configuration is given.</summary>
     [Key(
         "The columns to predict. Applies only when no training configuration is given.",
         Unset = "the training configuration's outputs"
@@ -111,7 +111,7 @@ public sealed record SearchDocument : IUsesResources
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }
 
-    /// <summary>Model that the best is registered under.</summary>
+    /// <summary>The model name under which the best result is registered.</summary>
     [Key(
         "The model name under which the best result is registered.",
         Unset = "the training configuration's model, or a name derived from the dataset and target"
@@ -119,12 +119,12 @@ public sealed record SearchDocument : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Model { get; init; }
 
-    /// <summary>How long it may take, its last training included.</summary>
+    /// <summary>The time budget, including the final training run.</summary>
     [Key("Total time budget, including the final training.", Unset = "5m")]
     [Form(typeof(DurationRule))]
     public TimeSpan Budget { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The most trials.</summary>
+    /// <summary>The maximum number of trials.</summary>
     [Key("Maximum number of trials.")]
     [Range(1, MostTrials)]
     public int Trials { get; init; } = MostTrials;
@@ -140,7 +140,7 @@ public sealed record SearchDocument : IUsesResources
     )]
     public bool? Halving { get; init; }
 
-    /// <summary>Metrics that are to be good; several: none may get better without another getting worse.</summary>
+    /// <summary>The metrics to optimize. With several, the results mark the Pareto-optimal trials.</summary>
     [Key(
         "The metrics to optimize. If you list several metrics, they are weighted equally. The results then also mark the Pareto-optimal trials.",
         Unset = "log_loss; rmse for regression; loss for several outputs"
@@ -149,7 +149,7 @@ public sealed record SearchDocument : IUsesResources
     [Count(1, 5)]
     public IReadOnlyList<string> Optimize { get; init; } = [];
 
-    /// <summary>What a model must keep to where it is served.</summary>
+    /// <summary>Serving constraints that a model must meet.</summary>
     [Key(
         "Limits that a model must meet in the serving engine, such as latency_p99 <= 1ms or size <= 10MB.",
         Unset = "none"
@@ -162,12 +162,12 @@ public sealed record SearchDocument : IUsesResources
     [Count(1, 2)]
     public IReadOnlyList<string> Constraints { get; init; } = [];
 
-    /// <summary>The most models whose answers are averaged in the end.</summary>
+    /// <summary>The maximum number of models in the final ensemble.</summary>
     [Key("Maximum number of models averaged in the final ensemble; 1 uses only the best model.")]
     [Range(1, 16)]
     public int Ensemble { get; init; } = 5;
 
-    /// <summary>Trials at a time.</summary>
+    /// <summary>The maximum number of concurrent trials.</summary>
     [Key(
         "Maximum number of concurrent trials.",
         Unset = "the number of compute slots plus spare CPU cores"

@@ -1,11 +1,11 @@
 namespace OrleansMl.Core.Search;
 
-/// <summary>How a search thinks of the next trial.</summary>
+/// <summary>The algorithm that samples the next trial.</summary>
 public enum SearchMethod
 {
-    /// <summary>By a tree-structured Parzen estimator (Bergstra et al. 2011).</summary>
+    /// <summary>Tree-structured Parzen estimator (Bergstra et al. 2011).</summary>
     Tpe,
 
-    /// <summary>Anywhere.</summary>
+    /// <summary>Uniform random sampling.</summary>
     Random,
 }

@@ -5,14 +5,12 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Core.Search;
 
 /// <summary>
-/// Decides what a search tries next, and what it leaves. What a trial is depends on the seed and on trials so much older that they have
-/// ended, never on who was quicker: the same seed thinks of the same trials, on however many slots.
+/// Decides which trial to run next and which to prune. A trial depends only on the seed and on sufficiently older, finished trials, never on
+/// completion order, so the same seed yields the same trials on any number of slots.
 /// </summary>
-/// <param name="spaces">What may be tried.</param>
-/// <param name="metrics">What is to be good.</param>
-/// <param name="method">How the next trial is thought of.</param>
-/// <param name="seed">Drawn from.</param>
-/// <param name="parallel">Trials at a time.</param>
+/// <param name="metrics">The metrics to optimize.</param>
+/// <param name="method">The sampling algorithm.</param>
+/// <param name="parallel">The number of concurrent trials.</param>
 internal sealed class SearchPlan(
     IReadOnlyList<NamedSpace> spaces,
     IReadOnlyList<string> metrics,
@@ -21,16 +19,16 @@ internal sealed class SearchPlan(
     int parallel
 )
 {
-    /// <summary>Of the trials that answered a first part, one in so many goes on.</summary>
+    /// <summary>The pruning factor: one in this many trials continues after the first fold.</summary>
     private const int Halving = 3;
 
     private const int Tries = 50;
 
-    /// <summary>How much older trials are that the next one is thought of by.</summary>
+    /// <summary>The lag, in trials, before a result influences sampling.</summary>
     private readonly int _window = Math.Max(8, 2 * parallel);
 
-    /// <summary>The next trial; null: earlier ones must end first, or nothing else is left.</summary>
-    /// <param name="trials">All so far, by their numbers.</param>
+    /// <summary>Returns the next trial, or null if earlier trials must finish first or the space is exhausted.</summary>
+    /// <param name="trials">All trials so far, ordered by number.</param>
     public SearchTrial? Next(IReadOnlyList<SearchTrial> trials)
     {
         var number = trials.Count + 1;
@@ -81,8 +79,8 @@ internal sealed class SearchPlan(
             };
     }
 
-    /// <summary>Whether a trial that answered the first part goes on: it is the best of its space, or among the best third of those up to it.</summary>
-    /// <returns>Null: an earlier one hasn't got there.</returns>
+    /// <summary>Checks whether a trial continues after its first fold: it must be the best of its space, or in the top third (at least three) of the trials up to it.</summary>
+    /// <returns>Null if an earlier trial has not finished its first fold.</returns>
     public bool? SurvivesPruning(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
     {
         var before = trials.Take(trial.Number).ToList();
@@ -111,7 +109,7 @@ internal sealed class SearchPlan(
             : null;
     }
 
-    /// <summary>Trials with scores, the best first.</summary>
+    /// <summary>Returns the scored trials, best first.</summary>
     public IEnumerable<SearchTrial> Rank(IEnumerable<SearchTrial> trials) =>
         TrialRanking.Order(trials, metrics);
 
@@ -125,7 +123,7 @@ internal sealed class SearchPlan(
             }
             : trial;
 
-    /// <summary>Each space's first values, in turns.</summary>
+    /// <summary>Enumerates the spaces' initial trials round-robin.</summary>
     private IEnumerable<(NamedSpace Space, IReadOnlyDictionary<string, string> Values)> Begin() =>
         Enumerable
             .Range(0, spaces.Max(space => space.First.Count))
@@ -135,7 +133,7 @@ internal sealed class SearchPlan(
                     .Select(space => (space, space.First[round]))
             );
 
-    /// <summary>The space whose best trial is the best comes up most, but none is given up.</summary>
+    /// <summary>Samples a space, favoring the one with the best trial but excluding none.</summary>
     private NamedSpace Choose(IReadOnlyList<SearchTrial> known, ref SplitMix64 random)
     {
         var open = spaces.Where(space => space.Space.Dimensions.Count > 0).ToList();

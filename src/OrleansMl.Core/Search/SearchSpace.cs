@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>A training configuration of which some keys have several values to try.</summary>
+/// <summary>A training configuration with tunable hyperparameters.</summary>
 public sealed class SearchSpace
 {
     private readonly MappingNode _root;
@@ -11,7 +11,6 @@ public sealed class SearchSpace
     private SearchSpace(MappingNode root, IReadOnlyList<SearchDimension> dimensions) =>
         (_root, Dimensions) = (root, dimensions);
 
-    /// <summary>What is tried.</summary>
     internal IReadOnlyList<SearchDimension> Dimensions { get; }
 
     /// <summary>Reads a configuration with ranges and choices; null when errors were reported.</summary>
@@ -45,14 +44,14 @@ public sealed class SearchSpace
         }
     }
 
-    /// <summary>Reads one that the product itself wrote.</summary>
+    /// <summary>Parses an internally generated search space.</summary>
     internal static SearchSpace Read(string yaml)
     {
         var reading = new DocumentReading(Limits);
         return Read((MappingNode)DocumentReader.Read(yaml, Limits, reading)!, "", reading)!;
     }
 
-    /// <summary>The same with other values for some keys.</summary>
+    /// <summary>Returns a copy with some keys overridden.</summary>
     internal SearchSpace With(IReadOnlyDictionary<string, string> values)
     {
         DocumentNode root = _root;
@@ -81,7 +80,7 @@ public sealed class SearchSpace
             }
         );
 
-    /// <summary>The configuration with one value for each key.</summary>
+    /// <summary>Writes the configuration with one value for each dimension.</summary>
     /// <param name="values">By path; what is left out has the middle of its range, and other paths override fixed keys.</param>
     internal string Write(IReadOnlyDictionary<string, string> values) =>
         DocumentWriter.Write(Fill(values));

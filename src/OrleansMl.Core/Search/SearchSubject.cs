@@ -11,11 +11,11 @@ using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>What a search is about, whether it was given a configuration or a table and a column.</summary>
+/// <summary>Resolves a search's dataset, model and spaces from either a training configuration or a table and target column.</summary>
 public static class SearchSubject
 {
-    /// <summary>The data set, as it was named.</summary>
-    /// <exception cref="InvalidInputException">It names neither, or both.</exception>
+    /// <summary>Returns the dataset reference as written.</summary>
+    /// <exception cref="InvalidInputException">The search specifies neither a configuration nor a dataset, or both.</exception>
     public static string DatasetOf(SearchDocument ask)
     {
         ArgumentNullException.ThrowIfNull(ask);
@@ -51,10 +51,9 @@ public static class SearchSubject
             );
     }
 
-    /// <summary>What stays for the whole search.</summary>
-    /// <param name="ask">What was asked for.</param>
-    /// <param name="dataset">The exact data.</param>
-    /// <param name="slots">Slots that train.</param>
+    /// <summary>Creates the state that stays fixed for the whole search.</summary>
+    /// <param name="dataset">The resolved dataset version.</param>
+    /// <param name="slots">The number of training slots.</param>
     /// <param name="isAnytime">False plans the trials of release 0.2.0.</param>
     /// <param name="start">The version that its configuration names in <c>start_from</c>.</param>
     public static SearchState Begin(
@@ -69,7 +68,7 @@ public static class SearchSubject
         ArgumentNullException.ThrowIfNull(dataset);
         var model = ModelOf(ask, dataset);
         var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
-        // What can't be trained is said before anything waits for it.
+        // Report an untrainable configuration before anything is queued.
         var config = ConfigOf(spaces[0].Space) with
         {
             Encoders = ask.EncoderFiles,
@@ -112,11 +111,10 @@ public static class SearchSubject
                 $"The target '{head.Column}' has only {head.Classes.Count} distinct integers, so the search treats them as classes. To get a regression model instead, optimize the metric {MetricNames.Prefix(head.Name, plan.Heads.Count)}{MetricNames.RootMeanSquaredError}."
             );
 
-    /// <summary>What is tried.</summary>
-    /// <param name="ask">What was asked for.</param>
-    /// <param name="dataset">The exact data.</param>
-    /// <param name="model">Registered under.</param>
-    /// <param name="past">By space, what was best elsewhere.</param>
+    /// <summary>Builds the search spaces.</summary>
+    /// <param name="dataset">The resolved dataset version.</param>
+    /// <param name="model">The model name to register under.</param>
+    /// <param name="past">Earlier searches' best values, by space.</param>
     /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     public static IReadOnlyList<NamedSpace> SpacesOf(
         SearchDocument ask,
@@ -136,7 +134,7 @@ public static class SearchSubject
                     .Of(ask, dataset, model, isAnytime)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
-        // Trials are compared by rows that they haven't learnt.
+        // Trials are compared on held-out rows.
         return
         [
             new NamedSpace(
@@ -159,7 +157,7 @@ public static class SearchSubject
         ];
     }
 
-    /// <summary>What the table is like that a search is about.</summary>
+    /// <summary>Computes the meta-features of a search's table.</summary>
     public static TableTraits TraitsOf(
         SearchDocument ask,
         DatasetManifest dataset,
@@ -203,7 +201,7 @@ public static class SearchSubject
         }
     }
 
-    /// <summary>The model that the best is registered under.</summary>
+    /// <summary>Returns the model name under which the best result is registered.</summary>
     internal static string ModelOf(SearchDocument ask, DatasetManifest dataset) =>
         ask.Model is { } named ? named
         : ask.Training is { } space ? ConfigOf(space).Model

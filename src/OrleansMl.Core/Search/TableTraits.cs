@@ -3,12 +3,12 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>What makes a table like others: how much there is, and of what.</summary>
-/// <param name="Rows">To learn from.</param>
-/// <param name="Inputs">Columns that are learnt from.</param>
-/// <param name="Categories">The share of them that has texts or flags.</param>
-/// <param name="Missing">The share of their values that is missing.</param>
-/// <param name="Classes">Of what is predicted; 0: it is a number.</param>
+/// <summary>A table's meta-features, used to find similar tables.</summary>
+/// <param name="Rows">The number of rows available for training.</param>
+/// <param name="Inputs">The number of input columns.</param>
+/// <param name="Categories">The fraction of inputs that are strings or booleans.</param>
+/// <param name="Missing">The fraction of input values that are missing.</param>
+/// <param name="Classes">The number of target classes, or 0 for regression.</param>
 public sealed record TableTraits(
     long Rows,
     int Inputs,
@@ -17,7 +17,7 @@ public sealed record TableTraits(
     int Classes
 )
 {
-    /// <summary>Those of a planned training.</summary>
+    /// <summary>Computes the meta-features of a planned training run.</summary>
     public static TableTraits Of(DatasetManifest dataset, ModelPlan plan)
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -42,7 +42,7 @@ public sealed record TableTraits(
         );
     }
 
-    /// <summary>How little two tables are alike: 1 is ten times as many rows, inputs or classes, or nothing but texts in place of numbers.</summary>
+    /// <summary>Measures dissimilarity. A distance of 1 means ten times the rows, inputs or classes, or all-string instead of all-numeric inputs.</summary>
     public double DistanceTo(TableTraits other)
     {
         ArgumentNullException.ThrowIfNull(other);

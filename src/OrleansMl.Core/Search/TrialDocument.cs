@@ -9,14 +9,14 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>A trial up to its next rung, as work on a slot that trains.</summary>
+/// <summary>A task that runs a trial up to its next rung on a training slot.</summary>
 /// <param name="Config">The training configuration, with a cross-validation.</param>
-/// <param name="Dataset">What it learns from.</param>
-/// <param name="Until">Parts of the rows that are to be answered then.</param>
+/// <param name="Dataset">The training dataset version.</param>
+/// <param name="Until">The number of folds to have completed at that rung.</param>
 public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int Until)
     : IUsesResources
 {
-    /// <summary>The kind of such work.</summary>
+    /// <summary>The task kind.</summary>
     public const string Kind = "trial";
 
     /// <summary>Part of the document's hash, so that scores from an earlier way of forming folds are not reused.</summary>
@@ -26,13 +26,13 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelVersionId? Start { get; init; }
 
-    /// <summary>Where it goes on from; null: it begins.</summary>
+    /// <summary>The checkpoint to resume from, or null to start from scratch.</summary>
     public ArtifactId? Checkpoint { get; init; }
 
     /// <summary>The trial is pruned once this rival clearly leads; null scores every fold.</summary>
     public FoldRival? Rival { get; init; }
 
-    /// <summary>Whether a model is made, too, and measured in the engine that serves.</summary>
+    /// <summary>Whether to also export a model and measure it in the serving engine.</summary>
     public bool Measures { get; init; }
 
     /// <summary>Returns the configuration's encoders, which the search has replaced with exact versions.</summary>

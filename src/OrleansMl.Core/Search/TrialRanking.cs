@@ -3,10 +3,9 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
 
-/// <summary>Which trials are better than others.</summary>
 internal static class TrialRanking
 {
-    /// <summary>Trials with scores, the best first.</summary>
+    /// <summary>Returns the scored trials, best first.</summary>
     public static IEnumerable<SearchTrial> Order(
         IEnumerable<SearchTrial> trials,
         IReadOnlyList<string> metrics
@@ -17,7 +16,7 @@ internal static class TrialRanking
                 trial.Error is null && metrics.All(metric => trial.Metrics.ContainsKey(metric))
             )
             .ToList();
-        // Of several metrics their places are added: their units don't compare.
+        // Sum the ranks across metrics, since their units are not comparable.
         var places = scored.ToDictionary(trial => trial.Number, _ => 0);
         foreach (var metric in metrics)
         {
@@ -31,7 +30,7 @@ internal static class TrialRanking
             .ThenBy(trial => trial.Number);
     }
 
-    /// <summary>Whether no other trial is at least as good in every metric, and better in one.</summary>
+    /// <summary>Checks Pareto optimality: no other trial is at least as good in every metric and better in one.</summary>
     public static bool IsUnbeaten(
         SearchTrial trial,
         IReadOnlyList<SearchTrial> trials,
@@ -45,7 +44,7 @@ internal static class TrialRanking
             && metrics.Any(metric => Loss(other, metric) < Loss(trial, metric))
         );
 
-    /// <summary>A metric as something that is to be small.</summary>
+    /// <summary>Converts a metric so that lower is better.</summary>
     private static double Loss(SearchTrial trial, string metric)
     {
         var value = trial.Metrics.GetValueOrDefault(metric, double.NaN);

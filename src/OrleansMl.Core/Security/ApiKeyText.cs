@@ -4,8 +4,8 @@ using System.Text;
 namespace OrleansMl.Core.Security;
 
 /// <summary>
-/// The text of keys: <c>oml_</c>, an id of 8 characters, <c>_</c>, and 43 characters that hold 256 random bits. As there is
-/// nothing to guess in so many bits, a plain SHA-256 keeps them: a slow hash would protect weak secrets, and these are none.
+/// The API key format: <c>oml_</c>, an 8-character ID, <c>_</c>, and 43 characters that encode 256 random bits. Keys are stored as plain
+/// SHA-256, since a slow hash only helps with guessable secrets.
 /// </summary>
 public static class ApiKeyText
 {
@@ -14,14 +14,13 @@ public static class ApiKeyText
     private const int SecretBytes = 32;
     private const int StackBytes = 256;
 
-    /// <summary>A new id.</summary>
     public static string NewId() => RandomNumberGenerator.GetString(IdAlphabet, IdLength);
 
-    /// <summary>A new key text for an id.</summary>
+    /// <summary>Generates a key for an ID.</summary>
     public static string NewKey(string id) =>
         $"oml_{id}_{System.Buffers.Text.Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes))}";
 
-    /// <summary>The digest that is stored.</summary>
+    /// <summary>Computes the digest that is stored for a key.</summary>
     public static string Digest(string key)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
@@ -29,7 +28,7 @@ public static class ApiKeyText
         return Convert.ToHexStringLower(digest);
     }
 
-    /// <summary>Writes SHA-256 of the text's UTF-8, without allocating for texts as long as keys.</summary>
+    /// <summary>Computes the SHA-256 of the UTF-8 text, without allocating for key-sized input.</summary>
     public static void Hash(ReadOnlySpan<char> key, Span<byte> digest)
     {
         var most = Encoding.UTF8.GetMaxByteCount(key.Length);

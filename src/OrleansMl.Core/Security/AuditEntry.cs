@@ -2,14 +2,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Core.Security;
 
-/// <summary>What is recorded; the log adds the time. Texts longer than their columns are cut, never refused: a record must not fail for its detail.</summary>
-/// <param name="Actor">Who: <c>Caller.Name</c>, or <see cref="System"/>.</param>
-/// <param name="Action">What, dotted: <c>model.alias.move</c>.</param>
-/// <param name="Subject">On what: <c>model/fashion</c>.</param>
-/// <param name="Outcome">How far it went.</param>
-/// <param name="Detail">What a reader needs to know beside that: no secrets.</param>
+/// <summary>An audit record, which the log timestamps. Overlong strings are truncated rather than rejected, so that a record never fails because of its details.</summary>
+/// <param name="Actor"><c>Caller.Name</c> or <see cref="System"/>.</param>
+/// <param name="Action">A dotted action name, such as <c>model.alias.move</c>.</param>
+/// <param name="Subject">The affected resource, such as <c>model/fashion</c>.</param>
+/// <param name="Detail">Additional context. Must not contain secrets.</param>
 /// <param name="Origin">The caller's address, or the silo's name.</param>
-/// <param name="Request">Joins the records of one request; empty: one of its own.</param>
+/// <param name="Request">Correlates the records of one request. Empty for a standalone record.</param>
 public sealed record AuditEntry(
     string Actor,
     string Action,
@@ -20,6 +19,6 @@ public sealed record AuditEntry(
     string Request = ""
 )
 {
-    /// <summary>The actor of what the cluster does by itself.</summary>
+    /// <summary>The actor for the cluster's automatic actions.</summary>
     public const string System = "system";
 }

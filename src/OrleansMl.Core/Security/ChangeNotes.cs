@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Core.Security;
 
 /// <summary>
-/// The client's call that a grain is carrying out: who asked and for which models, as the token says, and what the grain tells the audit record
-/// (before → after, no secrets). It follows the flow of the call and no message, so that what a grain does by itself has none.
+/// The ambient context of a client call in a grain: the token's caller and permitted models, and the grain's audit notes (before → after, no
+/// secrets). It flows with the async call but not with messages, so a grain's own activity has none.
 /// </summary>
 public sealed class ChangeNotes
 {
@@ -27,7 +27,7 @@ public sealed class ChangeNotes
     /// <summary>The notes that the grain has added.</summary>
     public string Text { get; private set; } = "";
 
-    /// <summary>Begins the notes of a call; they end with the flow of the method that began them.</summary>
+    /// <summary>Starts a call's context, which lasts for the calling method's async flow.</summary>
     public static ChangeNotes Begin(AccessGrant grant, AccessRule rule, AccessPolicy policy) =>
         Current.Value = new ChangeNotes(grant, rule, policy);
 
@@ -55,13 +55,13 @@ public sealed class ChangeNotes
     public static TrainingPoolSnapshot Filter(TrainingPoolSnapshot pool) =>
         Current.Value is { } call ? call._policy.Filter(pool, call._grant) : pool;
 
-    /// <summary>Whether a client's call is carried out.</summary>
+    /// <summary>Whether a client call is in progress.</summary>
     public static bool IsClients => Current.Value is not null;
 
-    /// <summary>Who asks: whom the client's token names, whatever the client wrote; in any other call who the caller says.</summary>
+    /// <summary>Returns the token's identity during a client call, regardless of what the client claims; otherwise the supplied name.</summary>
     public static string CallerOr(string said) => Current.Value?.Caller ?? said;
 
-    /// <summary>Adds to the record of the call that is being carried out; nothing where that is not recorded.</summary>
+    /// <summary>Appends to the current call's audit record. Does nothing if the call is not audited.</summary>
     public static void Add(string text)
     {
         if (Current.Value is { } notes)

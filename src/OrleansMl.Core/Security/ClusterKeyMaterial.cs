@@ -6,14 +6,14 @@ using System.Text;
 namespace OrleansMl.Core.Security;
 
 /// <summary>
-/// What follows from one of the cluster's secrets: the silos' proof, a P-256 key pair and the key of devices' tokens, each by HKDF with
-/// a name of its own, so that none tells of the others. Immutable; thread-safe.
+/// The material derived from one cluster secret: the silo proof, a P-256 key pair and the device token key. Each uses HKDF with its own label,
+/// so none reveals the others. Immutable and thread-safe.
 /// </summary>
 public sealed class ClusterKeyMaterial
 {
     private const int ScalarBytes = 32;
 
-    // 128 bits more than the group's order: what is left of them modulo it is as good as uniform.
+    // 128 bits wider than the group order, so the modulo bias is negligible.
     private const int WideBytes = 48;
 
     private static readonly BigInteger Order = BigInteger.Parse(
@@ -25,7 +25,6 @@ public sealed class ClusterKeyMaterial
     private readonly ECParameters _pair;
     private readonly byte[] _deviceKey;
 
-    /// <summary>Derives it.</summary>
     public ClusterKeyMaterial(ClusterKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -49,26 +48,23 @@ public sealed class ClusterKeyMaterial
         _deviceKey = Derive(key, "oml device token 1", ScalarBytes);
     }
 
-    /// <summary>The key's id.</summary>
     public string Id { get; }
 
-    /// <summary>When the key was made.</summary>
     public DateTimeOffset CreatedAt { get; }
 
-    /// <summary>What a silo shows to the others.</summary>
+    /// <summary>The credential that a silo presents to other silos.</summary>
     public string Proof { get; }
 
     /// <summary>Authenticates tokens of federated devices: 32 bytes for HMAC-SHA256.</summary>
     public ReadOnlySpan<byte> DeviceKey => _deviceKey;
 
-    /// <summary>Signs by ES256: 64 bytes, r and s.</summary>
+    /// <summary>Signs with ES256 and returns r and s as 64 bytes.</summary>
     public byte[] Sign(ReadOnlySpan<byte> data)
     {
         using var pair = ECDsa.Create(_pair);
         return pair.SignData(data, HashAlgorithmName.SHA256);
     }
 
-    /// <summary>Whether the signature is this key's.</summary>
     public bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         using var pair = ECDsa.Create(new ECParameters { Curve = _pair.Curve, Q = _pair.Q });

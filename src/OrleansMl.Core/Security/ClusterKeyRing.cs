@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Core.Security;
 
-/// <summary>This silo's copy of the cluster's keys: calls read it without a lock, a reading of the database replaces it. Thread-safe.</summary>
+/// <summary>This silo's copy of the cluster keys. Reads are lock-free, and each database refresh replaces the copy. Thread-safe.</summary>
 public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptions> options)
 {
     private readonly TimeSpan _delay = options.Value.ActivationDelay;
@@ -14,19 +14,19 @@ public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptio
     /// <summary>Whether keys were read.</summary>
     public bool IsLoaded => Volatile.Read(ref _copy) is not null;
 
-    /// <summary>Grows when the keys are others than before.</summary>
+    /// <summary>Increases whenever the keys change.</summary>
     public int Generation => Volatile.Read(ref _copy)?.Generation ?? 0;
 
-    /// <summary>What this silo shows to the others; null before the keys were read.</summary>
+    /// <summary>The credential that this silo presents to others, or null until the keys are loaded.</summary>
     public string? Proof => Volatile.Read(ref _copy)?.Active.Proof;
 
-    /// <summary>The key that signs.</summary>
+    /// <summary>The current signing key.</summary>
     public ClusterKeyMaterial? Active => Volatile.Read(ref _copy)?.Active;
 
     /// <summary>The keys, newest first.</summary>
     public IReadOnlyList<ClusterKeyMaterial> Keys => Volatile.Read(ref _copy)?.Keys ?? [];
 
-    /// <summary>Takes the keys, newest first. A new key signs only when every silo has had the time to read it; the first one at once.</summary>
+    /// <summary>Applies the keys, given newest first. A new key starts signing only after every silo has had time to load it; the first key signs immediately.</summary>
     public void Apply(IReadOnlyList<ClusterKey> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -52,16 +52,15 @@ public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptio
         );
     }
 
-    /// <summary>A key by its id.</summary>
     public ClusterKeyMaterial? Find(string id) =>
         Volatile.Read(ref _copy)?.ById.GetValueOrDefault(id);
 
-    /// <summary>Whether a call shows that it comes from a silo.</summary>
+    /// <summary>Checks whether a call's credential is a valid silo proof.</summary>
     public bool IsProof(object? shown)
     {
         if (shown is not string text || Volatile.Read(ref _copy) is not { } copy)
             return false;
-        // A call within this process shows the very object.
+        // An in-process call passes the same instance.
         if (ReferenceEquals(text, copy.Active.Proof))
             return true;
         var bytes = MemoryMarshal.AsBytes(text.AsSpan());

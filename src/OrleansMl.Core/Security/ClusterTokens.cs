@@ -9,9 +9,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Core.Security;
 
 /// <summary>
-/// Issues and checks the tokens of Orleans clients: <c>omlt_</c>, claims as JSON, <c>.</c>, their ES256 signature. The algorithm
-/// is not the token's to choose. Good tokens are remembered, so that a call costs a look-up; whatever may end one is looked at
-/// each time. Thread-safe.
+/// Issues and verifies Orleans client tokens: <c>omlt_</c>, JSON claims, <c>.</c> and an ES256 signature. A token cannot choose its algorithm.
+/// Verified tokens are cached, so a call costs one lookup, but expiry and revocation are checked every time. Thread-safe.
 /// </summary>
 public sealed class ClusterTokens(
     ClusterKeyRing keys,
@@ -20,12 +19,12 @@ public sealed class ClusterTokens(
     IOptions<ClusterTokenOptions> options
 )
 {
-    /// <summary>The shortest lifetime that may be asked for, in seconds.</summary>
+    /// <summary>The shortest lifetime that may be requested, in seconds.</summary>
     public const double MinLifetimeSeconds = 30;
 
     private const string Prefix = "omlt_";
 
-    // Signed before the claims: a signature of these keys for anything else is none of a token.
+    // Domain separation prefix, so that these keys' signatures for other purposes are not valid tokens.
     private const string Purpose = "oml-cluster-token-1.";
 
     // A hundred model patterns of a hundred characters fit.
@@ -33,9 +32,8 @@ public sealed class ClusterTokens(
     private readonly ConcurrentDictionary<string, VerifiedToken> _good = new();
 
     /// <summary>Signs a token. <see cref="ClusterTokenClaims.Key"/> and the times are set here.</summary>
-    /// <param name="claims">What it says.</param>
-    /// <param name="lifetime">How long it is valid at most.</param>
-    /// <param name="until">When what it is issued to ends, and it too; null: no such time is known.</param>
+    /// <param name="lifetime">The maximum lifetime.</param>
+    /// <param name="until">The underlying credential's expiry, which caps the token's. Null if none is known.</param>
     /// <exception cref="UnavailableException">The keys were not read yet.</exception>
     public (string Token, ClusterTokenClaims Claims) Issue(
         ClusterTokenClaims claims,
@@ -64,11 +62,10 @@ public sealed class ClusterTokens(
         return ($"{Prefix}{body}.{signature}", claims);
     }
 
-    /// <summary>The token's claims.</summary>
-    /// <param name="token">What the client showed.</param>
-    /// <param name="cluster">The cluster that it must be for.</param>
-    /// <exception cref="AccessRefusedException">It is none of ours, altered, expired, or its API key was revoked, replaced or has expired; the message says which.</exception>
-    /// <exception cref="UnavailableException">It was issued to an API key, and this silo can't read the keys.</exception>
+    /// <summary>Verifies a token and returns its claims.</summary>
+    /// <param name="cluster">The expected cluster.</param>
+    /// <exception cref="AccessRefusedException">The token is foreign, altered or expired, or its API key was revoked, rotated or has expired. The message says which.</exception>
+    /// <exception cref="UnavailableException">The token was issued to an API key, and this silo cannot read the keys.</exception>
     public VerifiedToken Verify(string token, string cluster)
     {
         ArgumentNullException.ThrowIfNull(token);
@@ -106,14 +103,14 @@ public sealed class ClusterTokens(
             throw new AccessRefusedException(
                 $"The token is no longer valid, because its API key '{subject}' ({id}) was revoked."
             );
-        // A silo that has just started reads them in a moment; until then the signature is enough.
+        // A newly started silo loads the API keys shortly; until then the signature suffices.
         if (apiKeys.IsOutOfDate)
             throw Unknown(token, id);
         if (apiKeys.Revision < 0 || token.ApiKeyDigest is not { } digest)
             return;
         var entry = apiKeys.Find(digest);
         var issued = DateTimeOffset.FromUnixTimeMilliseconds(token.Claims.IssuedMs);
-        // A secret that is younger than this silo's copy of the keys may be good.
+        // A secret newer than this silo's copy of the keys may be valid.
         if (entry is null && time.GetUtcNow() - apiKeys.Age < issued)
             throw Unknown(token, id);
         if (entry is null || entry.Until <= time.GetUtcNow())

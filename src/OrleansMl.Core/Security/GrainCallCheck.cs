@@ -1,15 +1,18 @@
 namespace OrleansMl.Core.Security;
 
-/// <summary>How silos tell calls of their own from calls of Orleans clients.</summary>
+/// <summary>How silos distinguish calls by other silos from calls by Orleans clients.</summary>
 public enum GrainCallCheck
 {
-    /// <summary><see cref="Check"/>, but <see cref="Off"/> for a silo on loopback that has neither API keys nor issuers nor <c>Security:ClusterTls</c>: one developer's machine.</summary>
+    /// <summary>
+    /// Acts as <see cref="Check"/>, or as <see cref="Off"/> on a development machine: a loopback silo with no API keys, issuers or
+    /// <c>Security:ClusterTls</c>.
+    /// </summary>
     Auto,
 
-    /// <summary>Whoever reaches a port of Orleans may call every grain.</summary>
+    /// <summary>Anyone who can reach an Orleans port may call any grain.</summary>
     Off,
 
-    /// <summary>Silos show their proof but ask for none: the step between <see cref="Off"/> and <see cref="Check"/> of a cluster that is restarted silo by silo.</summary>
+    /// <summary>Silos send their proof but do not require one. Use it between <see cref="Off"/> and <see cref="Check"/> in a rolling restart.</summary>
     Prove,
 
     /// <summary>A call without a silo's proof needs a token that permits it.</summary>

@@ -4,14 +4,14 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Core.Security;
 
 /// <summary>
-/// The durable, append-only record of who changed what. A change is recorded as <see cref="AuditOutcome.Asked"/> before it is
-/// made, so that there is no change without a record, and as done, refused or failed after it. HTTP routes declare it by
-/// <c>Audited("…")</c>; what the cluster does by itself (a promotion, a rollback) calls this.
+/// The durable, append-only log of who changed what. Each change is recorded as <see cref="AuditOutcome.Asked"/> beforehand, so that none goes
+/// unrecorded, and as done, rejected or failed afterwards. HTTP routes opt in with <c>Audited("…")</c>; automatic actions such as promotions
+/// and rollbacks call this directly.
 /// </summary>
 public interface IAuditLog
 {
-    /// <summary>Appends a record; durable when this returns. Repeating it is harmless: one record a request, action and outcome.</summary>
-    /// <exception cref="UnavailableException">It could not be written: don't make the change.</exception>
+    /// <summary>Durably appends a record. Idempotent per request, action and outcome.</summary>
+    /// <exception cref="UnavailableException">The record could not be written. Do not make the change.</exception>
     Task RecordAsync(AuditEntry entry, CancellationToken cancellationToken);
 
     /// <summary>Reads records, newest first.</summary>

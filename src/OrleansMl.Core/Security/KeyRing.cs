@@ -25,16 +25,16 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
     /// <summary>The projects of the same revision.</summary>
     public ProjectTable Projects => Volatile.Read(ref _copy).Projects;
 
-    /// <summary>Whether the copy is too old to be believed, or there is none.</summary>
+    /// <summary>Whether the copy is missing or too old to trust.</summary>
     public bool IsStale => Revision < 0 || IsOutOfDate;
 
-    /// <summary>Whether the keys could not be read for too long: since the copy, or since the start before the first.</summary>
+    /// <summary>Whether too much time has passed since the last read of the keys, or since startup if there was none.</summary>
     public bool IsOutOfDate => Age > _stale;
 
-    /// <summary>How long ago the copy was asked for; before the first, how long ago the silo started.</summary>
+    /// <summary>The time since the copy was requested, or since startup if there is no copy yet.</summary>
     public TimeSpan Age => time.GetElapsedTime(Volatile.Read(ref _copy).ReadAt);
 
-    /// <summary>Takes a copy that was asked for at <paramref name="readAt"/> (a timestamp of the clock); an older revision than the known one is passed over.</summary>
+    /// <summary>Applies a copy requested at the clock timestamp <paramref name="readAt"/>. Ignores revisions older than the current one.</summary>
     public void Apply(ApiKeyRing ring, long readAt)
     {
         ArgumentNullException.ThrowIfNull(ring);
@@ -64,11 +64,11 @@ public sealed class KeyRing(TimeProvider time, IOptions<KeyRingOptions> options)
         }
     }
 
-    /// <summary>The entry of a secret with this SHA-256, or null.</summary>
+    /// <summary>Returns the entry for a secret's SHA-256, or null.</summary>
     public KeyRingEntry? Find(ReadOnlySpan<byte> digest)
     {
         var keys = Volatile.Read(ref _copy).Keys;
-        // The table is found by half of the digest, which tells an attacker nothing of a secret; the whole is compared in constant time.
+        // Look up by half of the digest, which reveals nothing about a secret, then compare the full digest in constant time.
         return
             keys.TryGetValue(BinaryPrimitives.ReadUInt128BigEndian(digest), out var entry)
             && CryptographicOperations.FixedTimeEquals(entry.Digest.Span, digest)

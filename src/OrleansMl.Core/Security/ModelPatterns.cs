@@ -3,15 +3,14 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Security;
 
-/// <summary>Which models a key or token may touch: names, with <c>*</c> for any characters. Immutable.</summary>
+/// <summary>The model names that a key or token may access, with <c>*</c> as a wildcard. Immutable.</summary>
 public sealed class ModelPatterns
 {
-    /// <summary>The most patterns.</summary>
     public const int MaxCount = 100;
 
     private readonly string[] _patterns;
 
-    /// <summary>Takes the patterns; no pattern at all permits no model.</summary>
+    /// <summary>Creates the set. An empty set permits no model.</summary>
     public ModelPatterns(IEnumerable<string> patterns)
     {
         ArgumentNullException.ThrowIfNull(patterns);
@@ -25,7 +24,6 @@ public sealed class ModelPatterns
     /// <summary>Whether every model is permitted.</summary>
     public bool All { get; }
 
-    /// <summary>The patterns.</summary>
     public IReadOnlyList<string> Patterns => _patterns;
 
     /// <summary>Whether the model is permitted.</summary>
@@ -41,7 +39,7 @@ public sealed class ModelPatterns
         return false;
     }
 
-    /// <summary>Whether every model of another pattern is permitted: one of these patterns, or a plain name that is.</summary>
+    /// <summary>Checks whether another pattern is covered: it is one of these patterns or a permitted literal name.</summary>
     public bool Include(string pattern)
     {
         ArgumentNullException.ThrowIfNull(pattern);
@@ -50,7 +48,7 @@ public sealed class ModelPatterns
             || (!pattern.Contains('*', StringComparison.Ordinal) && Permit(pattern));
     }
 
-    /// <summary>What is wrong with patterns that a caller gave.</summary>
+    /// <summary>Validates caller-supplied patterns.</summary>
     public static IEnumerable<string> Problems(IReadOnlyList<string> patterns)
     {
         ArgumentNullException.ThrowIfNull(patterns);

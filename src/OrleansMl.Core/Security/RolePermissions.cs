@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Core.Security;
 
-/// <summary>What roles permit: the one place.</summary>
+/// <summary>The single mapping from roles to permissions.</summary>
 public static class RolePermissions
 {
     /// <summary>Every permission.</summary>
@@ -27,7 +27,7 @@ public static class RolePermissions
                 | Permission.Operate,
             AccessRole.Developer => Of(AccessRole.Trainer) | Permission.RunCode,
             AccessRole.Admin => All,
-            // A role of a newer release gives nothing here.
+            // An unknown role from a newer release grants nothing.
             _ => Permission.None,
         };
 

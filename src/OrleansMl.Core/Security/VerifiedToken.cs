@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Security;
 
-/// <summary>A token whose signature was found good.</summary>
+/// <summary>A token with a verified signature.</summary>
 public sealed class VerifiedToken(ClusterTokenClaims claims, int generation)
 {
-    /// <summary>What it says.</summary>
     public ClusterTokenClaims Claims { get; } = claims;
 
     /// <summary>The token's permissions.</summary>
@@ -13,10 +12,10 @@ public sealed class VerifiedToken(ClusterTokenClaims claims, int generation)
             OtherIdentities = claims.OtherIdentities,
         };
 
-    /// <summary>SHA-256 of the API key that it was issued to; null: none of the ring, or an earlier release issued it.</summary>
+    /// <summary>The SHA-256 of the API key that the token was issued to. Null if that key is not in the ring or an earlier release issued the token.</summary>
     internal byte[]? ApiKeyDigest { get; } =
         claims.ApiKeyDigest is { } digest ? Convert.FromHexString(digest) : null;
 
-    /// <summary>The generation of the keys under which it was checked.</summary>
+    /// <summary>The key generation under which the token was verified.</summary>
     internal int Generation { get; } = generation;
 }

@@ -1,16 +1,16 @@
 namespace OrleansMl.Core.Security;
 
-/// <summary>Web pages by their origin, as options name them.</summary>
+/// <summary>Validates web origins in options.</summary>
 public static class WebOrigin
 {
-    /// <summary>Any page.</summary>
+    /// <summary>Matches any origin.</summary>
     public const string Any = "*";
 
-    /// <summary>What an option expects.</summary>
+    /// <summary>The description of valid values in error messages.</summary>
     public const string Expected =
         $"{Any}, or an origin (scheme, host and port) such as https://app.example.org";
 
-    /// <summary>Whether it is <see cref="Any"/> or an origin as browsers send it: without a path.</summary>
+    /// <summary>Checks for <see cref="Any"/> or an origin as browsers send it, without a path.</summary>
     public static bool IsValid(string text) =>
         text == Any
         || Uri.TryCreate(text, UriKind.Absolute, out var page)

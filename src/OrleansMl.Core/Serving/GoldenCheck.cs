@@ -4,10 +4,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>Compares what the engine that will serve gives with what the trained model gave, before a version is registered.</summary>
+/// <summary>Compares the serving engine's outputs with the trained model's before a version is registered.</summary>
 public static class GoldenCheck
 {
-    /// <summary>Largest difference of a float, relative above 1 and absolute below.</summary>
+    /// <summary>The allowed float difference: relative above 1 and absolute below.</summary>
     public const double Tolerance = 1e-4;
 
     /// <summary>Runs the sample's inputs and compares every output it holds.</summary>
@@ -63,7 +63,7 @@ public static class GoldenCheck
         for (var i = 0; i < trained.Length; i++)
         {
             var difference = Math.Abs(trained[i] - served[i]) / Math.Max(1, Math.Abs(trained[i]));
-            // Not-a-number compares as no difference at all, so the sense of the comparison matters.
+            // The negated comparison also rejects NaN.
             if (!(difference <= Tolerance))
                 throw Differs(
                     expected,

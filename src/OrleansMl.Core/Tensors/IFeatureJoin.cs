@@ -18,7 +18,6 @@ public interface IFeatureJoin : IDisposable
     /// <summary>Joins a batch. The first call opens the views.</summary>
     /// <param name="columns">The values of <see cref="Read"/>.</param>
     /// <param name="rows">The number of rows.</param>
-    /// <param name="cancellationToken">Cancels the join.</param>
     Task<JoinedFeatures> JoinAsync(
         IReadOnlyList<ColumnBatch> columns,
         int rows,

@@ -74,7 +74,6 @@ public sealed class RowInputs : IDisposable
     /// <summary>Joins a batch with its features.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>; further columns may follow.</param>
     /// <param name="rows">The number of rows.</param>
-    /// <param name="cancellationToken">Cancels the join.</param>
     public async Task<InputBatch> JoinAsync(
         IReadOnlyList<ColumnBatch> columns,
         int rows,

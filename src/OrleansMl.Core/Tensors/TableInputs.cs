@@ -88,7 +88,6 @@ public sealed class TableInputs
     /// <param name="batch">The batch as it was read.</param>
     /// <param name="joined">The same batch with its features.</param>
     /// <param name="rows">The rows' positions in the batch.</param>
-    /// <param name="cancellationToken">Cancels the conversion.</param>
     public async Task<InputRows> ReadAsync(
         TableBatch batch,
         InputBatch joined,

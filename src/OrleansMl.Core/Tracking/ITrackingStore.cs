@@ -11,7 +11,6 @@ public interface ITrackingStore
     /// <param name="name">The full name, with the project's prefix.</param>
     /// <param name="artifactLocation">A URI that the client writes artifacts to; null stores them in the cluster.</param>
     /// <param name="tags">The initial tags.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     Task<Experiment?> CreateExperimentAsync(
         string project,
         string name,

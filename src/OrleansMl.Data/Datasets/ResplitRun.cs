@@ -24,7 +24,6 @@ internal sealed class ResplitRun
     /// <param name="before">The parent's statistics; empty without a parent.</param>
     /// <param name="shards">The parent's shards if their splits can change, then the added ones.</param>
     /// <param name="limits">The limits of statistics.</param>
-    /// <param name="cancellationToken">Checked between batches.</param>
     public ResplitRun(
         IReadOnlyList<DatasetColumn> schema,
         SplitPolicy policy,

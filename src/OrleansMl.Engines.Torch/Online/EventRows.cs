@@ -30,7 +30,7 @@ internal sealed class EventRows(
     /// <summary>Values that are there and can't be read, or that an imported graph cannot take.</summary>
     public long Unread => _values.Unread + _invalid;
 
-    /// <summary>The first of them, for people; null: all could be read.</summary>
+    /// <summary>A description of the first unparsable value, or null if there was none.</summary>
     public string? FirstUnread => _values.FirstUnread ?? _firstInvalid;
 
     /// <summary>A manifest of these rows, all to be learnt from.</summary>

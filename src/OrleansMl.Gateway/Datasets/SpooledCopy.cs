@@ -11,7 +11,6 @@ internal static class SpooledCopy
     /// <param name="spool">Watched for room.</param>
     /// <param name="limit">The most bytes.</param>
     /// <param name="tooLarge">Makes the error for more.</param>
-    /// <param name="cancellationToken">The caller went away.</param>
     public static async Task<long> ToFileAsync(
         Stream source,
         string path,

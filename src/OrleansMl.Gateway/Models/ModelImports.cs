@@ -32,7 +32,6 @@ internal sealed class ModelImports(
     /// <param name="upload">Its files.</param>
     /// <param name="target">Where one file may be made of them.</param>
     /// <param name="options">What the caller says of them.</param>
-    /// <param name="cancellationToken">The caller went away.</param>
     public async Task<ModelVersionSnapshot> ImportAsync(
         string model,
         ModelUpload upload,

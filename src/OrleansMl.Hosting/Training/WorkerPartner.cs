@@ -25,7 +25,6 @@ internal abstract partial class WorkerPartner(
     /// <summary>Answers the worker until cancelled; never throws.</summary>
     /// <param name="channel">The way to the worker.</param>
     /// <param name="kill">Ends a worker that would wait for ever, as the cluster can't be reached.</param>
-    /// <param name="cancellationToken">The worker has ended.</param>
     public async Task RunAsync(
         WorkerChannel channel,
         Action<AttemptVerdict> kill,

@@ -26,7 +26,6 @@ public sealed class ReferenceExport(
     /// <param name="policy">The model's monitoring settings.</param>
     /// <param name="mayRead">Whether the caller may read a dataset.</param>
     /// <param name="notes">Receives what is missing, and which rows are included.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<byte[]?> CaptureAsync(
         ModelVersionSnapshot version,
         WatchPolicy policy,

@@ -45,7 +45,6 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
     /// <param name="entries">Its files.</param>
     /// <param name="prefix">The prefix of the names.</param>
     /// <param name="isUnchanged">Called once all files have been read; null if the code has ended.</param>
-    /// <param name="cancellationToken">Cancels the copy.</param>
     /// <returns>Null if the folder changed while it was read.</returns>
     public async Task<IReadOnlyList<WorkFile>?> StoreAsync(
         string folder,

@@ -18,7 +18,6 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
     /// <param name="attempt">The attempt, from 1.</param>
     /// <param name="offset">The position in its output, in bytes.</param>
     /// <param name="wait">Whether to wait, for up to about 15 seconds, until there is new output or the task changes.</param>
-    /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="NotFoundException">The task does not exist.</exception>
     public async Task<TaskLogPage> ReadAsync(
         string id,

@@ -17,7 +17,6 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
     /// <summary>The exact versions: the model, the other one where there is one, their feature views with their tables, and last the rows.</summary>
     /// <param name="document">What was asked.</param>
     /// <param name="alias">The alias of the other one, where the document names none.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="NotFoundException">One of them isn't there.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(
         EvaluateDocument document,

@@ -41,7 +41,6 @@ public sealed class ModelComparer(
     /// <param name="featureSources">The versions of the feature views' tables, from <see cref="FindFeatureSourcesAsync"/>.</param>
     /// <param name="document">Which of them, and their slices.</param>
     /// <param name="report">Told how many rows are done.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="InvalidInputException">There is nothing to compare: no such rows, or none that says what is true.</exception>
     public async Task<ModelComparison> CompareAsync(
         ModelVersionSnapshot model,

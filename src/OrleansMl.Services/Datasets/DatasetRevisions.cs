@@ -23,7 +23,6 @@ public sealed class DatasetRevisions(
     /// <param name="import">The version that imported the line.</param>
     /// <param name="file">The file's name.</param>
     /// <param name="line">The line on which the row starts.</param>
-    /// <param name="cancellationToken">Cancels the work.</param>
     /// <returns>False if the row is the dataset's only one, so that there is nothing left to append to.</returns>
     public async Task<bool> RemoveRowAsync(
         string name,

@@ -16,7 +16,6 @@ internal static class OutgrownVersions
     /// <param name="dataset">The data set.</param>
     /// <param name="there">Its versions and who needs them.</param>
     /// <param name="kept">How many of the newest stay.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <param name="source">Only those that were made of this; null: all.</param>
     public static async Task DeleteAsync(
         IDatasetGrain dataset,

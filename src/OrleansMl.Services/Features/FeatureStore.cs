@@ -83,7 +83,6 @@ public sealed partial class FeatureStore(
 
     /// <summary>Finds features to read, all of one snapshot.</summary>
     /// <param name="features">Such as <c>carriers</c> and <c>carriers:late_share</c>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public async ValueTask<FeatureReading> FindAsync(
         IReadOnlyList<string> features,
         CancellationToken cancellationToken

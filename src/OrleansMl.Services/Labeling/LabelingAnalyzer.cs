@@ -22,7 +22,6 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
     /// <param name="votes">The votes of its functions.</param>
     /// <param name="examples">The number of example rows per function.</param>
     /// <param name="function">The only function that gets examples; null for all.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<LabelingAnalysis> AnalyzeAsync(
         ResolvedLabeling resolved,
         IReadOnlyList<FunctionVotes> votes,

@@ -20,7 +20,6 @@ public sealed class LabelingCompiler(
     /// <param name="name">The labeling's name.</param>
     /// <param name="text">The document.</param>
     /// <param name="previous">The latest version; null if there is none.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidInputException">The document is invalid or does not fit its dataset.</exception>
     /// <exception cref="ConflictException">The change would detach manual labels.</exception>
     public async Task<LabelingSnapshot> CompileAsync(

@@ -28,7 +28,6 @@ public sealed class LabelingVotes(VoteCache cache, LabelingRowReader reader)
     /// <summary>Returns the votes of all functions.</summary>
     /// <param name="resolved">The labeling.</param>
     /// <param name="progress">Receives the number of votes computed so far and their total; may be null.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidInputException">A function fails; the message names it.</exception>
     public async Task<IReadOnlyList<FunctionVotes>> GetAsync(
         ResolvedLabeling resolved,

@@ -29,7 +29,6 @@ public sealed class Labelings(
     /// <summary>Resolves the labeling of a task.</summary>
     /// <param name="task">The task's document.</param>
     /// <param name="inputs">The inputs of an earlier resolution, to use the same versions; empty for the current ones.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<ResolvedLabeling> ResolveAsync(
         LabelTaskDocument task,
         IReadOnlyList<string> inputs,

@@ -99,13 +99,11 @@ public sealed class LimitRegistry(
 
     /// <summary>Renews what is in use and gives back what is not.</summary>
     /// <param name="failed">Told of each that could not be renewed.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public Task TendAsync(Action<string, Exception> failed, CancellationToken cancellationToken) =>
         ForEachAsync((subject, token) => subject.TendAsync(token), failed, cancellationToken);
 
     /// <summary>Gives everything back.</summary>
     /// <param name="failed">Told of each that could not be given back.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public Task ReleaseAsync(
         Action<string, Exception> failed,
         CancellationToken cancellationToken

@@ -57,7 +57,6 @@ public sealed partial class LimitedSubject
     /// <summary>Asks the cluster; when this returns, a request may be decided anew.</summary>
     /// <param name="requests">Requests that a caller waits for.</param>
     /// <param name="rows">Rows that a caller waits for.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public async Task RenewAsync(long requests, long rows, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);

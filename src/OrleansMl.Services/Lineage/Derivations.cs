@@ -119,7 +119,6 @@ public sealed class Derivations(ICatalog catalog)
     /// <summary>Follows a thing backwards to what it was made of, or forwards to what was made of it.</summary>
     /// <param name="thing">The thing.</param>
     /// <param name="forwards">Forwards.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public Task<LineageSnapshot> FollowAsync(
         string thing,
         bool forwards,

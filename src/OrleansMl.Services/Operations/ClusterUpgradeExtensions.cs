@@ -10,7 +10,6 @@ public static class ClusterUpgradeExtensions
     /// <param name="upgrade">The upgrade.</param>
     /// <param name="migration">The migration's number.</param>
     /// <param name="what">What is refused, a subject in the plural.</param>
-    /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="ConflictException">An upgrade is open; the message says how to finish it.</exception>
     public static async Task RequireAsync(
         this IClusterUpgrade upgrade,

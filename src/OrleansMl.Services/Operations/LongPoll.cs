@@ -24,7 +24,6 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
     /// <param name="isSo">Asked before each wait.</param>
     /// <param name="next">Ends with the next change.</param>
     /// <param name="limit">The longest wait.</param>
-    /// <param name="cancellationToken">The caller's.</param>
     public async Task WaitAsync(
         Func<bool> isSo,
         Func<Task> next,
@@ -44,7 +43,6 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
     /// <summary>Waits for a change.</summary>
     /// <param name="change">Ends when there is one.</param>
     /// <param name="limit">The longest wait.</param>
-    /// <param name="cancellationToken">The caller's.</param>
     /// <returns>Whether it came; false after the limit, and when the silo stops: at once, or after a second where it was stopping already.</returns>
     public async Task<bool> WaitAsync(
         Task change,

@@ -16,7 +16,6 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
     /// <summary>Throws if the caller is limited to some models and one of the written resources feeds another model.</summary>
     /// <param name="caller">The caller; null for a call from a silo.</param>
     /// <param name="uses">The resources. They are not enumerated for a caller with access to all models.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="AccessRefusedException">The change would affect a model outside the caller's scope.</exception>
     public async Task RequireAsync(
         AccessGrant? caller,

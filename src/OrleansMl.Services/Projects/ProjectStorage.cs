@@ -35,7 +35,6 @@ public sealed class ProjectStorage(
 
     /// <summary>Rejects a new task whose project has used up its quota. The size of a task's output is not known in advance.</summary>
     /// <param name="name">The task's ID, or the name of a resource that it writes.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ConflictException">The quota is used up.</exception>
     public async Task RequireFreeSpaceAsync(string name, CancellationToken cancellationToken)
     {
@@ -64,7 +63,6 @@ public sealed class ProjectStorage(
     /// <param name="name">The dataset or model.</param>
     /// <param name="files">The version's files.</param>
     /// <param name="reference">Writes the references to the files. No other admission for the project runs meanwhile.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ConflictException">The files do not fit.</exception>
     public Task AdmitVersionAsync(
         string name,

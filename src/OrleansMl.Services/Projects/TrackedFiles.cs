@@ -17,7 +17,6 @@ public sealed class TrackedFiles(
     /// <param name="root">The run or logged model.</param>
     /// <param name="path">The path below the root, such as <c>plots/loss.png</c>.</param>
     /// <param name="content">The content, which is streamed.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidInputException">The path is invalid.</exception>
     /// <exception cref="ConflictException">The file would exceed the project's quota.</exception>
     public async Task<TrackedFile> AttachAsync(

@@ -23,7 +23,6 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
     /// <param name="ask">What was asked for.</param>
     /// <param name="known">The job of the same id, where it was submitted before.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="NotFoundException">No such model or dataset.</exception>
     /// <exception cref="InvalidInputException">Rows and model don't fit, or there are no rows.</exception>
     public async Task<InferenceJobSpec> PlanAsync(

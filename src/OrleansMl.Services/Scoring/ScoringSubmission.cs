@@ -28,7 +28,6 @@ public sealed class ScoringSubmission(
     /// <param name="id">The job's id; null: one is made.</param>
     /// <param name="require">Throws where the caller may not touch a model.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<InferenceJobSnapshot> SubmitAsync(
         string text,
         string? id,
@@ -97,7 +96,6 @@ public sealed class ScoringSubmission(
     /// <param name="id">The job's id; null: one is made.</param>
     /// <param name="keepFor">How long the answer is kept; null: the silo's default.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<InferenceJobSnapshot> SubmitAsync(
         string model,
         string reference,

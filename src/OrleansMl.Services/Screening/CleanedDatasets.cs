@@ -20,7 +20,6 @@ public sealed class CleanedDatasets(
     /// <param name="removed">The positions of the rows to leave out, from 0.</param>
     /// <param name="name">The dataset that receives the others.</param>
     /// <param name="commandId">Makes a repeated call return the same version.</param>
-    /// <param name="cancellationToken">Cancels the work.</param>
     internal async Task<DatasetManifest> SaveAsync(
         DatasetManifest source,
         HashSet<long> removed,

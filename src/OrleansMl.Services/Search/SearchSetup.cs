@@ -31,7 +31,6 @@ public sealed class SearchSetup(
     /// <summary>What stays for the whole search.</summary>
     /// <param name="ask">What is searched for.</param>
     /// <param name="madeOf">The data and start version that were found when it was submitted; none: they are looked for now.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="InvalidInputException">The document can't be searched by.</exception>
     /// <exception cref="NotFoundException">There is no such dataset.</exception>
     public async Task<SearchState> FindAsync(

@@ -16,7 +16,6 @@ public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
     /// <param name="subject">On what.</param>
     /// <param name="detail">Before → after, and why.</param>
     /// <param name="change">Names the change: a repetition has the same.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="UnavailableException">It could not be written: the change must not be made.</exception>
     public async Task<AuditEntry> AskAsync(
         string rule,

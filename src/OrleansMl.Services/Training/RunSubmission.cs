@@ -59,7 +59,6 @@ public sealed class RunSubmission(
     /// <param name="priority">The queue priority; higher values start first.</param>
     /// <param name="reuse">Whether to return an earlier run with the same configuration and inputs instead of training again.</param>
     /// <param name="requireModel">Throws if the caller may not access the named model.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset. Each error includes its location.</exception>
     /// <exception cref="NotFoundException">The dataset was not found.</exception>
     /// <exception cref="ConflictException">The id belongs to another run, or the configuration cannot be used until the cluster upgrade is finished.</exception>

@@ -34,7 +34,6 @@ public sealed class TrainingStarts(
     /// <summary>The version that a name means now: <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
     /// <param name="name">The reference.</param>
     /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="InvalidInputException">Nothing can go on from it.</exception>
     public async Task<(TrainingStart Start, T Planned)> FindAsync<T>(

@@ -26,7 +26,6 @@ public sealed class DataValidation(
     /// <param name="schema">The rows' columns.</param>
     /// <param name="rows">Their files.</param>
     /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<DatasetVerdict?> JudgeAsync(
         DatasetSnapshot? dataset,
         IReadOnlyList<DatasetColumn> schema,
@@ -82,7 +81,6 @@ public sealed class DataValidation(
     /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
     /// <param name="before">What they are compared with; null: nothing, so that only what the document says counts.</param>
     /// <param name="expected">The document.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="Contracts.InvalidInputException">The document doesn't fit the columns.</exception>
     public async Task<DataReport> CheckAsync(
         IReadOnlyList<DatasetColumn> schema,
@@ -130,7 +128,6 @@ public sealed class DataValidation(
 
     /// <summary>Writes down what a version's rows are, as a document of expectations.</summary>
     /// <param name="dataset">The version.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<string> DescribeAsync(
         DatasetManifest dataset,
         CancellationToken cancellationToken
@@ -174,7 +171,6 @@ public sealed class DataValidation(
     /// <param name="rows">The first set; memory grows with its rows.</param>
     /// <param name="others">The second set.</param>
     /// <param name="file">Restricts both to the rows from a file of this name, where shards record it; null compares all rows.</param>
-    /// <param name="cancellationToken">Cancels the comparison.</param>
     public async Task<RowOverlap> FindOverlapAsync(
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetShard> rows,

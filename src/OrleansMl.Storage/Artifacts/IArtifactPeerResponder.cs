@@ -10,7 +10,6 @@ public interface IArtifactPeerResponder
     /// <param name="id">The id in the path.</param>
     /// <param name="authorization">The header <c>Authorization</c>, or null.</param>
     /// <param name="range">The header <c>Range</c>, or null.</param>
-    /// <param name="cancellationToken">Ends the work.</param>
     /// <returns>The answer; the caller disposes it after it wrote the body (not for HEAD).</returns>
     Task<ArtifactPeerAnswer> AnswerAsync(
         string id,

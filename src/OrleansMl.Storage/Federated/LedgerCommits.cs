@@ -45,7 +45,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
     /// <summary>Writes a row; durable when this returns.</summary>
     /// <param name="row">The row.</param>
     /// <param name="bytes">Of its data.</param>
-    /// <param name="alone">Whether it gets a transaction of its own.</param>
+    /// <param name="alone">Whether to use a separate transaction.</param>
     /// <param name="cancellationToken">Ends the wait; the row may have been written.</param>
     /// <exception cref="OverloadedException">Too much waits.</exception>
     /// <exception cref="UnavailableException">The database is away.</exception>

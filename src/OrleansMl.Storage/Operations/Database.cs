@@ -68,7 +68,6 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Listens for <see cref="NotifyAsync"/> until the connection breaks; returns at once where nobody notifies.</summary>
     /// <param name="listening">Called when all from now on is heard.</param>
     /// <param name="heard">Called with each topic.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public virtual Task ListenAsync(
         Action listening,
         Action<string> heard,

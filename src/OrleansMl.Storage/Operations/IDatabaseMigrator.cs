@@ -9,6 +9,6 @@ public interface IDatabaseMigrator
     /// </summary>
     /// <returns>How many migrations this call applied.</returns>
     /// <exception cref="Contracts.ConflictException">The database was made by a newer build, or an applied migration differs from this build's.</exception>
-    /// <exception cref="Contracts.UnavailableException">The database did not answer in time.</exception>
+    /// <exception cref="Contracts.UnavailableException">The database did not respond in time.</exception>
     Task<int> MigrateAsync(CancellationToken cancellationToken);
 }

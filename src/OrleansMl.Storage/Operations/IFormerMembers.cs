@@ -12,8 +12,7 @@ public interface IFormerMembers
     /// </summary>
     /// <param name="cluster">The cluster's id.</param>
     /// <param name="patience">How long nobody must have marked itself: several times the silos' <c>Membership:AliveMarkSeconds</c>.</param>
-    /// <param name="cancellationToken">Gives up; nothing is forgotten.</param>
     /// <returns>How many were forgotten.</returns>
-    /// <exception cref="Contracts.UnavailableException">The database did not answer in time.</exception>
+    /// <exception cref="Contracts.UnavailableException">The database did not respond in time.</exception>
     Task<int> ForgetAsync(string cluster, TimeSpan patience, CancellationToken cancellationToken);
 }

@@ -37,7 +37,6 @@ internal abstract class TrackingDialect
     /// <param name="target">The table and its columns: <c>name (a, b)</c>.</param>
     /// <param name="onConflict">What follows <c>ON CONFLICT</c>. If it updates, the rows must have distinct keys.</param>
     /// <param name="rows">At least one row.</param>
-    /// <param name="cancellationToken">Cancels the statement.</param>
     public abstract Task InsertAsync(
         DbConnection connection,
         string target,

@@ -27,7 +27,7 @@ public interface IUpdateCodec
 
     /// <summary>Reads a window of a set: the same floats on every machine.</summary>
     /// <param name="file">Opened with this codec.</param>
-    /// <param name="set">0: the changes of the weights. 1: those of SCAFFOLD's control.</param>
+    /// <param name="set">0 for the weight deltas, 1 for SCAFFOLD's control variate deltas.</param>
     /// <param name="offset">The window's first element in the flat layout.</param>
     /// <param name="into">Filled whole.</param>
     /// <exception cref="InvalidDataException">The content can't be what <see cref="Encode"/> wrote: indices out of order, for example.</exception>

@@ -22,7 +22,6 @@ internal sealed record SecureMeasurement(
     /// <param name="devices">That are asked.</param>
     /// <param name="elements">Of an update.</param>
     /// <param name="vanishing">The share of those left that vanishes before each of the four steps.</param>
-    /// <param name="cancellationToken">Ends it between steps.</param>
     public static SecureMeasurement Run(
         int devices,
         int elements,

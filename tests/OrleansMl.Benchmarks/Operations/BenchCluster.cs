@@ -24,7 +24,6 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     /// <summary>Starts the database and the silos, and waits until they are ready.</summary>
     /// <param name="silos">The number of silos.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="connectionSettings">Added to the silos' connection string.</param>
     public static async Task<BenchCluster> StartAsync(
         int silos,

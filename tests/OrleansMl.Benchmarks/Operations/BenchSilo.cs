@@ -57,7 +57,6 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     /// <summary>Starts one and waits until it is ready.</summary>
     /// <param name="roles">What it does.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="arguments">More of its command line.</param>
     /// <exception cref="InvalidOperationException">It ended; the message holds its last lines.</exception>
     public static Task<BenchSilo> StartAsync(

@@ -20,7 +20,6 @@ internal sealed class TrivialTasks(OrleansMlClient client)
     /// <summary>Submits all tasks, then reads every result. Returns the time from the first submission to the last result.</summary>
     /// <param name="count">At most 1,000, the limit of the queue.</param>
     /// <param name="callers">The number of concurrent requests.</param>
-    /// <param name="cancellationToken">Stops the measurement.</param>
     /// <exception cref="InvalidOperationException">A task failed, or reused an earlier result instead of running.</exception>
     public async Task<TimeSpan> RunAsync(
         int count,

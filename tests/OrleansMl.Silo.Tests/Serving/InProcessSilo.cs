@@ -44,7 +44,6 @@ internal sealed class InProcessSilo : IAsyncDisposable
 
     /// <summary>Starts it with its models.</summary>
     /// <param name="settings">Further arguments of the silo's command line.</param>
-    /// <param name="cancellationToken">Gives up.</param>
     /// <param name="models">Its models, which give back what they get; null: all that there are.</param>
     /// <param name="register">Registers further services.</param>
     public static async Task<InProcessSilo> StartAsync(

@@ -5,7 +5,6 @@ using OrleansMl.Core.Federated.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 
-/// <summary><c>oml fl simulate</c>.</summary>
 internal static class SimulateCommand
 {
     private const int SecretBytes = 32;

@@ -5,18 +5,14 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 
-/// <summary>
-/// One device: the session and the training that an app has, on examples of its own. What it draws follows from the seed, its number
-/// and the round, whatever the others do.
-/// </summary>
-/// <param name="spec">The simulation.</param>
-/// <param name="number">From 0.</param>
+/// <summary>Simulates one device with an app's session and training, on its own examples. Its random draws depend only on the seed, its number and the round.</summary>
+/// <param name="number">The zero-based device number.</param>
 /// <param name="training">Trains on its own examples.</param>
-/// <param name="isAttacker">Whether it does what <see cref="SimulationSpec.Attack"/> says.</param>
-/// <param name="probe">Shows how far a backdoor is open; null: there is none, or the device helps to open it.</param>
-/// <param name="session">Registered.</param>
-/// <param name="processors">As many as may train at once.</param>
-/// <param name="tally">Gets what becomes of its work.</param>
+/// <param name="isAttacker">Whether the device performs <see cref="SimulationSpec.Attack"/>.</param>
+/// <param name="probe">Measures the backdoor's success rate. Null if there is no backdoor or the device is an attacker.</param>
+/// <param name="session">An already registered session.</param>
+/// <param name="processors">Limits how many devices train concurrently.</param>
+/// <param name="tally">Receives the device's outcomes.</param>
 internal sealed class SimulatedDevice(
     SimulationSpec spec,
     int number,
@@ -28,18 +24,17 @@ internal sealed class SimulatedDevice(
     SimulationStatistics tally
 )
 {
-    // The job may end with an update that this sends: what became of it is still heard, for so long.
+    // This device's update may end the job, so keep waiting this long for its outcome.
     private static readonly TimeSpan LastAnswer = TimeSpan.FromSeconds(5);
 
     private bool _hasTakenPart;
 
-    /// <summary>The last round in which it had work; 0: none yet.</summary>
+    /// <summary>The last round in which the device received a task, or 0 if none.</summary>
     public int LastRound { get; private set; }
 
-    /// <summary>Asks for work once, and does it.</summary>
-    /// <param name="begun">Completed when it has work.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>How long the cluster asks it to stay away.</returns>
+    /// <summary>Requests one task and runs it.</summary>
+    /// <param name="begun">Completed when the device receives a task.</param>
+    /// <returns>The delay that the cluster requests before the next attempt.</returns>
     public async Task<TimeSpan> TakePartAsync(
         TaskCompletionSource? begun,
         CancellationToken cancellationToken
@@ -108,7 +103,7 @@ internal sealed class SimulatedDevice(
         }
     }
 
-    /// <summary>The part of the examples with the trigger that the round's weights take for the attackers' class.</summary>
+    /// <summary>Measures the fraction of triggered examples that the round's weights assign to the attackers' class.</summary>
     private static async Task<double> OpenAsync(
         LocalTraining probe,
         LocalTask task,

@@ -10,16 +10,16 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Cli.Federated.Simulation;
 
 /// <summary>
-/// All devices of a simulation. Where those who come first are taken, they come one after the other in a drawn order: with no
-/// over-provisioning and the cohort's size as quorum the same seed means the same rounds. Where the cluster draws them, all are
-/// connected and wait to be called.
+/// All devices of a simulation. With first-come selection, they check in sequentially in a seeded random order: the same seed reproduces the
+/// same rounds if there is no over-provisioning and the quorum equals the cohort size. When the cluster samples the cohort, all devices stay
+/// connected and wait to be selected.
 /// </summary>
 internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatistics tally)
 {
-    // How long a device asks for work at a time; the gateway takes up to 60 s.
+    // Long-poll duration for task requests; the gateway allows up to 60 s.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    // A phone would come back as late as it is told to; here somebody waits.
+    // A real device would honor the full retry delay; cap it because a user is waiting.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _failure = new(
@@ -28,7 +28,6 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
 
     private SimulatedDevice[] _devices = [];
 
-    /// <summary>The devices that do what the attack says.</summary>
     public HashSet<int> Attackers { get; } =
         spec.Attack.Kind == AttackKind.None
             ? []
@@ -56,12 +55,9 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         return store;
     }
 
-    /// <summary>Registers all, in order: their numbers in the cluster follow each other.</summary>
-    /// <param name="client">Of the cluster.</param>
-    /// <param name="job">The one that they work for.</param>
-    /// <param name="secret">From which their secrets follow: the same one is the same devices.</param>
-    /// <param name="enrolment">The operator's token for new devices; null: none is needed.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Registers the devices in order, so that the cluster numbers them consecutively.</summary>
+    /// <param name="secret">The seed of the device secrets. The same value yields the same devices.</param>
+    /// <param name="enrolment">The operator's enrolment token, or null if none is required.</param>
     public async Task<DeviceSession[]> RegisterAsync(
         OrleansMlClient client,
         string job,
@@ -79,7 +75,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                     new DeviceSessionOptions
                     {
                         Store = store,
-                        // Thousands of models in one process would not fit.
+                        // Thousands of models would not fit in one process.
                         KeepWeights = false,
                         Job = job,
                         Labels = spec.Labels,
@@ -115,7 +111,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         ];
     }
 
-    /// <summary>Takes part until it is cancelled, or a device fails.</summary>
+    /// <summary>Participates in rounds until cancelled or a device fails.</summary>
     public async Task RunAsync(
         CohortSpec cohort,
         TimeProvider time,
@@ -130,7 +126,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                 : Task.WhenAll(
                     _devices.Select(device => StayAsync(device, time, end.Token)).ToList()
                 );
-        // What is wrong with one, its examples for instance, is mostly wrong with all: nobody would send an update.
+        // A failure such as bad examples usually affects every device, so no update would ever be sent.
         var first = await Task.WhenAny(all, _failure.Task);
         await end.CancelAsync();
         // No device may still be running a graph when the shared sessions are freed.
@@ -158,11 +154,11 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
             {
                 if (random.NextDouble() >= spec.Availability)
                     continue;
-                // A device has one turn a round: it would wait for the next one, and all others behind it.
+                // A device participates once per round. A second request would wait for the next round and block the devices behind it.
                 if (round > 0 && _devices[number].LastRound == round && taken < room)
                     continue;
                 came = true;
-                // Its last round may still be going on.
+                // The device's previous round may still be running.
                 if (working[number] is { } last)
                     await last;
                 var begun = new TaskCompletionSource(
@@ -170,7 +166,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                 );
                 var part = TakePartAsync(_devices[number], begun, cancellationToken);
                 working[number] = part;
-                // The next one asks when this one has work, or there is none for it.
+                // Start the next device once this one has a task or has been turned away.
                 if (await Task.WhenAny(begun.Task, part) == part)
                     await PauseAsync(await part, time, cancellationToken);
                 if (_devices[number].LastRound == round)
@@ -178,7 +174,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                 else if (_devices[number].LastRound > round)
                     (round, taken) = (_devices[number].LastRound, 1);
             }
-            // All had their turn: whoever is next waits for the next round.
+            // Every device has participated, so let the next one wait for the next round.
             if (!came)
                 round = 0;
         }

@@ -30,7 +30,7 @@ internal sealed class SimulationExamples
     }
 
     /// <summary>Checks that there are enough examples or groups for the devices. The model's classes need not be known yet.</summary>
-    /// <exception cref="InvalidInputException">There are too few.</exception>
+    /// <exception cref="InvalidInputException">There are too few examples.</exception>
     public static void CheckPartition(SimulationSpec spec, SimulationSource source) =>
         _ = Partition(spec, source, new int[source.Rows.Count]);
 

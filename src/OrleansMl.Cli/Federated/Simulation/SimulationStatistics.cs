@@ -3,7 +3,7 @@ using OrleansMl.Client.Federated;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 
-/// <summary>What became of the devices' work. Added to from several threads.</summary>
+/// <summary>Thread-safe counters of the simulated devices' outcomes.</summary>
 internal sealed class SimulationStatistics
 {
     private readonly Lock _lock = new();
@@ -11,25 +11,25 @@ internal sealed class SimulationStatistics
     /// <summary>Devices that took part at least once.</summary>
     public int Devices { get; private set; }
 
-    /// <summary>Updates that count.</summary>
+    /// <summary>The number of accepted updates.</summary>
     public int Accepted { get; private set; }
 
-    /// <summary>Those of attackers among them.</summary>
+    /// <summary>The number of accepted updates from attackers.</summary>
     public int AcceptedAttacks { get; private set; }
 
-    /// <summary>Updates that were refused, by reason.</summary>
+    /// <summary>The number of rejected updates, by reason.</summary>
     public SortedDictionary<string, int> Refused { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Those of attackers among them.</summary>
+    /// <summary>The number of rejected updates from attackers.</summary>
     public int RefusedAttacks { get; private set; }
 
-    /// <summary>Tasks that a device never answered.</summary>
+    /// <summary>The number of tasks that devices abandoned.</summary>
     public int DroppedOut { get; private set; }
 
-    /// <summary>How far a backdoor was open at last; null: there is none.</summary>
+    /// <summary>The latest backdoor measurement, or null if there is no backdoor.</summary>
     public OpenBackdoor? Backdoor { get; private set; }
 
-    /// <summary>Notes how far a round's weights open to a backdoor.</summary>
+    /// <summary>Records the backdoor's success rate for a round.</summary>
     public void Probe(int round, double open)
     {
         lock (_lock)
@@ -39,7 +39,7 @@ internal sealed class SimulationStatistics
         }
     }
 
-    /// <summary>Notes an update's end.</summary>
+    /// <summary>Records an update's outcome.</summary>
     public void Add(RoundOutcome outcome, bool attacker, bool isFirst)
     {
         lock (_lock)
@@ -59,14 +59,12 @@ internal sealed class SimulationStatistics
         }
     }
 
-    /// <summary>Notes a device that went away.</summary>
     public void DropOut()
     {
         lock (_lock)
             DroppedOut++;
     }
 
-    /// <summary>As text.</summary>
     public void Show(CliSession session)
     {
         lock (_lock)
@@ -93,8 +91,8 @@ internal sealed class SimulationStatistics
             ? ""
             : $" ({string.Join(", ", Refused.Select(r => $"{r.Key} {r.Value}"))})";
 
-    /// <summary>How far a backdoor was open.</summary>
-    /// <param name="Round">The last one that a device began.</param>
-    /// <param name="Share">Of the examples with the trigger, those that the round's first weights take for the attackers' class; 0 to 1.</param>
+    /// <summary>A measurement of a backdoor's success rate.</summary>
+    /// <param name="Round">The last round that a device began.</param>
+    /// <param name="Share">The fraction (0 to 1) of triggered examples that the round's initial weights assign to the attackers' class.</param>
     internal sealed record OpenBackdoor(int Round, double Share);
 }

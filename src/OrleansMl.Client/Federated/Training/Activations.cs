@@ -88,7 +88,6 @@ internal static class Activations
         }
     }
 
-    // The normal distribution's share below a value.
     private static double NormalCdf(double value)
     {
         var tail = SpecialFunctions.TwoSidedNormal(value) / 2;

@@ -10,13 +10,13 @@ internal sealed class DenseBatch
     private readonly float[] _scale;
     private readonly float[] _shift;
 
-    // By layer: what goes in, [examples, inputs]; the last are the network's outputs.
+    // Per-layer inputs, [examples, inputs]. The last entry holds the network's outputs.
     private readonly float[][] _values;
 
-    // By layer: W·x + b before the activation, where its slope needs it.
+    // Per-layer pre-activations W·x + b, kept if the activation's derivative needs them.
     private readonly float[]?[] _sums;
 
-    // By layer: the loss' gradient by W·x + b, [examples, outputs].
+    // Per-layer loss gradients with respect to W·x + b, [examples, outputs].
     private readonly float[][] _gradients;
 
     public DenseBatch(DenseNetwork network, int most)

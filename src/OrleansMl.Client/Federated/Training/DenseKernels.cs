@@ -11,10 +11,10 @@ namespace OrleansMl.Client.Federated.Training;
 /// </summary>
 internal static class DenseKernels
 {
-    // Rows of one matrix that stay in a core's nearest caches while the other's pass by.
+    // Rows per block, which stays in the core's nearest caches while the other matrix is streamed.
     private const int Depth = 16;
 
-    // Columns of those rows: 16 KiB with the depth above.
+    // Columns per block: 16 KiB with the depth above.
     private const int Width = 256;
 
     /// <summary>Computes the dot product of every row of one matrix with every row of another: into[e, o] = Σᵢ left[e, i] · right[o, i].</summary>

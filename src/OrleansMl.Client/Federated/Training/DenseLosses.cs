@@ -33,7 +33,7 @@ internal static class DenseLosses
 
     private static double Softmax(int expected, ReadOnlySpan<float> outputs, Span<float> gradient)
     {
-        // Less the largest, so that nothing overflows.
+        // Subtract the maximum to avoid overflow.
         var largest = TensorPrimitives.Max(outputs);
         TensorPrimitives.Subtract(outputs, largest, gradient);
         var loss = -(double)gradient[expected];
@@ -51,7 +51,7 @@ internal static class DenseLosses
         return Math.Max(output, 0) - output * expected + Math.Log(1 + Math.Exp(-Math.Abs(output)));
     }
 
-    // Mean over the outputs, as the trainer of the cluster has it.
+    // Mean over the outputs, matching the cluster's trainer.
     private static double Squared(
         ExampleSet examples,
         int example,

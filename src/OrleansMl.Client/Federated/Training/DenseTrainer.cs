@@ -100,7 +100,7 @@ internal sealed class DenseTrainer
         var rate = (float)work.LearningRate;
         for (var layer = _network.Layers.Count - 1; layer >= 0; layer--)
         {
-            // By the weights as they were: the layer before needs them before they change.
+            // Backpropagate before updating: the previous layer's gradient needs the old weights.
             if (layer > 0)
                 _batch.Backward(layer, Values(_weights[layer]));
             LocalSgd.Correct(_task, _weights[layer], work);

@@ -4,7 +4,7 @@ namespace OrleansMl.Client.Federated.Training;
 /// <param name="examples">The device's examples.</param>
 public sealed class ManagedTraining(ExampleSet examples)
 {
-    // Examples that are scored together.
+    // Evaluation batch size.
     private const int Scored = 64;
 
     /// <summary>Trains on a thread pool thread. You can pass this method as a <see cref="LocalTraining"/> delegate.</summary>

@@ -188,7 +188,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
         CancellationToken cancellationToken
     ) => Path().Add(verb).PostAsync<T>(GatewayContent.Json(request), cancellationToken);
 
-    // A repetition would count a failure twice, or begin anew what goes on meanwhile.
+    // Not retried: a retry would count a failure twice or restart work that is already in progress.
     private Task<T> OnceAsync<T>(
         GatewayPath path,
         object request,

@@ -125,7 +125,7 @@ public sealed class TopicsClient : ITopicsClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        // What "latest" or a time means is settled once, not at each connection.
+        // Resolve "latest" or a timestamp once, not on every reconnect.
         var start = await ReadAsync(topic, from, 1, 0, cancellationToken);
         foreach (var e in start.Events)
             yield return e;

@@ -3,7 +3,7 @@ namespace OrleansMl.Client.Serving.Resilience;
 /// <summary>A token bucket for hedges: each call adds a fraction of a token, and each hedge takes one. Instances are thread-safe.</summary>
 internal sealed class HedgingBudget(double share, int burst)
 {
-    // In thousandths of a hedge, so that it can be counted without a lock.
+    // In thousandths of a hedge, to allow lock-free counting.
     private readonly long _share = Math.Max(1, (long)(share * 1000));
     private readonly long _full = burst * 1000L;
     private long _left = burst * 1000L;

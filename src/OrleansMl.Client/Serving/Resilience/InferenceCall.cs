@@ -96,14 +96,14 @@ internal sealed class InferenceCall(
         }
     }
 
-    // Polly takes no limit of 0.
+    // Polly rejects a zero timeout.
     private static TimeSpan Least { get; } = TimeSpan.FromMilliseconds(1);
 
     public EndpointHealth Begin(EndpointHealths healths, IReadOnlyList<Uri> endpoints)
     {
         lock (_gate)
         {
-            // All were tried: the round begins anew.
+            // Every endpoint was tried, so start over.
             if (_tried.Count >= endpoints.Count)
                 _tried.Clear();
             var health = healths.Pick(endpoints, _tried);

@@ -225,15 +225,15 @@ internal sealed partial class InferenceTries
         new()
         {
             MaxHedgedAttempts = hedging.MaxHedges,
-            // Where nothing is measured yet, none goes out.
+            // No hedge is sent until latencies have been measured.
             DelayGenerator = _ => new(HedgingDelay(hedging)),
-            // A try that failed doesn't end the call while another runs.
+            // A failed attempt does not end the call while another is running.
             ShouldHandle = args =>
                 new(IsWorthRepeating(args.Outcome.Exception, InferenceCall.Of(args.Context))),
             ActionGenerator = args =>
             {
                 var call = InferenceCall.Of(args.PrimaryContext);
-                // Beside a slow request alone: after a failed one the retries' delays hold.
+                // Hedge only slow requests; after a failure, the retry delays apply.
                 if (!call.IsRunning || !_budget!.TryTake())
                     return null;
                 args.ActionContext.Properties.Set(HedgeKey, true);
@@ -261,7 +261,7 @@ internal sealed partial class InferenceTries
     private bool IsWorthRepeating(Exception? exception, InferenceCall call) =>
         exception switch
         {
-            // It never left.
+            // The request was never sent.
             BrokenCircuitException e => !(e.RetryAfter >= call.Remaining),
             TimeoutRejectedException => call.IsRepeatable,
             // The requested delay would pass the deadline, so only another silo can still serve the call.
@@ -281,7 +281,7 @@ internal sealed partial class InferenceTries
     private TimeSpan? Delay(Exception? exception, InferenceCall call)
     {
         var endpoints = _endpoints.Begin();
-        // No reason to wait before an endpoint is asked that wasn't yet. The list may have changed meanwhile.
+        // No delay before an untried endpoint. The endpoint list may have changed.
         if (_healths.HasOther(endpoints, call.Asked))
             return TimeSpan.Zero;
         return exception switch

@@ -8,7 +8,7 @@ internal sealed class LatencyWindow(double percentile)
 
     private const int Size = 256;
 
-    // The percentile moves slowly: it is worked out once for so many calls.
+    // The percentile changes slowly, so recompute it only once per this many calls.
     private const int Step = 16;
 
     private readonly long[] _ticks = new long[Size];
@@ -32,7 +32,7 @@ internal sealed class LatencyWindow(double percentile)
             var count = (int)Math.Min(_count, Size);
             _ticks.AsSpan(0, count).CopyTo(_sorted);
             _sorted.AsSpan(0, count).Sort();
-            // The nearest rank: the least value that the share of calls does not exceed.
+            // Nearest-rank percentile.
             Volatile.Write(ref _percentile, _sorted[(int)Math.Ceiling(percentile * count) - 1]);
         }
     }

@@ -11,7 +11,6 @@ namespace OrleansMl.Client.Serving.Transports;
 internal static class BinaryResponse
 {
     /// <summary>Reads the response.</summary>
-    /// <param name="json">The JSON.</param>
     /// <param name="tensors">The bytes after the JSON, which the returned response continues to reference.</param>
     /// <param name="memory">The owner of the bytes.</param>
     /// <exception cref="FormatException">The response is malformed.</exception>
@@ -154,7 +153,7 @@ internal static class BinaryResponse
         return size;
     }
 
-    // The array's own text: its type may stand behind it.
+    // Keep the array's raw text, since its datatype may appear after it.
     private static Range ReadElements(ref Utf8JsonReader reader)
     {
         Enter(ref reader, JsonTokenType.StartArray);

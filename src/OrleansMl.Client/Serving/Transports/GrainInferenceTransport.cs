@@ -64,10 +64,10 @@ internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInference
     private IModelInferenceGrain Grain(InferenceCall call) =>
         grains.GetGrain<IModelInferenceGrain>(call.Model);
 
-    // As the gateway answers it over HTTP.
+    // Maps exceptions as the gateway does for HTTP.
     private static OrleansMlException Describe(Exception exception)
     {
-        // There was no cluster token to call with.
+        // No cluster token could be obtained.
         if (exception is OrleansMlException known)
             return known;
         var (status, code) = exception switch

@@ -28,7 +28,7 @@ internal static class GrpcFailure
                 pushback >= 0
                     ? TimeSpan.FromMilliseconds(pushback.Value)
                     : Seconds(error.Trailers.GetValue(RetryTrailer)),
-            // A negative wait asks for no repetition.
+            // A negative pushback means do not retry.
             Failure = pushback < 0 ? CallFailure.Refused : FailureOf(error, answered is not null),
         };
     }
@@ -45,7 +45,7 @@ internal static class GrpcFailure
                 ? GatewayFailure.FailureOf(http)
                 : CallFailure.Lost,
             (StatusCode.DeadlineExceeded, false) => CallFailure.Lost,
-            // A connection that broke within the answer, or a proxy's.
+            // The connection broke mid-response, or a proxy responded.
             (StatusCode.Internal or StatusCode.Unknown or StatusCode.Cancelled, false) =>
                 CallFailure.Lost,
             _ => CallFailure.Refused,
@@ -59,7 +59,7 @@ internal static class GrpcFailure
             or StatusCode.Unknown
             or StatusCode.Cancelled => OrleansMlErrorCodes.Unavailable,
             StatusCode.DeadlineExceeded => OrleansMlErrorCodes.Timeout,
-            // What a client itself refuses, or another server than a gateway.
+            // Rejected by the client itself, or by a server that is not a gateway.
             _ => OrleansMlErrorCodes.UnexpectedAnswer,
         };
 
@@ -90,7 +90,7 @@ internal static class GrpcFailure
             ? TimeSpan.FromSeconds(seconds)
             : null;
 
-    // What can't be read asks for no repetition, as gRPC's retry design says.
+    // An unparsable pushback means do not retry, per gRPC's retry design.
     private static double? Milliseconds(string? text) =>
         text is null ? null
         : double.TryParse(text, CultureInfo.InvariantCulture, out var milliseconds)

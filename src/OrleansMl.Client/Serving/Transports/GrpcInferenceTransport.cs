@@ -15,7 +15,7 @@ namespace OrleansMl.Client.Serving.Transports;
 /// </summary>
 internal sealed class GrpcInferenceTransport : IInferenceTransport
 {
-    // Channels share one handler: one of an endpoint that is gone costs its own memory alone, and only so many are kept.
+    // Caps cached channels. They share one handler, so a stale endpoint's channel costs only its own memory.
     private const int MostChannels = 256;
 
     private readonly ConcurrentDictionary<Uri, GrpcChannel> _channels = new();
@@ -132,7 +132,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
             innerException: e
         );
 
-    // gRPC's own clock may be ahead of the one that limits the try.
+    // gRPC's clock may run ahead of the one that times the attempt.
     private static OrleansMlException Late(OperationCanceledException e) =>
         new(null, OrleansMlErrorCodes.Timeout, "no response before the deadline", innerException: e)
         {

@@ -24,7 +24,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         _options = options;
         _http = new HttpMessageInvoker(
             options.MessageHandler
-                // Tensors hardly compress; a gateway is not asked to.
+                // Tensors compress poorly, so do not request compression.
                 ?? options.NewHandler(DecompressionMethods.None),
             disposeHandler: options.MessageHandler is null
         );
@@ -74,7 +74,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
 
     public void Dispose() => _http.Dispose();
 
-    // Names and references that were checked need no escapes.
+    // Validated names and references need no escaping.
     private static string Path(InferenceCall call) =>
         $"v2/models/{call.Model}{(call.Options.Reference is { } reference ? $"/versions/{reference}" : "")}";
 
@@ -114,7 +114,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         }
         catch (IOException e)
         {
-            // The connection broke within the answer.
+            // The connection broke mid-response.
             throw Unanswered(e, CallFailure.Lost);
         }
         catch (Exception e) when (e is FormatException or JsonException)
@@ -151,7 +151,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
         if (HeadLength(response) is not { } head)
         {
-            // An answer that is JSON alone.
+            // A JSON-only response.
             var all = await ReadAsync(body, response.Content.Headers, memory, cancellationToken);
             var answer = InferenceResponseJson.Read(all);
             memory.Release();
@@ -176,7 +176,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                 throw new FormatException(
                     $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {got} bytes."
                 );
-            // On their own, the first tensor's elements stand at a multiple of their size.
+            // A separate buffer keeps the first tensor's elements aligned.
             var tensors = await ReadAsync(
                 body,
                 response.Content.Headers,
@@ -207,7 +207,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                 )
             : null;
 
-    // All that is left, in rented memory: at once where its length is known.
+    // Reads the remainder into pooled memory, in one go if the length is known.
     private async Task<ReadOnlyMemory<byte>> ReadAsync(
         Stream body,
         HttpContentHeaders headers,

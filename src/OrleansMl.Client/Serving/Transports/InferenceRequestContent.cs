@@ -16,7 +16,7 @@ internal sealed class InferenceRequestContent : HttpContent
     private static readonly MediaTypeHeaderValue OctetStream = new("application/octet-stream");
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true };
 
-    // Writing is of one piece on one thread, and a writer keeps nothing of what it wrote before.
+    // Safe to reuse: writing is synchronous on one thread, and the writer retains no earlier output.
     [ThreadStatic]
     private static Utf8JsonWriter? _writer;
 

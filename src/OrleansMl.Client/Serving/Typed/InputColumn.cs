@@ -14,7 +14,6 @@ internal abstract class InputColumn<TRow>
 /// <summary>Builds one input tensor from rows.</summary>
 /// <param name="property">The property from which the tensor's values are read.</param>
 /// <param name="get">A function that reads the property from a row.</param>
-/// <param name="tensor">The input.</param>
 internal sealed class InputColumn<TRow, TValue>(
     TypedProperty property,
     Func<TRow, TValue> get,
@@ -50,7 +49,7 @@ internal sealed class InputColumn<TRow, TValue>(
             tensor.Name,
             tensor.Datatype,
             buffer.WrittenMemory,
-            // A tensor without dimensions is one row's alone.
+            // A scalar tensor holds a single row.
             tensor.Shape.Count == 0
                 ? []
                 : [rows.Count, .. row!]

@@ -55,7 +55,7 @@ internal static class NumberTensor
     {
         if (typeof(T) == typeof(TTo))
             return MemoryMarshal.AsBytes(values).ToArray();
-        // Rounding is what floating-point numbers do; a whole number is the same or wrong.
+        // Floating-point targets may round; integer conversions must be exact.
         var rounds =
             typeof(TTo) == typeof(float)
             || typeof(TTo) == typeof(double)

@@ -65,7 +65,7 @@ internal sealed class OutputMapping<TRow>
     {
         var columns = Expression.Parameter(typeof(OutputColumn[]));
         var row = Expression.Parameter(typeof(int));
-        // The constructor with the most parameters that properties fill; the rest is set.
+        // Use the constructor with the most parameters that all match properties; set the remaining properties afterwards.
         var constructor = typeof(TRow)
             .GetConstructors()
             .Where(c => c.GetParameters().All(p => IndexOf(properties, p) >= 0))

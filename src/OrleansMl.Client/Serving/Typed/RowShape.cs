@@ -35,7 +35,7 @@ internal static class RowShape
         return row;
     }
 
-    // One open dimension follows from the count; an open one of a single element is 1.
+    // Infer a single dynamic dimension from the element count. With one element, dynamic dimensions are 1.
     private static long[]? Infer(long[] wanted, long count)
     {
         var known = TensorData.Elements(wanted.Where(d => d >= 0));

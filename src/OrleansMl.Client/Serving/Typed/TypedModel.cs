@@ -70,7 +70,7 @@ public sealed class TypedModel<TIn, TOut>
         }
         catch (OrleansMlException e) when (e.Code == OrleansMlErrorCodes.InvalidInput)
         {
-            // Calls may go to a version with another signature since it was read.
+            // Calls may now be routed to a version with a different signature.
             var now = await LoadAsync(cancellationToken);
             if (now.Version == mapping.Version)
                 throw;

@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>A property mapped to a tensor.</summary>
-/// <param name="Property">The property.</param>
 /// <param name="Tensor">The tensor's name from the attribute, or null to use the property's name.</param>
 /// <param name="Shape">The shape of one row from the attribute, if it has one.</param>
 /// <param name="Datatype">The datatype of the property's elements.</param>
@@ -65,7 +64,6 @@ internal sealed record TypedProperty(
             : this;
 
     /// <summary>Finds the tensor to which this property maps.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="tensors">The model's inputs or outputs.</param>
     /// <param name="kind">The noun for a tensor in error messages: input or output.</param>
     /// <param name="verb">The verb that introduces the model's tensors in error messages.</param>
@@ -98,7 +96,7 @@ internal sealed record TypedProperty(
                     string.Equals(t.Name, Property.Name, StringComparison.OrdinalIgnoreCase)
                 );
 
-    // A record's attribute stands at its parameter unless it says otherwise.
+    // On a positional record, an attribute targets the constructor parameter by default.
     [RequiresUnreferencedCode("Reads a type's constructors.")]
     private static TensorAttribute? OnParameter(PropertyInfo property) =>
         property

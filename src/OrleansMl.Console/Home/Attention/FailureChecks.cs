@@ -143,7 +143,6 @@ internal sealed class FailureChecks(ICatalog catalog, IProjects projects, TimePr
     /// <param name="kind">The catalog's kind.</param>
     /// <param name="failedAt">Returns when an item failed; null leaves it out.</param>
     /// <param name="subjectOf">Returns a key that an item shares with those that would replace it.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     private async Task<IEnumerable<T>> FindFailedAsync<T>(
         string kind,
         Func<T, DateTimeOffset?> failedAt,

@@ -3,13 +3,11 @@ namespace OrleansMl.Console.Models.Playground;
 /// <summary>The control with which an input is entered.</summary>
 public enum FieldKind
 {
-    /// <summary>A number.</summary>
     Number,
 
     /// <summary>An integer.</summary>
     Integral,
 
-    /// <summary>True or false.</summary>
     Boolean,
 
     /// <summary>One of the categories seen in training.</summary>

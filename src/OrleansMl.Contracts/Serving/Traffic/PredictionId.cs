@@ -104,6 +104,6 @@ public readonly record struct PredictionId : IParsable<PredictionId>
     /// <inheritdoc/>
     public override string ToString() => $"{Version}-{Experiment}-{Milliseconds:x}-{Number:x16}";
 
-    // The end of the year 9999, the last that a date can say.
+    // The end of year 9999, the latest representable date.
     private const long MaxMilliseconds = 253_402_300_799_999;
 }

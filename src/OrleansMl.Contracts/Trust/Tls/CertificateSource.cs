@@ -81,7 +81,7 @@ public sealed class CertificateSource
             var digest = Digest();
             if (digest.AsSpan().SequenceEqual(_digest))
                 return;
-            // Certificate and key are two files: until both are new, they don't fit, and the next look tries again.
+            // The certificate and key are separate files. They mismatch until both are replaced, so the next check retries.
             _current = Load();
             _digest = digest;
             var certificate = _current.TargetCertificate;

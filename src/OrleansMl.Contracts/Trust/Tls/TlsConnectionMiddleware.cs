@@ -25,7 +25,7 @@ public sealed partial class TlsConnectionMiddleware(
     ILogger<TlsConnectionMiddleware> logger
 ) : IConnectionMiddleware
 {
-    // A stranger who opens a connection and says nothing must not keep it.
+    // Keeps an unauthenticated, silent peer from holding a connection open.
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
     private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
@@ -69,7 +69,7 @@ public sealed partial class TlsConnectionMiddleware(
                 context.Abort();
                 await transport.Output.CompleteAsync();
                 await transport.Input.CompleteAsync();
-                // The opener must know at once that there is no connection.
+                // The connecting side must learn of the failure immediately.
                 if (!isServer)
                     throw new ConnectionAbortedException(
                         $"TLS with {context.RemoteEndPoint} failed: {reason}",
@@ -120,7 +120,7 @@ public sealed partial class TlsConnectionMiddleware(
     private SslClientAuthenticationOptions Client(RemoteCertificateValidationCallback judge) =>
         new()
         {
-            // Not compared with the certificate: the role is.
+            // Validation checks the certificate's role, not this host name.
             TargetHost = "orleansml",
             ClientCertificateContext = source.Current,
             EnabledSslProtocols = Protocols,

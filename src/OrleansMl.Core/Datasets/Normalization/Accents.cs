@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace OrleansMl.Core.Datasets.Normalization;
 
 /// <summary>
-/// Joins letters with the accents that are stored behind them, as macOS does: Unicode's form C of Latin, Greek, Cyrillic, Kana and
-/// Hangul. The runtime's own leaves texts as they are without a culture's data.
+/// Composes decomposed characters, as macOS stores them, to Unicode NFC for Latin, Greek, Cyrillic, Kana and Hangul. The runtime's
+/// normalization does nothing without culture data.
 /// </summary>
 internal static class Accents
 {
@@ -83,7 +83,7 @@ internal static class Accents
         .SelectMany(m => m.Letters.Zip(m.Joined, (l, j) => KeyValuePair.Create((l, m.Mark), j)))
         .ToFrozenDictionary();
 
-    /// <summary>The text with each accent in its letter.</summary>
+    /// <summary>Composes each combining mark with its base letter.</summary>
     public static string Join(string text)
     {
         var joined = text.Length <= 256 ? stackalloc char[text.Length] : new char[text.Length];

@@ -2,21 +2,21 @@ using System.Buffers;
 
 namespace OrleansMl.Core.Datasets.Normalization;
 
-/// <summary>Writes alike what looks alike: letters whose accents are stored apart, spaces that don't break, digits of full width.</summary>
+/// <summary>Normalizes look-alike text: decomposed accents, non-breaking spaces and full-width digits.</summary>
 public static class PlainText
 {
     private const char FirstCombining = '\u0300';
     private const char FullWidth = '\uFF00';
     private const char LastWide = '\uFF5E';
 
-    // From a character of full width to the usual one.
+    // Offset from a full-width character to its ASCII form.
     private const int ToUsual = FullWidth - ' ';
 
     private static readonly SearchValues<char> NumberLetters = SearchValues.Create(
         "0123456789.,+-/:%０１２３４５６７８９．，＋－／：％ \u3000"
     );
 
-    /// <summary>A value's text.</summary>
+    /// <summary>Normalizes a value.</summary>
     public static string Of(ReadOnlySpan<char> value)
     {
         var text = value.ToString();
@@ -28,10 +28,10 @@ public static class PlainText
             : Accents.Join(text);
     }
 
-    /// <summary>Whether a value may be a number or date in letters of full width.</summary>
+    /// <summary>Checks whether a value may be a number or date in full-width characters.</summary>
     public static bool MayBeWide(char first) => first > FullWidth;
 
-    /// <summary>Writes a number or date with the usual digits, in its place; texts stay.</summary>
+    /// <summary>Converts a full-width number or date to ASCII in place. Other text is unchanged.</summary>
     public static void Narrow(Span<char> value)
     {
         if (value.ContainsAnyExcept(NumberLetters) || !value.ContainsAnyInRange('０', '９'))
@@ -40,7 +40,7 @@ public static class PlainText
             letter = Narrow(letter);
     }
 
-    /// <summary>A letter in its usual width.</summary>
+    /// <summary>Converts a full-width character to ASCII.</summary>
     public static char Narrow(char letter) =>
         letter switch
         {

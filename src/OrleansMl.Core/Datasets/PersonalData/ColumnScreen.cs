@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Datasets.PersonalData;
 namespace OrleansMl.Core.Datasets.PersonalData;
 
 /// <summary>Collects evidence that one column holds personal data. Not thread-safe.</summary>
-/// <param name="column">The column.</param>
 /// <param name="checksAllRows">False checks the first rows, a sample of the others, and every value that contains an at sign.</param>
 public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
 {

@@ -46,7 +46,6 @@ public sealed class SplitKeys
 
     /// <summary>Returns a row's key.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
-    /// <param name="row">The row.</param>
     public SplitKey Of(IReadOnlyList<ColumnBatch> columns, int row)
     {
         ArgumentNullException.ThrowIfNull(columns);

@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Documents.Expressions;
 
-/// <summary>A part of an expression.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="At">Where it stands, from 0; of two parts joined, where the sign between them does.</param>
-/// <param name="Source">As it is written.</param>
-/// <param name="Text">Its name, text, function or sign.</param>
-/// <param name="Parts">What it is made of.</param>
+/// <summary>A node of an expression's syntax tree.</summary>
+/// <param name="At">The zero-based source position; for a binary expression, that of the operator.</param>
+/// <param name="Source">The source text.</param>
+/// <param name="Text">The identifier, string value, function name or operator.</param>
+/// <param name="Parts">The child nodes.</param>
 internal sealed record Expression(
     ExpressionKind Kind,
     int At,
@@ -14,10 +13,10 @@ internal sealed record Expression(
     params IReadOnlyList<Expression> Parts
 )
 {
-    /// <summary>The number itself, where it is one.</summary>
+    /// <summary>The value of a numeric literal.</summary>
     public double Number { get; init; }
 
-    /// <summary>Whether it is true or false by its form.</summary>
+    /// <summary>Whether the expression is syntactically boolean.</summary>
     public bool IsCondition =>
         Kind
             is ExpressionKind.Flag
@@ -26,7 +25,7 @@ internal sealed record Expression(
                 or ExpressionKind.And
                 or ExpressionKind.Or;
 
-    /// <summary>The names in it, from left to right.</summary>
+    /// <summary>The identifiers in the expression, from left to right.</summary>
     public IEnumerable<Expression> Names =>
         Kind is ExpressionKind.Name ? [this] : Parts.SelectMany(part => part.Names);
 }

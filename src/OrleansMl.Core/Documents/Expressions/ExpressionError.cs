@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents.Expressions;
 
-/// <summary>Why an expression can't be read.</summary>
-/// <param name="Column">Where, counted from 1.</param>
-/// <param name="Message">What was expected and what came.</param>
+/// <summary>An expression syntax error.</summary>
+/// <param name="Column">The 1-based position.</param>
+/// <param name="Message">The expected and actual input.</param>
 public sealed record ExpressionError(int Column, string Message)
 {
     /// <inheritdoc/>

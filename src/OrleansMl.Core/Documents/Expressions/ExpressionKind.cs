@@ -1,38 +1,32 @@
 namespace OrleansMl.Core.Documents.Expressions;
 
-/// <summary>What a part of an expression is.</summary>
 internal enum ExpressionKind
 {
-    /// <summary>A number.</summary>
     Number,
 
-    /// <summary>A text in single quotes.</summary>
+    /// <summary>A single-quoted string literal.</summary>
     Text,
 
     /// <summary><c>true</c> or <c>false</c>.</summary>
     Flag,
 
-    /// <summary>A value by its name.</summary>
+    /// <summary>An identifier.</summary>
     Name,
 
-    /// <summary>A function of its parts.</summary>
+    /// <summary>A function call.</summary>
     Call,
 
-    /// <summary>A number less than nothing by its part.</summary>
+    /// <summary>Unary minus.</summary>
     Negation,
 
-    /// <summary>Two numbers and a sign: <c>+ - * /</c>.</summary>
+    /// <summary>A binary operation: <c>+ - * /</c>.</summary>
     Arithmetic,
 
-    /// <summary>Two values compared.</summary>
     Comparison,
 
-    /// <summary>The contrary of its part.</summary>
     Not,
 
-    /// <summary>Both parts.</summary>
     And,
 
-    /// <summary>One part or both.</summary>
     Or,
 }

@@ -1,10 +1,9 @@
 namespace OrleansMl.Core.Documents.Expressions;
 
-/// <summary>What the expressions of one use may speak of.</summary>
-/// <param name="What">What they are, for errors: <c>rule</c>.</param>
-/// <param name="Values">What stands for a value, for errors: <c>a metric or a number</c>.</param>
-/// <param name="Functions">The functions that there are.</param>
-/// <param name="HasTypes">Whether values may be texts, and true or false by themselves; else all are numbers.</param>
+/// <summary>Defines the expression features available in one context.</summary>
+/// <param name="What">The noun for an expression in errors, such as <c>rule</c>.</param>
+/// <param name="Values">The description of an operand in errors, such as <c>a metric or a number</c>.</param>
+/// <param name="HasTypes">Whether operands may be strings and booleans as well as numbers.</param>
 internal sealed record ExpressionLanguage(
     string What,
     string Values,

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents.Expressions;
 
 /// <summary>
-/// Reads an expression by recursive descent: comparisons of numbers and texts, joined by <c>and</c>, <c>or</c>, <c>not</c>; sums and
-/// products; functions. A value is a name, or in double quotes where its name has other characters; a text stands in single quotes.
+/// A recursive-descent parser for number and string comparisons, <c>and</c>, <c>or</c>, <c>not</c>, arithmetic and function calls. Identifiers
+/// with special characters use double quotes; strings use single quotes.
 /// </summary>
 internal sealed class ExpressionParser
 {
@@ -20,8 +20,8 @@ internal sealed class ExpressionParser
         _text = new ExpressionText(source, language.What, MaxDepth);
     }
 
-    /// <summary>Reads an expression; what its names mean is the caller's affair.</summary>
-    /// <exception cref="ExpressionException">It can't be read.</exception>
+    /// <summary>Parses an expression. The caller resolves identifiers.</summary>
+    /// <exception cref="ExpressionException">The expression is invalid.</exception>
     public static Expression Parse(string text, ExpressionLanguage language)
     {
         if (text.Length > MaxLength)
@@ -154,7 +154,7 @@ internal sealed class ExpressionParser
             );
     }
 
-    /// <summary>A part of which a number is made, or that is compared.</summary>
+    /// <summary>Validates an operand of an arithmetic operation or comparison.</summary>
     private Expression Value(Expression part) =>
         _language.HasTypes || !part.IsCondition
             ? part

@@ -3,21 +3,20 @@ using System.Globalization;
 namespace OrleansMl.Core.Documents.Expressions;
 
 /// <summary>
-/// The words, numbers, names and signs of a small expression, taken from left to right; its errors have their place. What may follow what is
-/// <see cref="ExpressionParser"/>'s affair.
+/// Scans an expression's keywords, numbers, identifiers and operators, and reports errors with positions. <see cref="ExpressionParser"/>
+/// defines the grammar.
 /// </summary>
-/// <param name="text">The expression.</param>
-/// <param name="what">What it is, for errors: <c>rule</c>.</param>
-/// <param name="maxDepth">How deep it may nest: its parser recurses.</param>
+/// <param name="what">The noun for an expression in errors, such as <c>rule</c>.</param>
+/// <param name="maxDepth">The nesting limit, which bounds the parser's recursion.</param>
 internal sealed class ExpressionText(string text, string what, int maxDepth)
 {
     private static readonly string[] Comparisons = [">=", "<=", "==", "!=", ">", "<"];
     private int _depth;
 
-    /// <summary>Where reading is, from 0.</summary>
+    /// <summary>The current zero-based position.</summary>
     public int Position { get; private set; }
 
-    /// <summary>The next character after spaces, not taken; null: the end.</summary>
+    /// <summary>The next non-whitespace character, unconsumed, or null at the end.</summary>
     public char? Peek
     {
         get
@@ -31,14 +30,14 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
     /// <summary>The next character for an error's text.</summary>
     public string Next => Peek is { } next ? $"'{next}'" : $"the end of the {what}";
 
-    /// <summary>Passes over spaces; returns where reading is then.</summary>
+    /// <summary>Skips whitespace and returns the new position.</summary>
     public int Skip()
     {
         _ = Peek;
         return Position;
     }
 
-    /// <summary>One deeper; every one is left again by <see cref="Leave"/>, unless an error ends all.</summary>
+    /// <summary>Enters a nesting level. Pair with <see cref="Leave"/> unless an error aborts parsing.</summary>
     public void Enter()
     {
         if (++_depth > maxDepth)
@@ -48,10 +47,9 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
             );
     }
 
-    /// <summary>One less deep.</summary>
     public void Leave() => _depth--;
 
-    /// <summary>Takes a character where it is the next.</summary>
+    /// <summary>Consumes the next character if it matches.</summary>
     public bool Take(char character)
     {
         if (Peek != character)
@@ -60,7 +58,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return true;
     }
 
-    /// <summary>Takes the next character where it is one of two.</summary>
+    /// <summary>Consumes the next character if it matches either argument.</summary>
     public char? TakeEither(char first, char second)
     {
         if (Peek is not { } next || (next != first && next != second))
@@ -69,7 +67,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return next;
     }
 
-    /// <summary>Takes a word where it is the next and whole.</summary>
+    /// <summary>Consumes a keyword if it matches the whole next word.</summary>
     public bool TakeWord(string word)
     {
         _ = Peek;
@@ -83,7 +81,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return true;
     }
 
-    /// <summary>Takes a comparison; null: there is none.</summary>
+    /// <summary>Consumes a comparison operator, or returns null if there is none.</summary>
     public string? TakeComparison()
     {
         _ = Peek;
@@ -94,7 +92,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return taken;
     }
 
-    /// <summary>Takes a name: letters, digits, <c>_</c> and <c>.</c>; empty: there is none.</summary>
+    /// <summary>Consumes an identifier (letters, digits, <c>_</c> and <c>.</c>), or returns an empty string if there is none.</summary>
     public string TakeName()
     {
         _ = Peek;
@@ -104,7 +102,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return text[start..Position];
     }
 
-    /// <summary>Takes a number without a sign, and how it is written.</summary>
+    /// <summary>Consumes an unsigned number and returns its text and value.</summary>
     public (string Text, double Value) TakeNumber()
     {
         _ = Peek;
@@ -130,7 +128,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
             : throw new ExpressionException(start, $"'{number}' is not a number.");
     }
 
-    /// <summary>Takes what stands between two quotes, the next of which is the first.</summary>
+    /// <summary>Consumes quoted text, starting at the opening quote.</summary>
     public string TakeQuoted(char quote)
     {
         var start = ++Position;
@@ -141,7 +139,7 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
         return text[start..end];
     }
 
-    /// <summary>Takes the <c>)</c> of the <c>(</c> at a place.</summary>
+    /// <summary>Consumes the <c>)</c> that matches the <c>(</c> at the given position.</summary>
     public void Close(int open)
     {
         if (!Take(')'))

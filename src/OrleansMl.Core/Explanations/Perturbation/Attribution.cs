@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Explanations.Perturbation;
 
 /// <summary>
-/// Tells how much each of several players adds to a value: the features of a row, to a model's output. The value of a set of players
-/// is asked for in batches; a mask says who is in. Pure: the same values and seed give the same answer.
+/// Attributes a value to players, such as a model's output to a row's features. Coalitions are represented as masks and evaluated in batches.
+/// Deterministic for the same values and seed.
 /// </summary>
 public static class Attribution
 {
     /// <summary>
-    /// What the value loses without each player alone: v(all) − v(all but i). Cheap, n + 2 evaluations; the sum is not v(all) − v(none) where
-    /// players act together (Zeiler and Fergus, Visualizing and Understanding Convolutional Networks, ECCV 2014).
+    /// Computes each player's occlusion effect, v(all) − v(all but i), in only n + 2 evaluations. If players interact, the effects do not sum
+    /// to v(all) − v(none) (Zeiler and Fergus, Visualizing and Understanding Convolutional Networks, ECCV 2014).
     /// </summary>
-    /// <param name="players">How many, 1 or more.</param>
-    /// <param name="values">The values of sets, in their order.</param>
+    /// <param name="players">The number of players, at least 1.</param>
+    /// <param name="values">Evaluates a batch of coalitions, in order.</param>
     public static async ValueTask<AttributionResult> OcclusionAsync(
         int players,
         Func<IReadOnlyList<bool[]>, ValueTask<double[]>> values
@@ -32,16 +32,15 @@ public static class Attribution
     }
 
     /// <summary>
-    /// Shapley values by sampled orders: a player's is the mean, over the orders, of what it adds when it joins those before it
-    /// (Castro, Gómez and Tejada, Computers and Operations Research 36(5), 2009; Štrumbelj and Kononenko, Knowledge and Information Systems 41(3),
-    /// 2014; as an explanation of models, Lundberg and Lee, NIPS 2017). Every second order is the one before it backwards, which cancels
-    /// much of the error (Mitchell et al., JMLR 23, 2022). Whatever the number of orders, the values sum to v(all) − v(none), because the gains of each
-    /// order do. Costs orders · (players − 1) + 2 evaluations.
+    /// Estimates Shapley values as each player's mean marginal contribution over sampled permutations (Castro, Gómez and Tejada, Computers and
+    /// Operations Research 36(5), 2009; Štrumbelj and Kononenko, Knowledge and Information Systems 41(3), 2014; for model explanation, Lundberg
+    /// and Lee, NIPS 2017). Every second permutation reverses the previous one, which cancels much of the error (Mitchell et al., JMLR 23,
+    /// 2022). The values always sum to v(all) − v(none), because each permutation's contributions do. Costs orders · (players − 1) + 2
+    /// evaluations.
     /// </summary>
-    /// <param name="players">How many, 1 or more.</param>
-    /// <param name="orders">How many orders, 1 or more.</param>
-    /// <param name="seed">Of the orders.</param>
-    /// <param name="values">The values of sets, in their order.</param>
+    /// <param name="players">The number of players, at least 1.</param>
+    /// <param name="orders">The number of permutations, at least 1.</param>
+    /// <param name="values">Evaluates a batch of coalitions, in order.</param>
     public static async ValueTask<AttributionResult> ShapleyAsync(
         int players,
         int orders,

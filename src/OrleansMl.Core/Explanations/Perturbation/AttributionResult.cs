@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Explanations.Perturbation;
 
-/// <summary>What players add.</summary>
-/// <param name="Value">The value of all of them.</param>
-/// <param name="Base">The value of none.</param>
-/// <param name="Contributions">One a player.</param>
+/// <param name="Value">The value with all players.</param>
+/// <param name="Base">The value with no players.</param>
+/// <param name="Contributions">One contribution per player.</param>
 public sealed record AttributionResult(
     double Value,
     double Base,

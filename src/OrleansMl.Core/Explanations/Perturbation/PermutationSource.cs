@@ -2,7 +2,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Explanations.Perturbation;
 
-/// <summary>Orders of players, by a seed.</summary>
+/// <summary>Generates seeded permutations of players.</summary>
 internal sealed class PermutationSource
 {
     private readonly int[] _order;
@@ -14,10 +14,10 @@ internal sealed class PermutationSource
         _state = SplitAssigner.Mix((ulong)seed);
     }
 
-    /// <summary>The next order; the array is used again.</summary>
+    /// <summary>Returns the next permutation. The array is reused.</summary>
     public int[] Next()
     {
-        // Fisher and Yates; the bias of the remainder is below 2^-53 for so few players.
+        // Fisher-Yates shuffle; the modulo bias is below 2^-53 for this few players.
         for (var i = _order.Length - 1; i > 0; i--)
         {
             _state = SplitAssigner.Mix(_state);
@@ -27,7 +27,7 @@ internal sealed class PermutationSource
         return _order;
     }
 
-    /// <summary>The last order backwards.</summary>
+    /// <summary>Reverses the last permutation.</summary>
     public int[] Reverse()
     {
         Array.Reverse(_order);

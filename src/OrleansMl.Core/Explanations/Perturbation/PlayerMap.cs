@@ -4,8 +4,8 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Explanations.Perturbation;
 
-/// <summary>The players of one input's row: which elements go together, and the form that their contributions have.</summary>
-/// <param name="Shape">The form, the rows left out.</param>
+/// <summary>Groups the elements of one input's row into players.</summary>
+/// <param name="Shape">The shape of the contributions, without the batch dimension.</param>
 /// <param name="Players">The player of each element of a row.</param>
 internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
 {
@@ -22,7 +22,7 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
     /// <summary>Returns a map with one player for each region or word.</summary>
     public static PlayerMap Of(IInputParts parts) => new(parts.Shape, [0]) { Parts = parts };
 
-    /// <summary>The players of an input; the patch is what the request asks for.</summary>
+    /// <summary>Builds an input's player map with the requested patch size.</summary>
     /// <exception cref="InvalidInputException">The input has no rows.</exception>
     public static PlayerMap Of(InferenceTensor input, int? patch)
     {
@@ -32,9 +32,9 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
             );
         var sizes = input.Shape.Skip(1).Select(size => (int)size).ToArray();
         var elements = sizes.Aggregate(1, (a, b) => a * b);
-        // No patch is larger than what it is cut from.
+        // A patch cannot exceed the input.
         patch = patch is { } asked ? Math.Min(asked, Math.Max(1, elements)) : null;
-        // Texts have no bytes of a fixed length to exchange one by one.
+        // Strings have no fixed byte length, so they cannot be swapped individually.
         if (input.Datatype == TensorDatatypes.Bytes)
             return new([1], new int[elements]);
         return sizes switch
@@ -53,7 +53,7 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
         return new([(elements + patch - 1) / patch], players);
     }
 
-    // A plane of 1 says that a pixel's channels lie together, else how far apart they are.
+    // 'plane' is the stride between a pixel's channels; 1 means interleaved.
     private static PlayerMap Image(int height, int width, int plane, int channels, int? asked)
     {
         var patch =

@@ -4,7 +4,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Explanations.Perturbation;
 
-/// <summary>One row of a request and its baseline, input by input, from which rows are made in which some players are replaced.</summary>
+/// <summary>Builds perturbed copies of a request row by replacing some players with their baseline values.</summary>
 internal sealed class RowPerturbation(
     IReadOnlyList<InferenceTensor> row,
     IReadOnlyList<ReadOnlyMemory<byte>> baseline,
@@ -14,7 +14,7 @@ internal sealed class RowPerturbation(
     /// <summary>Whether <see cref="Apply"/> encodes images, which is too slow for the thread pool.</summary>
     public bool HasImages => maps.Any(map => map.Parts is ImageRegions);
 
-    /// <summary>Inputs of a batch with one row a mask.</summary>
+    /// <summary>Builds a batch of inputs with one row per mask.</summary>
     public IReadOnlyList<InferenceTensor> Apply(IReadOnlyList<bool[]> masks)
     {
         var inputs = new InferenceTensor[row.Count];
@@ -34,7 +34,7 @@ internal sealed class RowPerturbation(
         return inputs;
     }
 
-    /// <summary>Rows of an input, cut out of a tensor of several.</summary>
+    /// <summary>Splits a tensor into its rows.</summary>
     public static IReadOnlyList<ReadOnlyMemory<byte>> Rows(InferenceTensor tensor)
     {
         var starts = TensorRows.Starts(tensor);

@@ -8,19 +8,17 @@ using OrleansMl.Core.Training.Trees;
 
 namespace OrleansMl.Core.Explanations.Trees;
 
-/// <summary>The trees of a version, to explain its answers by: numbers in their own unit, classes by the score that their probabilities are made of.</summary>
-/// <param name="plan">How they were planned.</param>
-/// <param name="trees">By output.</param>
+/// <summary>Explains a tree model's predictions: regression in the target's unit, classification by the raw score behind the probabilities.</summary>
+/// <param name="trees">The trees, keyed by output.</param>
 public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees)
 {
-    /// <summary>What each player adds to an answer.</summary>
-    /// <param name="output">An output of numbers.</param>
-    /// <param name="target">The element of its row; null: the largest.</param>
+    /// <summary>Computes each player's contribution to a prediction.</summary>
+    /// <param name="output">A numeric output.</param>
+    /// <param name="target">The output element to explain, or null for the largest.</param>
     /// <param name="row">One row of each input.</param>
-    /// <param name="baseline">What it is compared with.</param>
-    /// <param name="playerOf">The player of an input's feature.</param>
-    /// <param name="players">How many there are.</param>
-    /// <returns>With the element that was explained.</returns>
+    /// <param name="baseline">The reference to compare with.</param>
+    /// <param name="playerOf">Maps an input's feature to its player.</param>
+    /// <returns>The attribution and the element that was explained.</returns>
     /// <exception cref="InvalidInputException">There is no such element.</exception>
     public (AttributionResult Result, int Target) Explain(
         string output,
@@ -40,7 +38,7 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         head = SourceOf(head, ours);
         var fitted = trees[head.Name];
         var (score, begin) = (Scores(fitted, ours), Scores(fitted, other));
-        // Of two classes the trees tell the second from the first.
+        // With two classes, the trees produce one score: the second class against the first.
         var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
         var width = isOfTwo ? 2 : score.Length;
         var element =

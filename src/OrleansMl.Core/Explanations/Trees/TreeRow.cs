@@ -5,11 +5,10 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Explanations.Trees;
 
-/// <summary>A call's row as trees get it.</summary>
+/// <summary>Converts a request row to the trees' feature vector.</summary>
 public static class TreeRow
 {
-    /// <summary>Features of each input, one after the other; an input that isn't there is missing.</summary>
-    /// <param name="plan">Of the trees.</param>
+    /// <summary>Concatenates the inputs' features. An absent input becomes missing values.</summary>
     /// <param name="row">One row of each input.</param>
     public static float[] Of(ModelPlan plan, IReadOnlyList<InferenceTensor> row)
     {
@@ -80,7 +79,7 @@ public static class TreeRow
         }
     }
 
-    /// <summary>Where a value stands; -1: nowhere.</summary>
+    /// <summary>Returns a value's index, or -1 if it is absent.</summary>
     private static int PlaceOf(IReadOnlyList<string> values, string value)
     {
         for (var i = 0; i < values.Count; i++)

@@ -11,7 +11,6 @@ public sealed record EventIdentity(CorrectionRule Rule, IReadOnlyList<DatasetCol
     private static readonly EventIdentity None = new(CorrectionRule.None, []);
 
     /// <summary>Finds the identity of a view's events.</summary>
-    /// <param name="view">The view.</param>
     /// <param name="table">The table's name, for errors.</param>
     /// <param name="schema">The table's columns.</param>
     /// <param name="values">The columns and expressions that the view's features read.</param>

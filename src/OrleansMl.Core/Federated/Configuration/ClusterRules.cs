@@ -6,7 +6,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>What doesn't go with several models, of which each device changes one and sends zeros for the others.</summary>
+/// <summary>Finds settings incompatible with clustered training, in which each device updates one model and sends zeros for the others.</summary>
 internal static class ClusterRules
 {
     public static IEnumerable<FederatedProblem> Find(FederatedSpec spec)

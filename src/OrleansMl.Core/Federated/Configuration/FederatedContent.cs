@@ -6,10 +6,10 @@ using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>The keys of a federated job's document; what it refers to is unresolved.</summary>
+/// <summary>The keys of a federated job's document, with references unresolved.</summary>
 internal sealed record FederatedContent
 {
-    /// <summary>Whole numbers up to it are all different in documents.</summary>
+    /// <summary>The limit up to which documents represent integers exactly.</summary>
     public const long MostSeed = (1L << 53) - 1;
 
     [Key("The job's name.")]

@@ -13,10 +13,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>
-/// The definition of a federated job, YAML or JSON. What it refers to is looked up by whoever submits it, who then asks for the
-/// spec by <see cref="Resolve"/>.
-/// </summary>
+/// <summary>A federated job's definition in YAML or JSON. The submitter looks up its references and then calls <see cref="Resolve"/> to get the spec.</summary>
 public sealed record FederatedDocument : IUsesResources
 {
     private readonly FederatedSpec _spec;
@@ -26,26 +23,26 @@ public sealed record FederatedDocument : IUsesResources
     /// <summary>The job's name.</summary>
     public string Name => _spec.Name;
 
-    /// <summary>The version that the first round begins with; an empty reference means its champion, else its newest. Null: the training configuration makes it.</summary>
+    /// <summary>The initial model version. An empty reference means the champion, or else the newest version. Null if the training configuration creates the model.</summary>
     public ModelStepReference? Start { get; private init; }
 
-    /// <summary>The training configuration that makes the first weights; null: <see cref="Start"/> names them.</summary>
+    /// <summary>The training configuration that creates the initial weights, or null if <see cref="Start"/> supplies them.</summary>
     public string? Config => _spec.Model.Config;
 
-    /// <summary>Where <see cref="Config"/> stands.</summary>
+    /// <summary>The source position of <see cref="Config"/>.</summary>
     public (int Line, int Column) ConfigPlace { get; private init; }
 
-    /// <summary>The central dataset of the evaluation; null: there is none.</summary>
+    /// <summary>The central evaluation dataset, or null if there is none.</summary>
     public DatasetReference? Dataset { get; private init; }
 
     /// <summary>Reads a definition.</summary>
-    /// <exception cref="InvalidInputException">Something is wrong; the message lists every error with line, column and key, a line each.</exception>
+    /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static FederatedDocument Parse(string text) =>
         TryParse(text, out var document, out var errors)
             ? document
             : throw DocumentError.ToExceptionListingAll("federated job", errors);
 
-    /// <summary>Reads a definition; false with every error, in the document's order, when something is wrong.</summary>
+    /// <summary>Parses a definition, or returns false with all errors in document order.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out FederatedDocument? document,
@@ -59,10 +56,9 @@ public sealed record FederatedDocument : IUsesResources
             out errors
         );
 
-    /// <summary>The spec, once what it refers to was found.</summary>
-    /// <param name="start">The version behind <see cref="Start"/>.</param>
-    /// <param name="dataset">The version behind <see cref="Dataset"/>.</param>
-    /// <param name="submittedBy">Who asks.</param>
+    /// <summary>Builds the spec from resolved references.</summary>
+    /// <param name="start">The version that <see cref="Start"/> resolves to.</param>
+    /// <param name="dataset">The version that <see cref="Dataset"/> resolves to.</param>
     public FederatedSpec Resolve(
         ModelVersionId? start,
         DatasetVersionId? dataset,
@@ -108,7 +104,7 @@ public sealed record FederatedDocument : IUsesResources
         };
     }
 
-    /// <summary>The spec; here stand the defaults that depend on other keys.</summary>
+    /// <summary>Builds the spec, applying defaults that depend on other keys.</summary>
     private static FederatedSpec SpecOf(
         FederatedContent content,
         string text,
@@ -174,7 +170,7 @@ public sealed record FederatedDocument : IUsesResources
         bool Says(string key) => reading.Places.ContainsKey(key);
     }
 
-    /// <summary>Four fifths of the size, rounded up, and at least 2 where there are so many.</summary>
+    /// <summary>Returns four fifths of the cohort size, rounded up, and at least 2 if the size allows.</summary>
     private static int UsualQuorum(int size) =>
         Math.Max(Math.Min(2, size), (int)((4L * size + 4) / 5));
 

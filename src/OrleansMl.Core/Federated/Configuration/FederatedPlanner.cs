@@ -5,14 +5,14 @@ using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>What a job's privacy budget allows. Takes milliseconds, with the accountant <c>pld</c> up to a second: not for a grain's thread.</summary>
+/// <summary>Plans a job against its privacy budget. Takes milliseconds, or up to a second with the <c>pld</c> accountant, so do not call it on a grain's thread.</summary>
 public static class FederatedPlanner
 {
     // The number of devices is unknown when the noise is calibrated. This allows for up to 5% of the cohorts being sampled again.
     private const double MinOpeningProbability = 0.95;
 
-    /// <summary>The spec with the noise that its budget needs for all rounds, where none is given.</summary>
-    /// <exception cref="InvalidInputException">No noise keeps so many rounds within the budget, or the clip can't adapt under so much.</exception>
+    /// <summary>Calibrates the noise so that all rounds fit the budget, unless the spec already sets it.</summary>
+    /// <exception cref="InvalidInputException">No noise level keeps this many rounds within the budget, or the noise is too high for adaptive clipping.</exception>
     public static FederatedSpec FindNoise(FederatedSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
@@ -54,10 +54,10 @@ public static class FederatedPlanner
         }
     }
 
-    /// <summary>What is spent after so many more rounds.</summary>
-    /// <param name="spec">The job with its noise.</param>
-    /// <param name="before">What was spent before; null: nothing.</param>
-    /// <param name="rounds">How many, 0 or more.</param>
+    /// <summary>Computes the privacy spent after additional rounds.</summary>
+    /// <param name="spec">The job spec, with its noise set.</param>
+    /// <param name="before">The privacy already spent, or null if none.</param>
+    /// <param name="rounds">The number of additional rounds, 0 or more.</param>
     /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of sampling a cohort again.</param>
     public static PrivacySpent Spend(
         FederatedSpec spec,
@@ -86,7 +86,7 @@ public static class FederatedPlanner
         };
     }
 
-    /// <summary>How many more rounds the budget allows, at most <paramref name="most"/>.</summary>
+    /// <summary>Counts the additional rounds that the budget allows, up to <paramref name="most"/>.</summary>
     public static int CountAffordable(
         FederatedSpec spec,
         PrivacySpent? before,
@@ -107,7 +107,7 @@ public static class FederatedPlanner
         return least;
     }
 
-    /// <summary>What a device may have spent over all jobs, as ρ, to take part in one more round; infinite without a limit.</summary>
+    /// <summary>Returns the maximum ρ that a device may have spent across all jobs and still join a round. Infinite if there is no limit.</summary>
     public static double MostDeviceRho(FederatedSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
@@ -126,7 +126,7 @@ public static class FederatedPlanner
         return spec.Privacy is not null && Rate(spec) < 1;
     }
 
-    /// <summary>Only draws of each device by itself make it less likely for one to be seen; whoever comes first is as good as always there.</summary>
+    /// <summary>Only Poisson sampling amplifies privacy; with first-come selection, a device may be in every round.</summary>
     private static double Rate(FederatedSpec spec) =>
         spec.Privacy!.Type is PrivacyKind.Central
         && spec.Cohort.Selection is CohortSelection.Poisson

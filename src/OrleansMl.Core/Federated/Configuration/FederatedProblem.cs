@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>What is wrong between a job's keys.</summary>
-/// <param name="Key">One of them, for example <c>cohort.quorum</c>.</param>
-/// <param name="Message">What was expected, what came, what to do.</param>
+/// <summary>A conflict between a job's settings.</summary>
+/// <param name="Key">One of the keys involved, such as <c>cohort.quorum</c>.</param>
+/// <param name="Message">The expected and actual values and the remedy.</param>
 internal sealed record FederatedProblem(string Key, string Message)
 {
     public override string ToString() => $"{Key}: {Message}";

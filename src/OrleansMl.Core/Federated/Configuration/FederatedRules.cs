@@ -5,10 +5,10 @@ using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>What single keys can't tell: rules between them. They hold for a spec however it was made.</summary>
+/// <summary>Cross-key validation rules, which apply however a spec was created.</summary>
 public static class FederatedRules
 {
-    /// <summary>Refuses a spec whose parts don't go together.</summary>
+    /// <summary>Rejects a spec with incompatible settings.</summary>
     /// <exception cref="InvalidInputException">The message lists everything that is wrong.</exception>
     public static void Check(FederatedSpec spec)
     {
@@ -20,8 +20,7 @@ public static class FederatedRules
             );
     }
 
-    /// <param name="spec">The spec.</param>
-    /// <param name="scored">Whether there is a central dataset; in a document it isn't looked up yet.</param>
+    /// <param name="scored">Whether a central dataset is configured. In a document it is not yet resolved.</param>
     internal static IEnumerable<FederatedProblem> Find(FederatedSpec spec, bool scored) =>
         [
             .. Cohort(spec.Cohort),
@@ -68,7 +67,7 @@ public static class FederatedRules
             );
         if (spec.Secure is not null)
             yield break;
-        // What a round sums must fit its 64-bit integers with digits to spare.
+        // A round's sum must fit in 64-bit integers with enough precision left.
         string? problem = null;
         try
         {

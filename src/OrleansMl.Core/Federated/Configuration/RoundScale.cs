@@ -5,18 +5,18 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>The unit in which a job's rounds sum.</summary>
+/// <summary>Chooses the fixed-point scale of a job's round sums.</summary>
 public static class RoundScale
 {
-    // Updates that were on their way when a round was full may still come into it. So many cost no digit of the usual scale.
+    // Updates in flight when a round fills up may still be accepted. This many cost no precision at the default scale.
     private const int LeastRoom = 4_096;
 
-    /// <summary>The exponent: sums count in units of 2 to minus this.</summary>
+    /// <summary>Returns the number of fractional bits: sums are in units of 2^−bits.</summary>
     /// <exception cref="ArgumentException">The unit would be too coarse; the message says what to lower.</exception>
     public static int Bits(FederatedSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        // One level of the masked numbers is one unit of the sum.
+        // One quantization level of the masked values equals one unit of the sum.
         if (spec.Secure is { } secure)
             return new RingQuantizer(secure.RingBits, secure.Levels, secure.ValueRange).ScaleBits;
         var strategy = ServerStrategies.Create(spec.Strategy, spec.Work);
@@ -27,7 +27,7 @@ public static class RoundScale
         );
     }
 
-    /// <summary>The most updates that a round may take, over-provisioning and late ones included.</summary>
+    /// <summary>Returns the maximum updates per round, including over-provisioning and late arrivals.</summary>
     public static int Updates(CohortSpec cohort)
     {
         ArgumentNullException.ThrowIfNull(cohort);

@@ -7,10 +7,10 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>Which protections exclude each other: what one of them hides, another would have to see.</summary>
+/// <summary>Detects incompatible protections, where one hides data that another must inspect.</summary>
 internal static class TrustRules
 {
-    /// <summary>A share has a place for so many neighbours.</summary>
+    /// <summary>Bounded by the number of holders that a secret share can address.</summary>
     private const int MostDevices = ShamirShares.MostHolders + 1;
 
     public static IEnumerable<FederatedProblem> Find(FederatedSpec spec) =>
@@ -72,7 +72,7 @@ internal static class TrustRules
                 "privacy.adaptive",
                 $"adaptive clipping needs to know how many updates were clipped, but {Blind} and cannot count the clipped ones. Remove this setting or disable secure aggregation."
             );
-        // The steps after the first one, and one to spare for a silo that dies meanwhile.
+        // Allow for the steps after the first, plus one spare for a silo failure.
         var least = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
         if (spec.Cohort.Deadline < least)
             yield return new(
@@ -106,14 +106,14 @@ internal static class TrustRules
                 );
     }
 
-    /// <summary>Why the sum of all devices' updates could leave the ring; null: it can't.</summary>
+    /// <summary>Explains why the sum of all updates could overflow the ring, or returns null if it cannot.</summary>
     private static string? FindOverflow(FederatedSpec spec, SecureSpec secure)
     {
         try
         {
             new RingQuantizer(secure.RingBits, secure.Levels, secure.ValueRange).Check(
                 (int)Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision),
-                // Under privacy all count alike.
+                // With differential privacy, all updates have equal weight.
                 spec.Privacy
                     is null
                     ? spec.Work.MaxExamples
@@ -129,7 +129,7 @@ internal static class TrustRules
 
     private static IEnumerable<FederatedProblem> Privacy(FederatedSpec spec, PrivacySpec privacy)
     {
-        // The noise is measured by what one device can change in a plain sum of clipped updates.
+        // The noise is calibrated to one device's sensitivity in a plain sum of clipped updates.
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",

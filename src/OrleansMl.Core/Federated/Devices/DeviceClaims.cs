@@ -1,7 +1,6 @@
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>What a device's token says.</summary>
-/// <param name="Number">The device.</param>
-/// <param name="LabelSet">Its labels when the token was issued, see <see cref="Federated.LabelSet"/>.</param>
-/// <param name="Expires">Until when the token holds; whole seconds.</param>
+/// <summary>The claims in a device token.</summary>
+/// <param name="LabelSet">The device's <see cref="Federated.LabelSet"/> when the token was issued.</param>
+/// <param name="Expires">The expiry time, with one-second precision.</param>
 public readonly record struct DeviceClaims(long Number, int LabelSet, DateTimeOffset Expires);

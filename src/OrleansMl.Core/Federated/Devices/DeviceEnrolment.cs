@@ -3,9 +3,9 @@ namespace OrleansMl.Core.Federated.Devices;
 /// <summary>Who may register a device.</summary>
 public enum DeviceEnrolment
 {
-    /// <summary>Who shows an enrolment token; over loopback anybody where no API keys are configured.</summary>
+    /// <summary>Callers with an enrolment token, or any loopback caller if no API keys are configured.</summary>
     Token = 0,
 
-    /// <summary>Anybody, for apps that can keep no secret; an operator's <see cref="IDeviceAttestation"/> still decides.</summary>
+    /// <summary>Any caller, for apps that cannot keep a secret. An operator's <see cref="IDeviceAttestation"/> still applies.</summary>
     Open = 1,
 }

@@ -2,16 +2,15 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>The rule for devices' labels. Many devices share a set, so that values must be few: a platform, not a serial number.</summary>
+/// <summary>Validates device labels. Many devices share a label set, so values must have low cardinality: a platform, not a serial number.</summary>
 public static class DeviceLabels
 {
-    /// <summary>The most labels of a device.</summary>
     public const int MostLabels = 16;
 
     private const int MaxValue = 100;
 
-    /// <summary>Returns the labels.</summary>
-    /// <exception cref="InvalidInputException">They break the rule; the message says which one and how.</exception>
+    /// <summary>Validates and returns the labels.</summary>
+    /// <exception cref="InvalidInputException">A label is invalid. The message says which and why.</exception>
     public static IReadOnlyDictionary<string, string> Check(
         IReadOnlyDictionary<string, string> labels
     )

@@ -5,17 +5,16 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>Devices' secrets: 32 random bytes that a device keeps. The cluster keeps a part of their hash.</summary>
+/// <summary>Hashes device secrets, which are 32 random bytes kept on the device. The cluster stores only a truncated hash.</summary>
 public static class DeviceSecrets
 {
-    /// <summary>Bytes of a secret.</summary>
     public const int Bytes = 32;
 
     private const int HashBytes = 16;
 
-    /// <summary>The first 16 bytes of the secret's SHA-256, as the registry has them: 128 bits of a secret that can't be guessed are as good as all.</summary>
+    /// <summary>Returns the first 16 bytes of the secret's SHA-256, as the registry stores them. 128 bits suffice for an unguessable secret.</summary>
     /// <param name="secret">43 characters, base64url without padding.</param>
-    /// <exception cref="InvalidInputException">It is no secret. The message doesn't show it.</exception>
+    /// <exception cref="InvalidInputException">The secret is malformed. The message does not include it.</exception>
     public static ReadOnlyMemory<byte> Hash(string? secret)
     {
         Span<byte> bytes = stackalloc byte[Bytes];

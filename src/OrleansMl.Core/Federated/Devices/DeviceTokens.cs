@@ -10,17 +10,15 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Core.Federated.Devices;
 
 /// <summary>
-/// Issues and checks what devices show: their tokens (<c>omld_</c>), enrolment tokens (<c>omle_</c>) and the names of tasks. Each is
-/// base64url of a kind, the claims and 16 bytes of their HMAC-SHA256 under <see cref="ClusterKeyMaterial.DeviceKey"/>, so that any silo
-/// checks them alone, in some microseconds and without a look at the database. Thread-safe.
+/// Issues and verifies device tokens (<c>omld_</c>), enrolment tokens (<c>omle_</c>) and task names. Each is the base64url encoding of a kind,
+/// the claims and 16 bytes of their HMAC-SHA256 under <see cref="ClusterKeyMaterial.DeviceKey"/>, so any silo can verify it in microseconds
+/// without a database lookup. Thread-safe.
 /// </summary>
-/// <remarks>All tokens end early when the cluster's key is replaced and the old one retired: a device then registers again by its secret.</remarks>
+/// <remarks>Rotating the cluster key and retiring the old one invalidates all tokens. Devices then register again with their secrets.</remarks>
 public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
 {
-    /// <summary>How devices' tokens begin.</summary>
     public const string DevicePrefix = "omld_";
 
-    /// <summary>How enrolment tokens begin.</summary>
     public const string EnrolmentPrefix = "omle_";
 
     private const byte DeviceKind = 1;
@@ -39,7 +37,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
     private const int MaxTaskBytes = TaskBytes + ResourceName.MaxLength + MacBytes;
     private const int MaxEnrolmentBytes = 8192;
 
-    /// <summary>A device's token.</summary>
+    /// <summary>Issues a device token.</summary>
     /// <exception cref="UnavailableException">The cluster's keys were not read yet.</exception>
     public string Issue(in DeviceClaims claims)
     {
@@ -70,7 +68,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
         return Judge(claims.Expires);
     }
 
-    /// <summary>The name of a task: in URLs it needs no escape.</summary>
+    /// <summary>Issues a URL-safe task name.</summary>
     /// <exception cref="UnavailableException">The cluster's keys were not read yet.</exception>
     public string IssueTask(in TaskClaims task)
     {
@@ -101,8 +99,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
         return Judge(task.Expires);
     }
 
-    /// <summary>An enrolment token.</summary>
-    /// <exception cref="ArgumentException">The labels take more than some 8 kB.</exception>
+    /// <exception cref="ArgumentException">The labels exceed about 8 kB.</exception>
     /// <exception cref="UnavailableException">The cluster's keys were not read yet.</exception>
     public string IssueEnrolment(EnrolmentClaims claims)
     {
@@ -131,7 +128,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             || length < EnrolmentBytes + MacBytes
         )
             return TokenVerdict.Unknown;
-        // Ours: it can be read.
+        // The MAC is verified, so the JSON is well formed.
         claims = new EnrolmentClaims(
             JsonSerializer.Deserialize<Dictionary<string, string>>(
                 bytes.AsSpan(EnrolmentBytes, length - EnrolmentBytes - MacBytes),
@@ -145,7 +142,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
     private TokenVerdict Judge(DateTimeOffset expires) =>
         time.GetUtcNow() < expires ? TokenVerdict.Good : TokenVerdict.Expired;
 
-    // Fills in the last bytes, the HMAC of those before.
+    // Fills the trailing bytes with the HMAC of the preceding ones.
     private string Seal(Span<byte> bytes)
     {
         var key =

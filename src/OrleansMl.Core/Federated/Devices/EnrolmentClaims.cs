@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>What an enrolment token says: whoever shows it may register devices with these labels.</summary>
-/// <param name="Labels">Labels that its devices get, whatever they say themselves.</param>
-/// <param name="Expires">Until when it holds; whole seconds.</param>
+/// <summary>The claims in an enrolment token, whose bearer may register devices with these labels.</summary>
+/// <param name="Labels">Labels assigned to the devices, overriding those that they report.</param>
+/// <param name="Expires">The expiry time, with one-second precision.</param>
 public sealed record EnrolmentClaims(
     IReadOnlyDictionary<string, string> Labels,
     DateTimeOffset Expires

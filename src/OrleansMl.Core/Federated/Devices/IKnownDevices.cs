@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>Finds a device by its secret, so that one that is known renews its token without an enrolment token, however long it was away.</summary>
+/// <summary>Finds a device by its secret, so that a known device can renew its token without an enrolment token after any time offline.</summary>
 public interface IKnownDevices
 {
-    /// <summary>The device with this secret; null: there is none. Changes nothing.</summary>
-    /// <param name="secretHash">As <see cref="IDeviceRegistry.RegisterAsync"/> takes it.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Returns the device with this secret, or null. Read-only.</summary>
+    /// <param name="secretHash">The same hash as for <see cref="IDeviceRegistry.RegisterAsync"/>.</param>
     Task<DeviceRow?> FindAsync(
         ReadOnlyMemory<byte> secretHash,
         CancellationToken cancellationToken

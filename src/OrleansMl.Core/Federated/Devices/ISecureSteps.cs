@@ -2,11 +2,11 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>The way of secure aggregation's messages from a gateway to the leaf that leads the device's group. Steps go by <see cref="SecureStepNames"/>.</summary>
+/// <summary>Routes secure aggregation messages from a gateway to the leaf that coordinates the device's group. See <see cref="SecureStepNames"/> for the steps.</summary>
 public interface ISecureSteps
 {
-    /// <summary>Takes a device's message for a step; when the answer accepts it, it is durable. The same again gets the same answer.</summary>
-    /// <exception cref="Contracts.UnavailableException">The database or the leaf's silo is away; the device may repeat.</exception>
+    /// <summary>Submits a device's message for a step. An accepted message is durable. Idempotent.</summary>
+    /// <exception cref="Contracts.UnavailableException">The database or the leaf's silo is unavailable. The device may retry.</exception>
     Task<UpdateAnswer> SendAsync(
         TaskClaims task,
         string step,
@@ -14,8 +14,8 @@ public interface ISecureSteps
         CancellationToken cancellationToken
     );
 
-    /// <summary>What a device needs for a step; null when the step before is still open after some 15 s.</summary>
-    /// <exception cref="Contracts.ConflictException">The device missed a step, or the round failed: it takes no further part.</exception>
+    /// <summary>Waits for a device's input to a step. Returns null if the previous step is still open after about 15 s.</summary>
+    /// <exception cref="Contracts.ConflictException">The device missed a step or the round failed, so it cannot continue.</exception>
     Task<ReadOnlyMemory<byte>?> WaitAsync(
         TaskClaims task,
         string step,

@@ -3,14 +3,14 @@ namespace OrleansMl.Core.Federated.Devices;
 /// <summary>Names in the protocol of secure aggregation.</summary>
 public static class SecureStepNames
 {
-    /// <summary>Steps for which devices send a message of their own; the masked update comes as any update.</summary>
+    /// <summary>Steps with a dedicated device message. The masked update is submitted like any other update.</summary>
     public static IReadOnlyList<string> Sent { get; } = ["keys", "shares", "consistency", "unmask"];
 
-    /// <summary>Steps for which devices need an answer to the one before.</summary>
+    /// <summary>Steps for which devices need the previous step's result.</summary>
     public static IReadOnlyList<string> Answered { get; } =
     ["shares", "update", "consistency", "unmask"];
 
-    /// <summary>The group whose masks cancel out: the devices of one leaf. Every key of theirs is bound to it.</summary>
+    /// <summary>Returns the ID of the group whose masks cancel out: the devices of one leaf. All of their keys are bound to this ID.</summary>
     public static string GroupOf(RoundPlan round, long device)
     {
         ArgumentNullException.ThrowIfNull(round);

@@ -1,14 +1,12 @@
 namespace OrleansMl.Core.Federated.Devices;
 
-/// <summary>What a look at a token found.</summary>
 public enum TokenVerdict
 {
-    /// <summary>It is good.</summary>
     Good = 0,
 
-    /// <summary>It is none of this cluster's, or was altered, or the key that it was made with has been replaced since.</summary>
+    /// <summary>The token is from another cluster, was altered, or was signed with a key that has been replaced.</summary>
     Unknown = 1,
 
-    /// <summary>It was good, and its time is over.</summary>
+    /// <summary>The token is authentic but has expired.</summary>
     Expired = 2,
 }

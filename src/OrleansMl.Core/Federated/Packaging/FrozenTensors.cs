@@ -18,7 +18,6 @@ public sealed class FrozenTensors
     private readonly Dictionary<string, (DeviceFile File, long Offset)> _places = [];
 
     /// <summary>Writes the files.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="store">Stores what a function writes.</param>
     public FrozenTensors(OnnxModel model, Func<Action<Stream>, DeviceFile> store)
     {

@@ -16,7 +16,6 @@ public sealed record PackagePlan(
     bool UpdatesStatistics
 )
 {
-    /// <summary>The model.</summary>
     public ModelPlan Model => Training.Model;
 
     /// <summary>The start version.</summary>

@@ -18,7 +18,6 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         "the quick brown fox was not able to pay for 3 new cards at my bank today".Split(' ');
 
     /// <summary>Generates an input.</summary>
-    /// <param name="column">The column.</param>
     /// <param name="seed">A number that differs between columns.</param>
     public SampleColumn Of(ExampleColumn column, int seed)
     {

@@ -3,23 +3,20 @@ namespace OrleansMl.Core.Federated.Privacy;
 /// <summary>A clipping norm that follows a quantile of the updates' norms (Andrew, Thakkar, McMahan and Ramaswamy 2019, arXiv 1905.03871, algorithm 1).</summary>
 public static class AdaptiveClip
 {
-    /// <summary>The next round's clip.</summary>
-    /// <param name="clip">This round's, above 0.</param>
-    /// <param name="unclippedShare">The share of updates that fitted, with its noise; cut to 0 to 1, so that one round's noise can't throw the clip far off.</param>
-    /// <param name="quantile">The share that shall fit, between 0 and 1.</param>
-    /// <param name="rate">How fast it follows, above 0.</param>
+    /// <summary>Computes the next round's clipping norm.</summary>
+    /// <param name="clip">The current clipping norm, above 0.</param>
+    /// <param name="unclippedShare">The noisy fraction of unclipped updates. Clamped to [0, 1] so that one round's noise cannot move the norm far.</param>
+    /// <param name="quantile">The target fraction of unclipped updates, between 0 and 1.</param>
+    /// <param name="rate">The adaptation rate, above 0.</param>
     public static double Next(double clip, double unclippedShare, double quantile, double rate) =>
         clip * Math.Exp(-rate * (Math.Clamp(unclippedShare, 0, 1) - quantile));
 
-    /// <summary>Deviation of the noise of the count of updates that fitted, when none is configured: a twentieth of the updates wanted.</summary>
+    /// <summary>Returns the default standard deviation of the noise on the unclipped count: a twentieth of the target update count.</summary>
     public static double DefaultCountNoise(int updates) => updates / 20.0;
 
-    /// <summary>
-    /// The noise that the updates themselves need, so that they and the noisy count together cost no more than <paramref name="noise"/> says
-    /// (theorem 1).
-    /// </summary>
-    /// <param name="noise">As accounted, above 0.</param>
-    /// <param name="countNoise">Deviation of the count's noise.</param>
+    /// <summary>Computes the update noise at which the updates and the noisy count together cost no more privacy than <paramref name="noise"/> (theorem 1).</summary>
+    /// <param name="noise">The noise multiplier used for accounting, above 0.</param>
+    /// <param name="countNoise">The standard deviation of the count's noise.</param>
     /// <exception cref="ArgumentOutOfRangeException">The count alone would cost more than allowed.</exception>
     public static double DeltaNoise(double noise, double countNoise)
     {

@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>No threads: the caller's own does it all, in order. For small models, and for tests.</summary>
+/// <summary>Runs loops sequentially on the calling thread, for small models and tests.</summary>
 public sealed class InlineWorkers : IWorkers
 {
-    /// <summary>The one there is; it has no state.</summary>
     public static InlineWorkers Instance { get; } = new();
 
     private InlineWorkers() { }

@@ -1,13 +1,12 @@
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>When a round takes no more updates: one rule, whether devices or slots of the cluster take part.</summary>
+/// <summary>Decides when a round stops accepting updates. The same rule applies to devices and cluster slots.</summary>
 public static class RoundClosing
 {
-    /// <summary>Judges it.</summary>
-    /// <param name="accepted">Updates that count.</param>
-    /// <param name="size">Updates with which it ends.</param>
-    /// <param name="quorum">Updates with which it succeeds.</param>
-    /// <param name="isLate">Whether its deadline is over.</param>
+    /// <param name="accepted">The number of accepted updates.</param>
+    /// <param name="size">The number of updates that completes the round.</param>
+    /// <param name="quorum">The minimum number of updates for success.</param>
+    /// <param name="isLate">Whether the deadline has passed.</param>
     public static RoundVerdict Judge(int accepted, int size, int quorum, bool isLate) =>
         accepted >= size ? RoundVerdict.Full
         : !isLate ? RoundVerdict.Open

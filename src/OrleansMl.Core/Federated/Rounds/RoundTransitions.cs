@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>Which phase of a federated job, and of its rounds, may follow which.</summary>
+/// <summary>The valid phase transitions of federated jobs and their rounds.</summary>
 public static class RoundTransitions
 {
     /// <summary>Whether the job has ended.</summary>
@@ -24,7 +24,7 @@ public static class RoundTransitions
             (FederatedJobPhase.Running, FederatedJobPhase.Paused) => true,
             (FederatedJobPhase.Paused, FederatedJobPhase.Running) => true,
             (FederatedJobPhase.Running, FederatedJobPhase.Succeeded) => true,
-            // Resumed, from its last weights.
+            // Resumed from the last weights.
             (
                 FederatedJobPhase.Failed
                     or FederatedJobPhase.Cancelled,
@@ -42,7 +42,7 @@ public static class RoundTransitions
             (RoundPhase.Sealing, RoundPhase.Combining) => true,
             (RoundPhase.Combining, RoundPhase.Registering or RoundPhase.Done) => true,
             (RoundPhase.Registering, RoundPhase.Done) => true,
-            // Too few updates, weights that can't be made, a version that is refused, or the job's cancellation.
+            // Too few updates, a failure to compute the weights, a rejected version, or job cancellation.
             (_, RoundPhase.Failed) => !IsOver(from),
             _ => false,
         };

@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>Whether a round goes on.</summary>
+/// <summary>Whether a round stays open, or why it closes.</summary>
 public enum RoundVerdict
 {
-    /// <summary>More may come.</summary>
+    /// <summary>The round still accepts updates.</summary>
     Open,
 
-    /// <summary>All are there.</summary>
+    /// <summary>All expected updates have arrived.</summary>
     Full,
 
-    /// <summary>Its time is over, and enough are there.</summary>
+    /// <summary>The deadline passed with a quorum.</summary>
     Late,
 
-    /// <summary>Its time is over, and too few are there.</summary>
+    /// <summary>The deadline passed without a quorum.</summary>
     Short,
 }

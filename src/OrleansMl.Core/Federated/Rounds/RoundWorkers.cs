@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>Threads of their own for a round's loops, beside the one that asks. Calls from several threads take turns.</summary>
+/// <summary>Dedicated threads that run a round's loops together with the calling thread. Concurrent calls are serialized.</summary>
 public sealed class RoundWorkers : IWorkers, IDisposable
 {
     private readonly Thread[] _threads;
@@ -10,8 +10,7 @@ public sealed class RoundWorkers : IWorkers, IDisposable
     private Loop? _loop;
 
     /// <summary>Starts the threads.</summary>
-    /// <param name="threads">All that work at once, the caller's included; at least 1.</param>
-    /// <param name="name">Of the threads, for whoever looks at them.</param>
+    /// <param name="threads">The degree of parallelism, including the calling thread; at least 1.</param>
     public RoundWorkers(int threads, string name)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(threads, 1);

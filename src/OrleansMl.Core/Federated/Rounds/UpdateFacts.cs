@@ -1,23 +1,23 @@
 namespace OrleansMl.Core.Federated.Rounds;
 
-/// <summary>What an update's sums and screening go by: computed once, when it comes, and kept with it.</summary>
+/// <summary>Metadata for aggregating and screening an update, computed once on arrival and stored with it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UpdateFacts")]
 public sealed record UpdateFacts
 {
-    /// <summary>Examples that it was made of, as the device says.</summary>
+    /// <summary>The training example count reported by the device.</summary>
     [Id(0)]
     public required long Examples { get; init; }
 
-    /// <summary>Optimizer steps that it took.</summary>
+    /// <summary>The number of local optimizer steps.</summary>
     [Id(1)]
     public int Steps { get; init; }
 
-    /// <summary>Mean loss of the round's base on the device's examples; not a number when it wasn't told.</summary>
+    /// <summary>The base model's mean loss on the device's examples, or NaN if not reported.</summary>
     [Id(2)]
     public double Loss { get; init; } = double.NaN;
 
-    /// <summary>The update's Euclidean norm as it came.</summary>
+    /// <summary>The L2 norm of the update as received.</summary>
     [Id(3)]
     public double Norm { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record UpdateFacts
     [Id(4)]
     public double Coefficient { get; init; } = 1;
 
-    /// <summary>Multiplies its second set of tensors; 0: it has none.</summary>
+    /// <summary>The multiplier for the second tensor set, or 0 if there is none.</summary>
     [Id(5)]
     public double Coefficient2 { get; init; }
 
@@ -33,11 +33,11 @@ public sealed record UpdateFacts
     [Id(6)]
     public double A { get; init; }
 
-    /// <summary>Its second.</summary>
+    /// <summary>The strategy's second scalar.</summary>
     [Id(7)]
     public double B { get; init; }
 
-    /// <summary>What else the device told, for example <c>accuracy</c>.</summary>
+    /// <summary>Other metrics reported by the device, such as <c>accuracy</c>.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>Capabilities as devices name them, and as plans need them.</summary>
+/// <summary>Derives capability flags from devices' reported names and from plans.</summary>
 public static class CapabilityNames
 {
     private static readonly (string Name, DeviceCapabilities Value)[] Names =
@@ -19,7 +19,7 @@ public static class CapabilityNames
         ("graph", DeviceCapabilities.Graph),
     ];
 
-    /// <summary>What a device names; names that are not known here are of a newer protocol, and passed over.</summary>
+    /// <summary>Parses capability names. Unknown names belong to a newer protocol and are ignored.</summary>
     public static DeviceCapabilities Read(IReadOnlyList<string> names)
     {
         ArgumentNullException.ThrowIfNull(names);
@@ -35,7 +35,7 @@ public static class CapabilityNames
         return all;
     }
 
-    /// <summary>What a device must be able to do for a plan.</summary>
+    /// <summary>Returns the capabilities that a plan requires.</summary>
     public static DeviceCapabilities NeededBy(DevicePlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);

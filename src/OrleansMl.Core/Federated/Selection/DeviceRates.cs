@@ -7,7 +7,7 @@ using OrleansMl.Core.Limits;
 
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>Holds devices and their networks to their rates on this silo, in some 2 MB however many there are. Thread-safe.</summary>
+/// <summary>Rate-limits devices and their networks on this silo, in about 2 MB regardless of their number. Thread-safe.</summary>
 public sealed class DeviceRates(
     IOptions<DeviceOptions> options,
     IOptions<LimitOptions> limits,
@@ -25,28 +25,28 @@ public sealed class DeviceRates(
     private readonly RateTable? _all = Make(options.Value.MaxCheckInsPerSecond, 1, time);
     private readonly bool _limitLoopback = limits.Value.LimitLoopback;
 
-    /// <summary>Counts a request of any device.</summary>
-    /// <returns>Zero: it may go on; else after how long another may.</returns>
+    /// <summary>Counts a request against its network's limit.</summary>
+    /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
     public TimeSpan TakeOfNetwork(IPAddress? address) =>
         _networks is null || IsFree(address) ? TimeSpan.Zero : _networks.Take(NetworkOf(address!));
 
-    /// <summary>Counts a check-in of any device.</summary>
-    /// <returns>Zero: it may go on; else after how long another may.</returns>
+    /// <summary>Counts a check-in against the silo-wide limit.</summary>
+    /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
     public TimeSpan TakeOfAll() => _all?.Take(0) ?? TimeSpan.Zero;
 
     /// <summary>Counts a check-in that got no work.</summary>
-    /// <returns>Zero: it may go on; else after how long another may.</returns>
+    /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
     public TimeSpan TakeOfDevice(long device, IPAddress? address) =>
         _devices is null || IsFree(address) ? TimeSpan.Zero : _devices.Take((ulong)device);
 
-    // As for callers without a key: who is on this machine is its proxy, a simulation or a test.
+    // As with unauthenticated callers, a local caller is a proxy, a simulation or a test.
     private bool IsFree(IPAddress? address) =>
         address is null || (!_limitLoopback && IPAddress.IsLoopback(address));
 
     private static RateTable? Make(double perSecond, int slots, TimeProvider time) =>
         perSecond > 0 ? new RateTable(perSecond, slots, time) : null;
 
-    // IPv4: 24 bits; IPv6: 48, as much as a site gets.
+    // A site-sized prefix: /24 for IPv4, /48 for IPv6.
     private static ulong NetworkOf(IPAddress address)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>How a task stands by this silo's book.</summary>
+/// <summary>A task's status according to this silo's offer book.</summary>
 public enum DeviceTaskStatus
 {
-    /// <summary>Its round, or for buffered rounds a later one, takes its update.</summary>
+    /// <summary>The task's round (or, if buffered, a later one) accepts its update.</summary>
     Open = 0,
 
-    /// <summary>Its round is over.</summary>
+    /// <summary>The task's round has ended.</summary>
     Closed = 1,
 
-    /// <summary>Rounds are buffered, and its base is older than they take.</summary>
+    /// <summary>The task's base is too stale for the buffered rounds.</summary>
     Outdated = 2,
 
-    /// <summary>The book doesn't say: this silo may not have heard of the round yet, or no longer know it.</summary>
+    /// <summary>This silo does not know the round yet, or has already evicted it.</summary>
     Unknown = 3,
 }

@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>A round as this silo's selector knows it, from its opening until it is forgotten. Thread-safe.</summary>
+/// <summary>This silo's selector state for a round, from opening until eviction. Thread-safe.</summary>
 internal sealed class OpenRound
 {
     private readonly ConcurrentDictionary<long, AcceptedUpdate?> _devices = new();
@@ -13,7 +13,7 @@ internal sealed class OpenRound
     private int _admitted;
     private int _share;
 
-    // The share for which a shortage was told: the same isn't told twice.
+    // The quota for which a shortage was last reported, to avoid reporting it twice.
     private int _short = -1;
     private long _closedTicks;
     private RoundOffer _offer;
@@ -31,37 +31,37 @@ internal sealed class OpenRound
         _plan = share.Offer.Round;
     }
 
-    /// <summary>The round; the same object until its end moves, and what devices are told in it for as long as the round is known.</summary>
+    /// <summary>The round's plan. The instance is stable until the deadline moves; its device plan is stable while the round is known.</summary>
     public RoundPlan Plan => Volatile.Read(ref _plan);
 
-    /// <summary>What a device must be able to do.</summary>
+    /// <summary>The required device capabilities.</summary>
     public DeviceCapabilities Needs { get; }
 
-    /// <summary>The newest that was told of it.</summary>
+    /// <summary>The latest offer received.</summary>
     public RoundOffer Offer => Volatile.Read(ref _offer);
 
-    /// <summary>When it was no longer offered; null: it is.</summary>
+    /// <summary>When the offer was withdrawn, or null if it is still open.</summary>
     public DateTimeOffset? ClosedAt =>
         Volatile.Read(ref _closedTicks) is > 0 and var ticks
             ? new DateTimeOffset(ticks, TimeSpan.Zero)
             : null;
 
-    /// <summary>Devices that got the task here.</summary>
+    /// <summary>The number of devices admitted on this silo.</summary>
     public int Admitted => Volatile.Read(ref _admitted);
 
-    /// <summary>The part of this silo's places that is taken.</summary>
+    /// <summary>The fraction of this silo's quota in use.</summary>
     public double Fullness => _members is null ? Admitted / Math.Max(1.0, Share) : 0;
 
-    /// <summary>Whether a device was sent away for want of places since the last change of the share.</summary>
+    /// <summary>Whether a device was turned away for lack of quota since the quota last changed.</summary>
     public bool IsShort => Volatile.Read(ref _short) == Share;
 
     private int Share => Volatile.Read(ref _share);
 
-    /// <summary>Takes newer figures and another share.</summary>
+    /// <summary>Applies a newer offer and quota.</summary>
     public void Update(OfferShare share)
     {
         Volatile.Write(ref _offer, share.Offer);
-        // A round that waits for devices gives those that come later their time, too.
+        // A round that waits for devices extends its deadline so that late arrivals get their full time.
         var (plan, told) = (Plan, share.Offer.Round);
         if (told.Deadline != plan.Deadline)
             Volatile.Write(
@@ -76,7 +76,7 @@ internal sealed class OpenRound
         Volatile.Write(ref _closedTicks, 0);
     }
 
-    /// <summary>Notes that it is no longer offered.</summary>
+    /// <summary>Marks the round as no longer offered.</summary>
     public void Close(DateTimeOffset now) => Volatile.Write(ref _closedTicks, now.UtcTicks);
 
     /// <summary>Checks whether the device belongs to the round's cohort, whatever its capabilities.</summary>
@@ -85,9 +85,8 @@ internal sealed class OpenRound
         && (_members is null || Array.BinarySearch(_members, ask.Device.Number) >= 0)
         && Array.BinarySearch(_resting, ask.Device.Number) < 0;
 
-    /// <summary>Gives an eligible device a place; one that has a place and sent nothing yet has it still.</summary>
-    /// <param name="device">Its number.</param>
-    /// <param name="isShortage">Whether it was refused for want of places, and nobody was since the share was given.</param>
+    /// <summary>Admits an eligible device. An admitted device that has not sent an update keeps its place.</summary>
+    /// <param name="isShortage">Whether this is the first rejection for lack of quota since the quota was assigned.</param>
     public bool TryAdmit(long device, out bool isShortage)
     {
         isShortage = false;
@@ -101,15 +100,15 @@ internal sealed class OpenRound
         }
         if (_devices.TryAdd(device, null))
             return true;
-        // The same device asked twice at once: one place is enough.
+        // Concurrent requests from one device need only one place.
         Interlocked.Decrement(ref _admitted);
         return true;
     }
 
-    /// <summary>Notes what a device sent.</summary>
+    /// <summary>Records a device's accepted update.</summary>
     public void Finish(long device, AcceptedUpdate update) => _devices[device] = update;
 
-    /// <summary>What was accepted of the device here; null: nothing.</summary>
+    /// <summary>Returns the device's update accepted on this silo, or null.</summary>
     public AcceptedUpdate? FindAcceptedUpdate(long device) => _devices.GetValueOrDefault(device);
 
     private bool TryTakePlace()
@@ -117,7 +116,7 @@ internal sealed class OpenRound
         while (true)
         {
             var admitted = Admitted;
-            // Those who were drawn have their places.
+            // Sampled devices are exempt from the quota.
             if (_members is null && admitted >= Share)
                 return false;
             if (Interlocked.CompareExchange(ref _admitted, admitted + 1, admitted) == admitted)

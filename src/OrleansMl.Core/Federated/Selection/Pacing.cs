@@ -1,15 +1,15 @@
 namespace OrleansMl.Core.Federated.Selection;
 
 /// <summary>
-/// When devices come back, as in Bonawitz et al., "Towards federated learning at scale" (2019), section 2.3: a few devices together,
-/// so that a round has enough at once; many spread out, so that only some more come than a round takes.
+/// Implements pace steering (Bonawitz et al., "Towards federated learning at scale", 2019, section 2.3). Small populations return together so
+/// that a round has enough devices; large ones are spread out so that check-ins only modestly exceed a round's needs.
 /// </summary>
 public static class Pacing
 {
-    // Check-ins a round for each device that it takes: some are gone, some are not eligible.
+    // Target check-ins per cohort place, since some devices are gone or ineligible.
     private const double CheckInsPerPlace = 2;
 
-    // Of the wait: a few devices don't come back in the same instant.
+    // Fraction of the wait, so that a small population does not return at the same instant.
     private const double Jitter = 0.1;
     private const double Least = 0.05;
     private const double Most = 86_400;
@@ -17,12 +17,12 @@ public static class Pacing
     /// <summary>Whether there are so many devices that most of them are not needed in a round.</summary>
     public static bool IsCrowd(long population, int target) => population > Wanted(target);
 
-    /// <summary>After how long a device that got no work asks again.</summary>
+    /// <summary>Computes the retry delay for a device that received no task.</summary>
     /// <param name="population">Eligible devices.</param>
-    /// <param name="target">Devices that a round takes.</param>
-    /// <param name="periodSeconds">From one opening to the next.</param>
-    /// <param name="untilNextSeconds">To the next opening, as far as known; less than 0: it is due.</param>
-    /// <param name="draw">Even over 0 to 1, drawn anew for each answer.</param>
+    /// <param name="target">The number of devices per round.</param>
+    /// <param name="periodSeconds">The interval between round starts.</param>
+    /// <param name="untilNextSeconds">The estimated time until the next round; negative if it is overdue.</param>
+    /// <param name="draw">A uniform random number from 0 to 1, drawn for each response.</param>
     /// <returns>Seconds, 0.05 to a day.</returns>
     public static double RetryAfterSeconds(
         long population,
@@ -33,13 +33,13 @@ public static class Pacing
     )
     {
         var seconds = IsCrowd(population, target)
-            // On average one check-in a window, which makes as many of all devices in a period as are wanted.
+            // Each device checks in once per window on average, which yields the target number of check-ins per period.
             ? periodSeconds * population / Wanted(target) * (0.5 + draw)
             : untilNextSeconds * (1 + (draw * Jitter));
         return Math.Clamp(seconds, Least, Most);
     }
 
-    /// <summary>The same while nothing is known of any round: about the given time, spread so that devices that were sent away together don't return so.</summary>
+    /// <summary>Computes the retry delay when no round is known: the given time with jitter, so that devices turned away together do not return together.</summary>
     public static double IdleSeconds(double idleSeconds, double draw) => idleSeconds * (0.5 + draw);
 
     private static double Wanted(int target) => CheckInsPerPlace * Math.Max(1, target);

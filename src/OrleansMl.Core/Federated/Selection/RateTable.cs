@@ -3,15 +3,15 @@ using OrleansMl.Core.Serving.Traffic;
 namespace OrleansMl.Core.Federated.Selection;
 
 /// <summary>
-/// Token buckets (the generic cell rate algorithm) of any number of callers in memory of a fixed size. Two callers who share a slot
-/// don't share a bucket: while one uses it, the other isn't counted. So nobody is refused for another, and at times somebody gets
-/// more than the rate. Thread-safe; allocates nothing.
+/// Token buckets (the generic cell rate algorithm) for any number of callers in fixed memory. On a slot collision, the second caller is not
+/// counted while the first uses the slot. No caller is therefore rejected because of another, but one may occasionally exceed the rate.
+/// Thread-safe and allocation-free.
 /// </summary>
 internal sealed class RateTable
 {
     private const double BurstSeconds = 10;
 
-    // Of a slot: 20 bits tell the caller, 44 when its bucket will be full, in 10 µs: five years.
+    // Slot layout: a 20-bit caller tag and 44 bits for when the bucket will be full, in 10 µs units (five years).
     private const int TimeBits = 44;
     private const long TimeMask = (1L << TimeBits) - 1;
     private const double UnitsPerSecond = 100_000;
@@ -21,10 +21,8 @@ internal sealed class RateTable
     private readonly TimeProvider _time;
     private readonly long _start;
 
-    /// <summary>Makes a table.</summary>
-    /// <param name="perSecond">The rate, above 0; as many may come at once as in ten seconds.</param>
+    /// <param name="perSecond">The rate, above 0. The burst is ten seconds' worth.</param>
     /// <param name="slots">A power of two: 8 bytes each.</param>
-    /// <param name="time">The clock.</param>
     public RateTable(double perSecond, int slots, TimeProvider time)
     {
         _slots = new long[slots];
@@ -35,7 +33,7 @@ internal sealed class RateTable
     }
 
     /// <summary>Counts a request.</summary>
-    /// <returns>Zero: it may go on; else after how long another may.</returns>
+    /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
     public TimeSpan Take(ulong caller)
     {
         var hash = KeyHash.Mix(caller);

@@ -3,9 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace OrleansMl.Core.Federated.Selection;
 
 /// <summary>A round to take part in, or when to ask again.</summary>
-/// <param name="Round">The round; the same object for all its devices. Null: no work.</param>
-/// <param name="RetryAfterSeconds">When to ask again.</param>
-/// <param name="Reason">Why there is no work, for people; empty when there is.</param>
+/// <param name="Round">The round, one instance shared by all its devices. Null if there is no task.</param>
+/// <param name="Reason">A human-readable reason why there is no task; otherwise empty.</param>
 public readonly record struct SelectionResult(
     RoundPlan? Round,
     double RetryAfterSeconds,

@@ -1,8 +1,7 @@
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>What a selector goes by, replaced as a whole: the open rounds, and those that closed lately, whose devices may still ask.</summary>
-/// <param name="Revision">Of the <see cref="OfferBook"/>; −1: none came yet.</param>
-/// <param name="Open">The open rounds.</param>
+/// <summary>A selector's snapshot of open rounds and of recently closed ones whose devices may still call. Always replaced as a whole.</summary>
+/// <param name="Revision">The <see cref="OfferBook"/> revision, or −1 if none has arrived.</param>
 /// <param name="Closed">Rounds that closed, newest first.</param>
 internal sealed record SelectorBook(
     long Revision,
@@ -10,13 +9,13 @@ internal sealed record SelectorBook(
     IReadOnlyList<OpenRound> Closed
 )
 {
-    // More than a device needs to repeat an upload; each has some hundred bytes a device.
+    // More than enough for a device to retry an upload. Each round costs a few hundred bytes per device.
     private const int KeptOfJob = 3;
     private const int Kept = 300;
 
     public static SelectorBook Empty { get; } = new(-1, [], []);
 
-    /// <summary>The next book: rounds that it knows keep what was counted.</summary>
+    /// <summary>Builds the next book, preserving the counts of known rounds.</summary>
     public SelectorBook With(OfferBook book, DateTimeOffset now)
     {
         var open = new List<OpenRound>(book.Offers.Count);
@@ -30,7 +29,7 @@ internal sealed record SelectorBook(
             }
             else
             {
-                // One that was thought closed was only away for a moment.
+                // A round that seemed closed may have been only briefly absent.
                 var back = Find(Closed, round.Job, round.Round);
                 back?.Update(share);
                 open.Add(back ?? new OpenRound(share));
@@ -50,7 +49,7 @@ internal sealed record SelectorBook(
         return new SelectorBook(book.Revision, open, [.. closed]);
     }
 
-    /// <summary>A round, open or closed.</summary>
+    /// <summary>Finds an open or closed round.</summary>
     public OpenRound? Find(string job, int round) =>
         Find(Open, job, round) ?? Find(Closed, job, round);
 

@@ -1,7 +1,6 @@
 namespace OrleansMl.Core.Federated.Selection;
 
 /// <summary>Something that a round needs and a device lacks.</summary>
-/// <param name="Round">The round.</param>
 /// <param name="Name">The name under which it is counted. It comes from the plan, so devices cannot add names.</param>
 /// <param name="Message">The explanation for the device.</param>
 public sealed record UnmetRequirement(RoundPlan Round, string Name, string Message)

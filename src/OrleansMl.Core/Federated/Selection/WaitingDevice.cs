@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Federated.Selection;
 
-/// <summary>A device in the line of what waits.</summary>
+/// <summary>A device request in the wait queue.</summary>
 internal sealed class WaitingDevice(DeviceRequest ask)
     : TaskCompletionSource<SelectionResult>(TaskCreationOptions.RunContinuationsAsynchronously)
 {

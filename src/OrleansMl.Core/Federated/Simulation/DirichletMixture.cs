@@ -3,16 +3,15 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>Draws shares that add up to 1.</summary>
+/// <summary>Samples proportions that sum to 1.</summary>
 internal static class DirichletMixture
 {
-    /// <summary>A draw from Dirichlet(α·p), by gamma variates (Devroye 1986, chapter XI.4).</summary>
-    /// <param name="prior">p, each over 0, together 1.</param>
+    /// <summary>Samples Dirichlet(α·p) using gamma variates (Devroye 1986, chapter XI.4).</summary>
+    /// <param name="prior">p: positive values that sum to 1.</param>
     /// <param name="concentration">α, over 0.</param>
-    /// <param name="random">Gives the numbers.</param>
     public static double[] Draw(double[] prior, double concentration, ref SplitMix64 random)
     {
-        // By logarithms: with a small α most variates are below the smallest number there is.
+        // Work in log space, since most variates underflow for small α.
         var shares = new double[prior.Length];
         for (var i = 0; i < shares.Length; i++)
             shares[i] = LogGamma(prior[i] * concentration, ref random);
@@ -20,7 +19,7 @@ internal static class DirichletMixture
         return shares;
     }
 
-    /// <summary>The logarithm of a gamma variate (Marsaglia and Tsang 2000); a shape below 1 by one above it and a power of a uniform number.</summary>
+    /// <summary>Samples the logarithm of a gamma variate (Marsaglia and Tsang 2000). A shape below 1 uses shape + 1, scaled by a power of a uniform variate.</summary>
     private static double LogGamma(double shape, ref SplitMix64 random)
     {
         var boost = shape < 1 ? Math.Log(Uniform(ref random)) / shape : 0;
@@ -38,10 +37,10 @@ internal static class DirichletMixture
         }
     }
 
-    // Box and Muller.
+    // Box-Muller transform.
     private static double Normal(ref SplitMix64 random) =>
         Math.Sqrt(-2 * Math.Log(Uniform(ref random))) * Math.Cos(Math.Tau * random.NextDouble());
 
-    // Above 0 to 1.
+    // Uniform on (0, 1].
     private static double Uniform(ref SplitMix64 random) => 1 - random.NextDouble();
 }

@@ -1,15 +1,15 @@
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>Ways to deal examples to devices.</summary>
+/// <summary>Ways to partition examples among devices.</summary>
 public enum PartitionKind
 {
-    /// <summary>The same mixture for all.</summary>
+    /// <summary>Every device has the same class distribution.</summary>
     Iid = 0,
 
-    /// <summary>Pieces of the examples sorted by class.</summary>
+    /// <summary>Devices receive shards of the examples sorted by class.</summary>
     Shards = 1,
 
-    /// <summary>Each device has a mixture of classes of its own.</summary>
+    /// <summary>Each device has its own class distribution.</summary>
     Dirichlet = 2,
 
     /// <summary>Examples with the same value in a column stay together.</summary>

@@ -4,18 +4,17 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Core.Federated.Simulation;
 
 /// <summary>
-/// Deals a dataset's examples out to simulated devices: each gets the places of its own. No example is dealt twice; a few may be left
-/// over where they can't be dealt evenly. The same seed deals alike.
+/// Partitions a dataset among simulated devices, as example indices per device. No example is assigned twice; a few may be left over if they do
+/// not divide evenly. Deterministic for a given seed.
 /// </summary>
 public static class Partitions
 {
-    // Positions of the random sequences: devices have theirs from 0.
+    // The shared random stream's index; device streams start at 0.
     private const long OfAll = -1;
 
-    /// <summary>Shuffled and dealt evenly: every device has the same mixture.</summary>
-    /// <param name="examples">In the dataset.</param>
+    /// <summary>Shuffles and splits the examples evenly (IID).</summary>
+    /// <param name="examples">The dataset's example count.</param>
     /// <param name="devices">1 to <paramref name="examples"/>.</param>
-    /// <param name="seed">Of the order.</param>
     public static int[][] Even(int examples, int devices, long seed)
     {
         Check(examples, devices);
@@ -23,14 +22,11 @@ public static class Partitions
         return Cut(order, devices);
     }
 
-    /// <summary>
-    /// Sorted by class and cut into pieces, of which each device gets some at random: with two, most have two classes (McMahan et al.
-    /// 2017, section 3).
-    /// </summary>
-    /// <param name="classes">Of each example.</param>
+    /// <summary>Sorts by class, cuts into shards and assigns them at random. With two shards each, most devices have two classes (McMahan et al. 2017, section 3).</summary>
+    /// <param name="classes">Each example's class.</param>
     /// <param name="devices">1 or more.</param>
-    /// <param name="pieces">For each device, 1 or more; at least as many examples as pieces.</param>
-    /// <param name="seed">Of the order within a class, and of the pieces' order.</param>
+    /// <param name="pieces">Shards per device, at least 1. There must be at least as many examples as shards.</param>
+    /// <param name="seed">Seeds the order within each class and the order of the shards.</param>
     public static int[][] Shards(ReadOnlySpan<int> classes, int devices, int pieces, long seed)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(pieces, 1);
@@ -54,13 +50,12 @@ public static class Partitions
     }
 
     /// <summary>
-    /// Each device has a mixture of classes of its own, drawn from a Dirichlet distribution around the dataset's (Hsu et al. 2019, section
-    /// 3), and as many examples as the others. Where a class is used up, the device's others stand in for it.
+    /// Gives each device equally many examples, with class proportions drawn from a Dirichlet distribution centered on the dataset's (Hsu et
+    /// al. 2019, section 3). If a class runs out, the device's other classes fill in.
     /// </summary>
-    /// <param name="classes">Of each example, from 0.</param>
+    /// <param name="classes">Each example's zero-based class.</param>
     /// <param name="devices">1 to the number of examples.</param>
-    /// <param name="concentration">α, over 0: large ones give equal mixtures, small ones a single class.</param>
-    /// <param name="seed">Of everything drawn.</param>
+    /// <param name="concentration">α, above 0. Large values give similar distributions; small values give one class per device.</param>
     public static int[][] Dirichlet(
         ReadOnlySpan<int> classes,
         int devices,
@@ -97,8 +92,8 @@ public static class Partitions
         return dealt;
     }
 
-    /// <summary>All examples with the same value belong together, as those of one person do. Values are dealt in turn, the largest first.</summary>
-    /// <param name="values">Of each example.</param>
+    /// <summary>Keeps examples with the same value, such as one person's, on one device. Groups are assigned in turn, largest first.</summary>
+    /// <param name="values">Each example's group value.</param>
     /// <param name="devices">1 to the number of different values.</param>
     public static int[][] ByValue(IReadOnlyList<string> values, int devices)
     {
@@ -130,7 +125,7 @@ public static class Partitions
             all += left[c].Count > 0 ? mixture[c] : 0;
         if (all <= 0)
         {
-            // What the device has a share in is used up: from now on it takes what there is most of.
+            // The device's classes are exhausted, so switch to the class with the most examples left.
             var most = Array.IndexOf(left, left.MaxBy(static group => group.Count));
             (mixture[most], all) = (1, 1);
         }

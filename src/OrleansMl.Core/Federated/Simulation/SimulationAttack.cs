@@ -2,10 +2,9 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>What some devices do wrong.</summary>
-/// <param name="Kind">What.</param>
-/// <param name="Share">Of all devices, 0 to 1.</param>
-/// <param name="Factor">Multiplies the changes that are sent; over 0.</param>
+/// <summary>An attack performed by some simulated devices.</summary>
+/// <param name="Share">The fraction of devices that attack, 0 to 1.</param>
+/// <param name="Factor">The multiplier for attackers' updates, above 0.</param>
 /// <param name="Backdoor">The trigger of <see cref="AttackKind.Backdoor"/>.</param>
 public sealed record SimulationAttack(
     AttackKind Kind = AttackKind.None,
@@ -14,10 +13,10 @@ public sealed record SimulationAttack(
     BackdoorTrigger? Backdoor = null
 )
 {
-    /// <summary>Makes of the weights that an attacker learnt those that it sends.</summary>
-    /// <param name="seed">Of the simulation.</param>
-    /// <param name="before">The weights that it began with.</param>
-    /// <param name="weights">What it learnt; changed in place.</param>
+    /// <summary>Turns an attacker's trained weights into the poisoned weights that it sends.</summary>
+    /// <param name="seed">The simulation's seed.</param>
+    /// <param name="before">The weights before training.</param>
+    /// <param name="weights">The trained weights, modified in place.</param>
     public void Spoil(long seed, ReadOnlySpan<float> before, Span<float> weights)
     {
         var factor = Kind switch
@@ -33,7 +32,7 @@ public sealed record SimulationAttack(
                 weights[i] = before[i] + (factor * (weights[i] - before[i]));
     }
 
-    /// <summary>As long as what it learnt, times the factor; each element moves equally far, up or down as the seed says.</summary>
+    /// <summary>Builds an update with the trained update's norm times the factor. All elements have equal magnitude and seeded signs.</summary>
     private void Collude(long seed, ReadOnlySpan<float> before, Span<float> weights)
     {
         var squares = 0.0;

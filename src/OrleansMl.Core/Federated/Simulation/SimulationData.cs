@@ -14,7 +14,7 @@ public sealed record SimulationData
     [Words("files", "dataset")]
     public string Type { get; init; } = "files";
 
-    /// <summary>The most examples that are taken; 0: all.</summary>
+    /// <summary>The maximum number of examples to use; 0 for all.</summary>
     [Key("Maximum number of examples; 0 means all.")]
     [Range(0, 100_000_000)]
     public int Most { get; init; }
@@ -24,7 +24,7 @@ public sealed record SimulationData
     [Text(File, FileLength)]
     public string? Images { get; init; }
 
-    /// <summary>The IDX file with their classes.</summary>
+    /// <summary>The IDX file with the labels.</summary>
     [Key("The IDX file of class labels.", For = "files", Required = true)]
     [Text(File, FileLength)]
     public string? Classes { get; init; }
@@ -34,7 +34,7 @@ public sealed record SimulationData
     [Text("a dataset: name or name@version", DocumentTexts.ReferenceLength)]
     public string? Dataset { get; init; }
 
-    /// <summary>Its split.</summary>
+    /// <summary>The dataset split to use.</summary>
     [Key("The dataset split to use.", For = "dataset")]
     [Words("train", "validation", "test")]
     public string Split { get; init; } = "train";
@@ -49,7 +49,7 @@ public sealed record SimulationData
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Inputs { get; init; } = [];
 
-    /// <summary>Its column that the model learns.</summary>
+    /// <summary>The dataset's target column.</summary>
     [Key("The target column.", For = "dataset", Required = true)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string Target { get; init; } = "label";

@@ -7,9 +7,7 @@ namespace OrleansMl.Core.Federated.Simulation;
 /// <summary>Reads a simulation's definition, YAML or JSON.</summary>
 public static class SimulationDocument
 {
-    /// <summary>Reads it.</summary>
-    /// <param name="text">The document.</param>
-    /// <exception cref="InvalidInputException">Something is wrong; the message lists every error with line, column and key, a line each.</exception>
+    /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static SimulationSpec Parse(string text) =>
         Document.TryRead(
             text,

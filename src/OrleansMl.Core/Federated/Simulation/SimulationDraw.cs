@@ -2,21 +2,21 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>What a simulation's random numbers are for; apart from those of trainings, see <see cref="RandomPurpose"/>.</summary>
+/// <summary>A simulation's random streams, distinct from training's <see cref="RandomPurpose"/> values.</summary>
 public enum SimulationDraw
 {
-    /// <summary>Who comes next.</summary>
+    /// <summary>The check-in order.</summary>
     Visits = 1_001,
 
-    /// <summary>Whether a device is there.</summary>
+    /// <summary>Whether a device is online.</summary>
     Availability = 1_002,
 
-    /// <summary>Whether it is never heard of again.</summary>
+    /// <summary>Whether a device abandons its task.</summary>
     DropOut = 1_003,
 
-    /// <summary>Who attacks.</summary>
+    /// <summary>The choice of attackers.</summary>
     Attackers = 1_004,
 
-    /// <summary>Where colluding attackers pull the model.</summary>
+    /// <summary>The colluding attackers' shared direction.</summary>
     Direction = 1_005,
 }

@@ -3,14 +3,14 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>How examples are dealt to devices, see <see cref="Partitions"/>.</summary>
+/// <summary>How examples are partitioned among devices. See <see cref="Partitions"/>.</summary>
 public sealed record SimulationPartition
 {
-    /// <summary>The way.</summary>
+    /// <summary>The partitioning method.</summary>
     [Key("How examples are partitioned across devices.", Name = "type")]
     public PartitionKind Kind { get; init; }
 
-    /// <summary>Of sorted examples for each device, with <see cref="PartitionKind.Shards"/>.</summary>
+    /// <summary>Shards per device, for <see cref="PartitionKind.Shards"/>.</summary>
     [Key(
         "Number of shards per device. The examples are sorted by class and then cut into shards.",
         For = "shards"
@@ -26,7 +26,7 @@ public sealed record SimulationPartition
     [Range(0, 1_000_000, Above = true)]
     public double Concentration { get; init; } = 1;
 
-    /// <summary>The dataset's column of <see cref="PartitionKind.Column"/>.</summary>
+    /// <summary>The column to group by, for <see cref="PartitionKind.Column"/>.</summary>
     [Key(
         "The column to partition by. Rows with the same value in this column go to the same device.",
         For = "column",

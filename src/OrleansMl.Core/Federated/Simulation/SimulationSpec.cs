@@ -3,10 +3,10 @@ using OrleansMl.Core.Federated.Configuration;
 
 namespace OrleansMl.Core.Federated.Simulation;
 
-/// <summary>Devices that don't exist, for a federated job that does.</summary>
+/// <summary>Defines simulated devices for a real federated job.</summary>
 public sealed record SimulationSpec
 {
-    /// <summary>The file with the job's configuration, beside the simulation's; null: the job runs already, see <see cref="Running"/>.</summary>
+    /// <summary>The job's configuration file, relative to the simulation's. Null to use the existing job in <see cref="Running"/>.</summary>
     [Key(
         "The configuration of the job to submit.",
         Unset = "the simulation uses the existing job named in the key 'running'"
@@ -22,41 +22,41 @@ public sealed record SimulationSpec
     [Text("a job's name", 100)]
     public string? Running { get; init; }
 
-    /// <summary>The examples that are dealt out.</summary>
+    /// <summary>The examples to distribute.</summary>
     [Key("The training examples for the simulated devices.")]
     public required SimulationData Data { get; init; }
 
-    /// <summary>How they are dealt.</summary>
+    /// <summary>How the examples are partitioned.</summary>
     [Key("How the examples are partitioned across devices.")]
     public SimulationPartition Partition { get; init; } = new();
 
-    /// <summary>Devices.</summary>
+    /// <summary>The number of devices.</summary>
     [Key("Number of devices.")]
     [Range(1, 20_000)]
     public int Devices { get; init; } = 100;
 
-    /// <summary>What all of them say they are.</summary>
+    /// <summary>The labels that all devices report.</summary>
     [Key("Metadata labels that every simulated device reports to the server.", Unset = "none")]
     [Count(1, 32, Keys = "labels")]
     [Text("a label's value", 200)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The chance that a device is there when its turn comes, over 0 to 1.</summary>
+    /// <summary>The probability that a device is online for its turn, in (0, 1].</summary>
     [Key("Probability that a device is online when it is due to check in.")]
     [Range(0, 1, Above = true)]
     public double Availability { get; init; } = 1;
 
-    /// <summary>The chance that a device that got work is never heard of again, 0 to below 1.</summary>
+    /// <summary>The probability that a device abandons its task, in [0, 1).</summary>
     [Key("Probability that a device drops out after receiving a task.")]
     [Range(0, 1, Below = true)]
     public double DropOut { get; init; }
 
-    /// <summary>What some of them do wrong.</summary>
+    /// <summary>The attack that some devices perform.</summary>
     [Key("The attack that malicious devices perform.", As = typeof(AttackContent))]
     public SimulationAttack Attack { get; init; } = new();
 
-    /// <summary>Of everything that is drawn.</summary>
+    /// <summary>The seed for all random choices.</summary>
     [Key("Seed for all random sampling.")]
     [Range(0, FederatedContent.MostSeed)]
     public long Seed { get; init; } = 1;

@@ -9,7 +9,6 @@ public static class HeldOutPredictions
     /// <param name="features">All rows.</param>
     /// <param name="labeled">At least two rows, in random order.</param>
     /// <param name="classes">The number of classes.</param>
-    /// <param name="cancellationToken">Stops between folds.</param>
     public static float[][] Of(
         RowFeatures features,
         IReadOnlyList<LabeledRow> labeled,

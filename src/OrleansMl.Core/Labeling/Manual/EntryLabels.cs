@@ -34,7 +34,6 @@ public sealed class EntryLabels
         }
     }
 
-    /// <summary>The rows.</summary>
     public RowIndex Index { get; }
 
     /// <summary>The labeling's classes.</summary>

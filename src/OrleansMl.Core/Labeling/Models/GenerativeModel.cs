@@ -38,7 +38,6 @@ internal sealed class GenerativeModel
     /// <param name="features">The encoding of the votes.</param>
     /// <param name="sample">The rows to fit to.</param>
     /// <param name="influence">For each function, 1 divided by the size of its group of correlated functions.</param>
-    /// <param name="cancellationToken">Checked once per iteration.</param>
     public static GenerativeModel Fit(
         VoteFeatures features,
         int[][] sample,

@@ -18,7 +18,6 @@ public static class LabelModelSelection
     /// <param name="votes">The functions' votes.</param>
     /// <param name="known">The class index of each row whose label is known, otherwise <see cref="VoteMatrix.Abstain"/>.</param>
     /// <param name="options">The label model and the seed.</param>
-    /// <param name="cancellationToken">Cancels the fit.</param>
     /// <exception cref="InvalidInputException">The weighted vote was requested, but the known labels have fewer than two classes.</exception>
     public static LabelModelResult Fit(
         VoteMatrix votes,

@@ -14,7 +14,6 @@ internal static class Lbfgs
     /// <summary>Returns the minimum, starting from zeros.</summary>
     /// <param name="length">The number of parameters.</param>
     /// <param name="evaluate">Returns the value at its first argument, and writes the gradient to its second.</param>
-    /// <param name="cancellationToken">Checked once per iteration.</param>
     public static double[] Minimize(
         int length,
         Func<double[], double[], double> evaluate,

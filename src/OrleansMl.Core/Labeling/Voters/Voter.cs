@@ -8,7 +8,6 @@ public abstract class Voter : IDisposable
     /// <summary>Votes on a batch of rows. Blocks: call it off the thread pool.</summary>
     /// <param name="columns">The values of the columns that the function reads.</param>
     /// <param name="votes">Receives a class index or <see cref="LabelClasses.None"/> for each row.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The number of rows on which it abstained because it could not evaluate them.</returns>
     /// <exception cref="Contracts.InvalidInputException">The function fails for these rows.</exception>
     public abstract int Vote(

@@ -4,10 +4,10 @@ using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Says which outcomes are taken, and as what.</summary>
+/// <summary>Validates and classifies feedback outcomes.</summary>
 public static class FeedbackRules
 {
-    /// <summary>The most outcomes at a time.</summary>
+    /// <summary>The maximum number of outcomes per request.</summary>
     public const int MaxOutcomes = 1000;
 
     private const int MaxIdLength = 200;
@@ -16,8 +16,8 @@ public static class FeedbackRules
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
-    /// <exception cref="InvalidInputException">One is wrong; the message has its place.</exception>
-    /// <exception cref="NotFoundException">One is of a version that isn't there.</exception>
+    /// <exception cref="InvalidInputException">An outcome is invalid. The message gives its index.</exception>
+    /// <exception cref="NotFoundException">An outcome refers to a version that does not exist.</exception>
     public static CheckedFeedback Check(
         IReadOnlyList<OutcomeReport> outcomes,
         TrafficPolicy policy,
@@ -70,7 +70,7 @@ public static class FeedbackRules
             throw new InvalidInputException(
                 $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label' or 'actual'."
             );
-        // What is told of quality alone counts for nothing here.
+        // A quality-only outcome contributes no value here.
         var value = outcome.Value ?? 0;
         if (!double.IsFinite(value))
             throw new InvalidInputException(
@@ -111,7 +111,7 @@ public static class FeedbackRules
             );
     }
 
-    // PostgreSQL keeps no NUL in texts.
+    // PostgreSQL text cannot contain NUL.
     private static void CheckText(string? text, int most, string place)
     {
         if (

@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>What turned out to be true of a row of a prediction.</summary>
+/// <summary>The ground truth for one row of a prediction.</summary>
 /// <param name="Id">The prediction's id.</param>
 /// <param name="Row">The row, from 0.</param>
 /// <param name="Version">The version that predicted.</param>
 /// <param name="At">When it was predicted.</param>
-/// <param name="Label">The class; null: see <paramref name="Actual"/>.</param>
-/// <param name="Actual">The number.</param>
+/// <param name="Label">The true class, or null if <paramref name="Actual"/> applies.</param>
+/// <param name="Actual">The true numeric value.</param>
 public sealed record GroundTruthOutcome(
     string Id,
     int Row,

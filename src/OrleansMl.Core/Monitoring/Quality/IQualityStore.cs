@@ -2,15 +2,15 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Predictions that wait for their outcomes, and what came of those that were joined; durable. Implemented by Storage; one contract suite runs against every implementation.</summary>
+/// <summary>
+/// Durably stores predictions awaiting ground truth and the results of joining them. Implemented by Storage; one contract suite runs against
+/// every implementation.
+/// </summary>
 public interface IQualityStore
 {
-    /// <summary>Keeps predictions; one whose outcome came first is joined with it. A prediction's row that is kept already is passed over.</summary>
-    /// <param name="model">The model.</param>
-    /// <param name="predictions">Rows of predictions.</param>
-    /// <param name="begin">The window for those that are joined: when it begins, in seconds since 1970.</param>
-    /// <param name="seconds">Its length.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Stores predictions and joins any whose outcomes arrived first. Skips rows that are already stored.</summary>
+    /// <param name="begin">The start of the window that receives joined rows, in seconds since 1970.</param>
+    /// <param name="seconds">The window's length.</param>
     /// <returns>How many were joined.</returns>
     Task<int> AddAsync(
         string model,
@@ -20,13 +20,10 @@ public interface IQualityStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>Joins outcomes with their predictions and adds them to the window, all in one transaction: each row of a prediction once.</summary>
-    /// <param name="model">The model.</param>
-    /// <param name="outcomes">Outcomes.</param>
-    /// <param name="begin">The window: when it begins, in seconds since 1970.</param>
-    /// <param name="seconds">Its length.</param>
-    /// <param name="young">Predictions made since may not be written yet: their outcomes are kept until they are.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Joins outcomes with their predictions and adds them to the window in one transaction. Each prediction row is joined once.</summary>
+    /// <param name="begin">The window's start, in seconds since 1970.</param>
+    /// <param name="seconds">The window's length.</param>
+    /// <param name="young">Predictions made since this time may not be stored yet, so their outcomes are held until they are.</param>
     Task<JoinResult> JoinAsync(
         string model,
         IReadOnlyList<GroundTruthOutcome> outcomes,
@@ -36,7 +33,7 @@ public interface IQualityStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>The windows of one length that begin at a time or later, oldest first.</summary>
+    /// <summary>Reads the windows of a given length that start at or after a time, oldest first.</summary>
     Task<IReadOnlyList<QualityWindow>> ReadAsync(
         string model,
         long from,
@@ -44,7 +41,7 @@ public interface IQualityStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>Forgets predictions made before a time and all but the newest, and windows that begin before a time, in seconds since 1970.</summary>
+    /// <summary>Deletes predictions that predate a cutoff or exceed the number to keep, and windows that start before a cutoff in seconds since 1970.</summary>
     Task ForgetAsync(
         string model,
         DateTimeOffset before,

@@ -1,12 +1,10 @@
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>A row of a prediction that waits for its outcome.</summary>
+/// <summary>A prediction row awaiting ground truth.</summary>
 /// <param name="Id">The prediction's id, as its caller got it.</param>
 /// <param name="Row">The row, from 0.</param>
 /// <param name="Version">The version that predicted.</param>
-/// <param name="Reference">What its caller named: an alias, a number, <c>latest</c>, or nothing.</param>
-/// <param name="At">When.</param>
-/// <param name="Value">What was predicted.</param>
+/// <param name="Reference">The reference that the caller used: an alias, a number, <c>latest</c> or none.</param>
 public sealed record LoggedPrediction(
     string Id,
     int Row,

@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>What a model said of one row, small enough to wait for its outcome: a class with probabilities, or a number.</summary>
+/// <summary>A compact prediction for one row, stored until its outcome arrives: a class with probabilities, or a number.</summary>
 public sealed record PredictedValue
 {
-    /// <summary>The most probabilities that are kept, the largest ones.</summary>
+    /// <summary>The number of top probabilities kept.</summary>
     public const int MaxClasses = 100;
 
-    /// <summary>The class that was predicted; null: a number was.</summary>
+    /// <summary>The predicted class, or null for regression.</summary>
     public string? Label { get; init; }
 
     /// <summary>The probability of <see cref="Label"/>; null: the model gave none.</summary>
@@ -21,7 +21,7 @@ public sealed record PredictedValue
     /// <summary>The sum of the squares of all probabilities.</summary>
     public double Squares { get; init; }
 
-    /// <summary>The number that was predicted; null: a class was.</summary>
+    /// <summary>The predicted number, or null for classification.</summary>
     public double? Number { get; init; }
 
     /// <summary>Returns the model's spelling of a true label, or the label itself if it matches no class.</summary>

@@ -14,14 +14,14 @@ public static class PredictedValues
 {
     private const double SumTolerance = 1e-3;
 
-    /// <summary>Whether an output may be needed: those of thousands of elements a row that are none are not worth a copy.</summary>
+    /// <summary>Checks whether an output may be needed, to avoid copying irrelevant ones with thousands of elements per row.</summary>
     public static bool IsOfUse(InferenceTensor output)
     {
         ArgumentNullException.ThrowIfNull(output);
         return output.Shape.Count is 1 or 2;
     }
 
-    /// <summary>One value a row; empty when the outputs hold neither class nor number.</summary>
+    /// <summary>Reads one prediction per row. Empty if the outputs contain neither a class nor a number.</summary>
     public static IReadOnlyList<PredictedValue> Read(
         ModelSignature signature,
         IReadOnlyList<InferenceTensor> outputs
@@ -83,7 +83,7 @@ public static class PredictedValues
         for (var row = 0; row < values.Length; row++)
         {
             var yes = TensorElement.Number(probability.Datatype, probability.Data.Span, row);
-            // What the model itself calls the answer stands over the larger share: it may have a threshold of its own.
+            // Prefer the model's own label to the higher probability, since it may use a custom threshold.
             var isYes = texts is null ? yes >= 0.5 : texts[row] is "true" or "1";
             values[row] = Class([1 - yes, yes], labels, labels[isYes ? 1 : 0]);
         }

@@ -3,18 +3,16 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Measures versions' newest closed windows of outcomes by the policy's rules on quality.</summary>
+/// <summary>Evaluates a policy's quality rules on each version's latest closed outcome windows.</summary>
 public static class QualityAlerts
 {
     /// <summary>Evaluates after a window has closed.</summary>
-    /// <param name="model">The model.</param>
-    /// <param name="policy">Its policy, with a section on quality.</param>
-    /// <param name="windows">Windows of outcomes, up to the closed one at the least; later ones are left out.</param>
-    /// <param name="closed">When the window that has closed began, in seconds since 1970.</param>
+    /// <param name="policy">The model's policy, which must have a quality section.</param>
+    /// <param name="windows">Outcome windows up to at least the closed one. Later ones are ignored.</param>
+    /// <param name="closed">The closed window's start, in seconds since 1970.</param>
     /// <param name="aliases">The model's aliases.</param>
-    /// <param name="standing">The alerts on quality that stand.</param>
-    /// <param name="streaks">What <see cref="AlertChanges.Streaks"/> was after the window before.</param>
-    /// <param name="now">When.</param>
+    /// <param name="standing">The active quality alerts.</param>
+    /// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
     public static AlertChanges AfterWindow(
         string model,
         WatchPolicy policy,
@@ -48,7 +46,7 @@ public static class QualityAlerts
             var baseline = Baseline(rule, aliases);
             foreach (var version in versions)
             {
-                // A version is no worse than itself.
+                // Do not compare the baseline with itself.
                 if (rule.Baseline is not null && version == baseline)
                     continue;
                 judge.Judge(

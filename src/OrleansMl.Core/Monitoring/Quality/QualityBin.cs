@@ -1,14 +1,13 @@
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Predictions of about the same probability.</summary>
+/// <summary>A calibration bin: predictions with similar confidence.</summary>
 public sealed record QualityBin
 {
-    /// <summary>How many.</summary>
     public long Count { get; init; }
 
-    /// <summary>The sum of their probabilities.</summary>
+    /// <summary>The sum of the predicted probabilities.</summary>
     public double Confidence { get; init; }
 
-    /// <summary>How many were right.</summary>
+    /// <summary>The number of correct predictions.</summary>
     public long Correct { get; init; }
 }

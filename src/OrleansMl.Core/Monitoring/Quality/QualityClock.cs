@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Which windows of quality there are at a moment.</summary>
+/// <summary>Computes quality window boundaries.</summary>
 public static class QualityClock
 {
-    /// <summary>When the window that a moment is in begins, in seconds since 1970.</summary>
+    /// <summary>Returns the start of the window that contains a timestamp, in seconds since 1970.</summary>
     public static long Begin(QualityPolicy policy, DateTimeOffset at)
     {
         ArgumentNullException.ThrowIfNull(policy);
@@ -13,7 +13,7 @@ public static class QualityClock
         return seconds - (seconds % policy.WindowSeconds);
     }
 
-    /// <summary>When the oldest window that is kept begins.</summary>
+    /// <summary>Returns the start of the oldest retained window.</summary>
     public static long Oldest(QualityPolicy policy, DateTimeOffset at) =>
         Begin(policy, at) - ((long)policy.KeptWindows * policy.WindowSeconds);
 }

@@ -3,52 +3,51 @@ using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Predictions and their outcomes, summed: two tallies are added. Sums of at most so many small numbers that a double holds them well.</summary>
+/// <summary>Additive counters over predictions and their outcomes. The terms are few and small enough for double precision.</summary>
 public sealed record QualityCounters
 {
-    /// <summary>Bins of the prediction's own probability, of equal width.</summary>
+    /// <summary>The number of equal-width confidence bins.</summary>
     public const int Bins = 10;
 
-    /// <summary>The least probability that the logarithm is taken of: one outcome that was held impossible does not make the mean infinite.</summary>
+    /// <summary>The probability floor for log loss, so that one zero-probability outcome cannot make the mean infinite.</summary>
     public const double LeastProbability = 1e-15;
 
-    /// <summary>Nothing.</summary>
     public static QualityCounters Empty { get; } = new();
 
-    /// <summary>Outcomes.</summary>
+    /// <summary>The number of outcomes.</summary>
     public long Count { get; init; }
 
-    /// <summary>Of classes: those that were predicted right.</summary>
+    /// <summary>The number of correct classifications.</summary>
     public long Correct { get; init; }
 
-    /// <summary>Of classes: how many there are.</summary>
+    /// <summary>The number of classification outcomes.</summary>
     public long Classes { get; init; }
 
-    /// <summary>Of classes with probabilities: how many there are.</summary>
+    /// <summary>The number of classification outcomes with probabilities.</summary>
     public long Scored { get; init; }
 
     /// <summary>Of classes with probabilities: the true labels that matched no class of the model.</summary>
     public long Unmatched { get; init; }
 
-    /// <summary>The sum of −ln p of what came true, and of its squares.</summary>
+    /// <summary>The sum of −ln p of the true class.</summary>
     public double LogLoss { get; init; }
 
-    /// <summary>See <see cref="LogLoss"/>.</summary>
+    /// <summary>The sum of the squared terms of <see cref="LogLoss"/>.</summary>
     public double LogLossSquares { get; init; }
 
-    /// <summary>The sum of Brier scores, and of their squares.</summary>
+    /// <summary>The sum of Brier scores.</summary>
     public double Brier { get; init; }
 
-    /// <summary>See <see cref="Brier"/>.</summary>
+    /// <summary>The sum of the squared terms of <see cref="Brier"/>.</summary>
     public double BrierSquares { get; init; }
 
-    /// <summary>Of numbers: the sum of the errors' absolute values, squares and fourth powers.</summary>
+    /// <summary>The sum of absolute regression errors.</summary>
     public double Absolute { get; init; }
 
-    /// <summary>See <see cref="Absolute"/>.</summary>
+    /// <summary>The sum of the squared terms of <see cref="Absolute"/>.</summary>
     public double Squares { get; init; }
 
-    /// <summary>See <see cref="Absolute"/>.</summary>
+    /// <summary>The sum of the fourth powers of the terms of <see cref="Absolute"/>.</summary>
     public double FourthPowers { get; init; }
 
     /// <summary>The sum of the absolute errors' squared deviations from their mean; null in the counters of earlier releases.</summary>
@@ -57,19 +56,18 @@ public sealed record QualityCounters
     /// <summary>The same for the squared errors.</summary>
     public double? SquareDeviations { get; init; }
 
-    /// <summary>By bin of the prediction's own probability: how many, the sum of the probabilities, how many were right. Empty: none.</summary>
+    /// <summary>Per confidence bin: the count, the probability sum and the number correct. Empty if there are none.</summary>
     public IReadOnlyList<QualityBin> Calibration { get; init; } = [];
 
-    /// <summary>One prediction and its outcome; null when they are not of one kind, or an error is no finite number.</summary>
-    /// <param name="prediction">What was predicted.</param>
-    /// <param name="label">The class that came true.</param>
-    /// <param name="actual">The number that came true.</param>
+    /// <summary>Scores one prediction against its outcome. Returns null if their kinds differ or the error is not finite.</summary>
+    /// <param name="label">The true class.</param>
+    /// <param name="actual">The true numeric value.</param>
     public static QualityCounters? Of(PredictedValue prediction, string? label, double? actual)
     {
         ArgumentNullException.ThrowIfNull(prediction);
         if (prediction.Label is null)
             return Number(prediction.Number ?? double.NaN, label, actual);
-        // Classes that are numbers may be told as such.
+        // Numeric class labels may be reported as numbers.
         if ((label ?? actual?.ToString("R", CultureInfo.InvariantCulture)) is not { } reported)
             return null;
         var truth = ClassSpelling.Match(prediction, reported);
@@ -110,10 +108,8 @@ public sealed record QualityCounters
         };
     }
 
-    /// <summary>Both together.</summary>
     public static QualityCounters operator +(QualityCounters a, QualityCounters b) => Add(a, b);
 
-    /// <summary>Both together.</summary>
     public static QualityCounters Add(QualityCounters a, QualityCounters b)
     {
         ArgumentNullException.ThrowIfNull(a);

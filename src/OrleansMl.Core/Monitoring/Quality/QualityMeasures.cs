@@ -5,18 +5,18 @@ using OrleansMl.Core.Serving.Traffic;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>
-/// Measures of tallies with confidence intervals of 95 %: of accuracy by Wilson (1927), of means by the normal approximation, of the root mean
-/// square error by that of the mean square. The calibration error, which is biased upwards by few outcomes, has none.
+/// Computes metrics with 95% confidence intervals: Wilson (1927) for accuracy, the normal approximation for means, and the MSE's interval for
+/// RMSE. Calibration error, which is biased upwards in small samples, has no interval.
 /// </summary>
 public static class QualityMeasures
 {
     private const double Z = 1.959963984540054;
 
-    /// <summary>Whether a measure is one of quality: it is of the whole model and comes from outcomes.</summary>
+    /// <summary>Checks whether a measure is a model-wide quality metric computed from ground truth.</summary>
     public static bool IsQuality(WatchMeasure measure) =>
         measure is >= WatchMeasure.Accuracy and <= WatchMeasure.RootMeanSquareError;
 
-    /// <summary>The measures that are defined.</summary>
+    /// <summary>Computes all metrics that are defined for the counters.</summary>
     public static IReadOnlyList<QualityMetric> Of(QualityCounters tally)
     {
         ArgumentNullException.ThrowIfNull(tally);
@@ -63,7 +63,7 @@ public static class QualityMeasures
         return metrics;
     }
 
-    /// <summary>One measure, or null where it is not defined.</summary>
+    /// <summary>Computes one metric, or returns null if it is undefined.</summary>
     public static double? Of(QualityCounters tally, WatchMeasure measure) =>
         Of(tally).FirstOrDefault(metric => metric.Measure == measure)?.Value;
 
@@ -80,7 +80,7 @@ public static class QualityMeasures
         };
     }
 
-    // None of these is below 0.
+    // These losses are never negative.
     private static QualityMetric Mean(WatchMeasure measure, SampleSummary losses)
     {
         var mean = losses.Mean;

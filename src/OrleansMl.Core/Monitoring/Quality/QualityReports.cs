@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>Windows of outcomes as reports: by version, and by what callers named.</summary>
+/// <summary>Builds quality reports from outcome windows, by version and by the reference that callers used.</summary>
 public static class QualityReports
 {
-    /// <summary>Makes the reports: versions first, newest first, then aliases.</summary>
+    /// <summary>Builds the reports for versions, newest first, followed by those for aliases.</summary>
     /// <param name="windows">Windows of one length.</param>
     /// <param name="aliases">The model's aliases.</param>
     public static IReadOnlyList<WatchedQuality> Of(

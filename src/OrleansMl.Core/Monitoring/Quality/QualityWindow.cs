@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Monitoring.Quality;
 
-/// <summary>The outcomes that came in one window.</summary>
+/// <summary>The outcomes received in one window.</summary>
 /// <param name="Version">The version that predicted.</param>
-/// <param name="Reference">What callers named.</param>
+/// <param name="Reference">The reference that callers used.</param>
 /// <param name="Begin">When the window begins, in seconds since 1970.</param>
-/// <param name="Seconds">Its length.</param>
-/// <param name="Tally">The outcomes.</param>
+/// <param name="Seconds">The window's length.</param>
 public sealed record QualityWindow(
     int Version,
     string Reference,

@@ -8,7 +8,6 @@ namespace OrleansMl.Core.Reports.Robustness;
 
 /// <summary>A feature with the changes that keep its values valid.</summary>
 /// <param name="Index">Its position among the rows' columns.</param>
-/// <param name="Column">Its column.</param>
 /// <param name="Role">How it changes.</param>
 internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureRole Role)
 {

@@ -11,7 +11,7 @@ namespace OrleansMl.Core.Reports.Rows;
 
 /// <summary>The output that a report describes, and the column with its ground truth.</summary>
 /// <param name="Output">The output's name.</param>
-/// <param name="Truth">The column.</param>
+/// <param name="Truth">The ground-truth column.</param>
 /// <param name="Quantile">The predicted quantile; null for anything else.</param>
 /// <param name="Others">The model's other targets.</param>
 internal sealed record ReportTarget(
@@ -46,7 +46,6 @@ internal sealed record ReportTarget(
 
     /// <summary>Finds the target.</summary>
     /// <param name="version">The model.</param>
-    /// <param name="dataset">The rows.</param>
     /// <param name="label">The column or output that the user named; null: the first target.</param>
     /// <exception cref="InvalidInputException">The dataset has no such column.</exception>
     public static ReportTarget Of(

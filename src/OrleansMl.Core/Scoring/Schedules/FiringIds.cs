@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Scoring.Schedules;
 
-/// <summary>The ids of schedules' jobs: one time of one schedule has one, whoever submits it and how often.</summary>
+/// <summary>Derives job IDs for schedules. Each scheduled time has one ID, regardless of submitter or retries.</summary>
 public static class FiringIds
 {
-    /// <summary>The id of the job of a firing: the schedule's name and when it is due, in UTC.</summary>
+    /// <summary>Builds a job ID from the schedule's name and the UTC due time.</summary>
     public static string Id(string schedule, DateTimeOffset due) =>
         $"{schedule}-{due.UtcDateTime:yyyyMMdd}t{due.UtcDateTime:HHmmss}z";
 
-    /// <summary>Who is told to have submitted it.</summary>
+    /// <summary>Returns the submitter recorded for a schedule's jobs.</summary>
     public static string Submitter(string schedule) => $"schedule/{schedule}";
 }

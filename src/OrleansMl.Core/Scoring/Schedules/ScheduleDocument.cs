@@ -7,23 +7,23 @@ using OrleansMl.Core.Serving.Pipelines;
 
 namespace OrleansMl.Core.Scoring.Schedules;
 
-/// <summary>The definition of a schedule, YAML or JSON: when, and a batch job's definition.</summary>
+/// <summary>A schedule's definition in YAML or JSON: a timetable and a batch job.</summary>
 public sealed record ScheduleDocument : Timetable
 {
-    /// <summary>What is scored.</summary>
+    /// <summary>The batch job to run.</summary>
     [Key("The definition of the scoring job to run.")]
     public required ScoringDocument Batch { get; init; }
 
-    /// <summary>What becomes of a firing while an earlier one's job runs.</summary>
+    /// <summary>How a firing is handled while an earlier job is still running.</summary>
     [Key("What to do if the previous job is still active when the next one is due.")]
     [Words("skip", "queue", "cancel")]
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>Whether nothing fires.</summary>
+    /// <summary>Whether the schedule is paused.</summary>
     [Key("Whether the schedule is paused.")]
     public bool Paused { get; init; }
 
-    /// <summary>Reads a definition; false with every error when something is wrong.</summary>
+    /// <summary>Parses a definition, or returns false with all errors.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out BatchScheduleSpec? spec,

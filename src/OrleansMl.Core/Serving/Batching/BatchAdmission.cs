@@ -1,16 +1,13 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Whether a call can be answered in time: it is refused at its arrival when even the least that is before it takes too long.</summary>
+/// <summary>Deadline-based admission: rejects a call on arrival if even the best-case wait is too long.</summary>
 public static class BatchAdmission
 {
-    /// <summary>When a call that comes now is answered at the earliest.</summary>
+    /// <summary>Estimates the earliest completion time of a call that arrives now.</summary>
     /// <param name="now">The clock's timestamp.</param>
-    /// <param name="rows">Of the call.</param>
-    /// <param name="callsAhead">Calls that wait and are taken before it.</param>
-    /// <param name="rowsAhead">Their rows.</param>
-    /// <param name="freeAt">When a run can begin at the earliest; now or before when one can at once.</param>
-    /// <param name="rules">The version's.</param>
-    /// <param name="costs">The version's.</param>
+    /// <param name="callsAhead">The number of queued calls ahead of this one.</param>
+    /// <param name="rowsAhead">The number of rows in those calls.</param>
+    /// <param name="freeAt">The earliest time that a run can start; now or earlier if one can start immediately.</param>
     public static long EarliestEnd(
         long now,
         int rows,
@@ -29,7 +26,7 @@ public static class BatchAdmission
             var each = callsAhead == 0 ? 0 : costs.AtLeast((int)(rowsAhead / callsAhead));
             return begin + Waves(callsAhead, rules) * each + costs.AtLeast(rows);
         }
-        // What doesn't fill a batch shares this call's.
+        // Rows that do not fill a batch share this call's batch.
         var full = rowsAhead / rules.MaxRows;
         var rest = (int)Math.Min(rules.MaxRows, (rowsAhead % rules.MaxRows) + rows);
         return begin

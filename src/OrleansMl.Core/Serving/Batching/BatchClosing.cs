@@ -1,23 +1,23 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Why a batch was closed with what it had.</summary>
+/// <summary>The reason a batch was closed.</summary>
 public enum BatchClosing
 {
-    /// <summary>It had the most rows that the policy allows, or the next call's did not fit.</summary>
+    /// <summary>The batch reached the policy's row limit, or the next call did not fit.</summary>
     Full,
 
-    /// <summary>Nobody else waited.</summary>
+    /// <summary>No other calls were waiting.</summary>
     Idle,
 
-    /// <summary>Those who waited beside it ask for another shape or other outputs.</summary>
+    /// <summary>The other waiting calls need a different shape or different outputs.</summary>
     Shape,
 
-    /// <summary>Its first call had waited for as long as the policy lets it wait for others.</summary>
+    /// <summary>The first call reached the policy's maximum batching delay.</summary>
     Delay,
 
-    /// <summary>A call of it would have missed its deadline by waiting longer for others.</summary>
+    /// <summary>Waiting longer would have made a call miss its deadline.</summary>
     Deadline,
 
-    /// <summary>It had its part of what waited: the rest runs beside it.</summary>
+    /// <summary>The waiting calls were split across concurrent runs.</summary>
     Parted,
 }

@@ -1,20 +1,20 @@
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// What runs of each size cost, as measured: a table and no line, because a run of two may cost what a run of one does. Recent
-/// runs count more. Not thread-safe.
+/// Measured run times by batch size, weighted towards recent runs. Uses a table rather than a linear model, since two rows may cost the same as
+/// one. Not thread-safe.
 /// </summary>
 public sealed class BatchCostTable
 {
-    // A run in eight: follows a change within some twenty runs, and one slow run moves it little.
+    // A smoothing factor of 1/8 tracks a change within about twenty runs and damps a single slow run.
     private const int Weight = 8;
 
-    // A size is about as good as the best when a row costs so many times as much at most.
+    // A batch size is efficient if its per-row cost is within this factor of the best.
     private const double Efficient = 1.5;
 
     private long[] _ticks = [];
 
-    /// <summary>The smallest measured size at which a row costs about as little as at the best one; 1 while nothing was measured.</summary>
+    /// <summary>The smallest measured batch size with a near-optimal per-row cost, or 1 before any measurement.</summary>
     public int EfficientRows
     {
         get
@@ -34,25 +34,25 @@ public sealed class BatchCostTable
         }
     }
 
-    /// <summary>Notes a run.</summary>
+    /// <summary>Records a run's duration.</summary>
     public void Record(int rows, long ticks)
     {
         var at = BatchSizes.ClassOf(rows);
         if (at >= _ticks.Length)
             Array.Resize(ref _ticks, at + 1);
-        // 0 says that it was never measured.
+        // 0 is reserved for sizes that were never measured.
         ticks = Math.Max(1, ticks);
         if (_ticks[at] == 0)
         {
             _ticks[at] = ticks;
             return;
         }
-        // A run that lost its processor for a while says nothing of the model: it counts as twice the usual at most.
+        // A preempted run says nothing about the model, so cap it at twice the usual cost.
         ticks = Math.Min(ticks, 2 * _ticks[at]);
         _ticks[at] = Math.Max(1, _ticks[at] + ((ticks - _ticks[at]) / Weight));
     }
 
-    /// <summary>What a run of so many rows cost; 0: none of its size was measured.</summary>
+    /// <summary>Returns a batch size's measured cost, or 0 if it was never measured.</summary>
     public long Of(int rows)
     {
         var at = BatchSizes.ClassOf(rows);
@@ -60,8 +60,8 @@ public sealed class BatchCostTable
     }
 
     /// <summary>
-    /// What a run of so many rows costs at least, in the clock's ticks: its own measure, else what is sure from others: no less than
-    /// a smaller one, and no less a row than a larger one. 0 when nothing is known.
+    /// Returns a lower bound on a batch's cost in clock ticks, or 0 if unknown. An unmeasured size costs no less than a smaller one, and no
+    /// less per row than a larger one.
     /// </summary>
     public long AtLeast(int rows)
     {

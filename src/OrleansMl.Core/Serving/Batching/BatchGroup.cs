@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Serving.Batching;
 /// <summary>What calls must have in common to share a run: every dimension but the first, a similar text length, and the outputs asked for. Immutable.</summary>
 public sealed class BatchGroup : IEquatable<BatchGroup>
 {
-    /// <summary>The group of calls that leave nothing open: no variable dimension but the first, and all outputs.</summary>
+    /// <summary>The group of calls that have no dynamic dimension except the first and request all outputs.</summary>
     public static BatchGroup Plain { get; } = new([], []);
 
     // Batching large photos would copy them, and decode them on one thread.
@@ -31,10 +31,10 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
         _hash = hash.ToHashCode();
     }
 
-    // Of a call that has the run for itself.
+    // Set for a call that must run alone.
     private bool _isAlone;
 
-    /// <summary>The group of a call whose inputs are checked and in the signature's order.</summary>
+    /// <summary>Returns the group of a call whose inputs are validated and in signature order.</summary>
     public static BatchGroup Of(
         ModelSignature signature,
         IReadOnlyList<InferenceTensor> inputs,
@@ -49,7 +49,7 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
         for (var i = 0; i < inputs.Count; i++)
         {
             var declared = signature.Inputs[i].Shape;
-            // No rows, other rows than the first input, or a value in place of a default, which others don't have: not to be put together.
+            // Do not batch a call that has no rows, has inconsistent row counts, or overrides a default that other calls may not.
             if (
                 signature.Inputs[i].Optional
                 || (

@@ -1,17 +1,15 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Whether a run beside one that is under way pays, or whether what waits does better to wait for more.</summary>
+/// <summary>Decides whether to start a concurrent run or let the queue grow first.</summary>
 public static class BatchPacing
 {
     /// <summary>
-    /// Callers that were just answered come back one by one. Beside an efficient run, a run of the first few takes a core for the price of
-    /// a full one, again and again; so they wait until they are an efficient run, at the latest until the other has ended. While
-    /// runs are small, everybody runs at once.
+    /// Decides whether to start another run now. Callers that just got responses return one by one, and running the first few alongside an
+    /// efficient batch would repeatedly spend a full batch's cost on them. They therefore wait until they form an efficient batch or the other
+    /// run ends. While runs are small, calls start immediately.
     /// </summary>
-    /// <param name="waiting">Rows that wait.</param>
-    /// <param name="running">Rows under way.</param>
-    /// <param name="rules">The version's.</param>
-    /// <param name="costs">The version's.</param>
+    /// <param name="waiting">The number of queued rows.</param>
+    /// <param name="running">The number of rows being processed.</param>
     public static bool ShouldStartConcurrentRun(
         long waiting,
         long running,
@@ -26,15 +24,13 @@ public static class BatchPacing
     }
 
     /// <summary>
-    /// Rows that the next run takes at most. All that waits in one run would leave the other instances idle until it ends, with every
-    /// caller in it; so they share, as long as each part is twice the efficient size. There a row costs a quarter more than at the best one
-    /// at most, were a run's cost a part for the run and a part for each row.
+    /// Returns the next run's row limit. One run with the whole queue would leave the other instances idle, so the queue is split as long as
+    /// each part is at least twice the efficient size. Assuming a fixed cost plus a per-row cost, a row then costs at most 25% more than the
+    /// optimum.
     /// </summary>
-    /// <param name="waiting">Rows that wait.</param>
-    /// <param name="runs">Runs under way.</param>
-    /// <param name="rules">The version's.</param>
-    /// <param name="costs">The version's.</param>
-    /// <param name="leastTicks">A run that takes less is not worth another thread.</param>
+    /// <param name="waiting">The number of queued rows.</param>
+    /// <param name="runs">The number of runs in progress.</param>
+    /// <param name="leastTicks">The minimum run time that justifies another thread.</param>
     public static int MaxRowsOfNextRun(
         long waiting,
         int runs,

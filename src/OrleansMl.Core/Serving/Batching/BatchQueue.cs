@@ -1,22 +1,22 @@
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// The calls that wait at a version, by priority and then by arrival, and the decisions on them: when the next batch is closed and
-/// who is in it. Calls given up by their callers are dropped when their turn comes. Not thread-safe.
+/// Queues a version's calls by priority and arrival, and decides when each batch closes and what it contains. Cancelled calls are dropped when
+/// their turn comes. Not thread-safe.
 /// </summary>
 public sealed class BatchQueue<T>
     where T : class, IBatchItem
 {
-    // By level; the lists of levels that nobody used are not there.
+    // Indexed by priority level; null for unused levels.
     private Level?[] _levels = [];
 
-    /// <summary>Calls in it, those given up but not dropped yet included.</summary>
+    /// <summary>The number of queued calls, including cancelled ones not yet dropped.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Their rows.</summary>
+    /// <summary>The number of rows in the queued calls.</summary>
     public long Rows { get; private set; }
 
-    /// <summary>No call's deadline is before this; <see cref="long.MaxValue"/>: nobody has one.</summary>
+    /// <summary>A lower bound on all deadlines, or <see cref="long.MaxValue"/> if no call has one.</summary>
     public long NextDeadline { get; private set; } = long.MaxValue;
 
     /// <summary>Adds a call at the end of its level.</summary>
@@ -33,7 +33,7 @@ public sealed class BatchQueue<T>
         NextDeadline = Math.Min(NextDeadline, item.Deadline);
     }
 
-    /// <summary>How many calls, with how many rows, are taken before a new one of a level.</summary>
+    /// <summary>Counts the calls and rows ahead of a new call with the given priority.</summary>
     public (int Calls, long Rows) Ahead(int priority)
     {
         var calls = 0;
@@ -49,8 +49,8 @@ public sealed class BatchQueue<T>
     }
 
     /// <summary>
-    /// When the next batch is to be closed: now or before, at a time to come, or <see cref="long.MaxValue"/> when nobody waits. Without a delay
-    /// that is at once. <paramref name="closing"/> says why where waiting for others was what ended.
+    /// Returns when the next batch should close, which may be in the past, or <see cref="long.MaxValue"/> if the queue is empty. Without a
+    /// batching delay it closes immediately. <paramref name="closing"/> gives the reason if the wait for more calls is what ends.
     /// </summary>
     public long CloseAt(BatchRules rules, BatchCostTable costs, out BatchClosing? closing)
     {
@@ -87,11 +87,11 @@ public sealed class BatchQueue<T>
         return Math.Min(delayed, latest);
     }
 
-    /// <summary>Takes the next batch: the first call, and those of its group after it while they fit.</summary>
-    /// <param name="now">The clock's timestamp: who can't begin by then is late.</param>
-    /// <param name="maxRows">Rows at most; a first call that has more goes alone.</param>
-    /// <param name="batch">Gets the batch; empty when nobody is left.</param>
-    /// <param name="late">Gets the calls that came too late, taken from their callers.</param>
+    /// <summary>Dequeues the next batch: the first call, plus later calls of its group while they fit.</summary>
+    /// <param name="now">The clock timestamp against which deadlines are checked.</param>
+    /// <param name="maxRows">The row limit. A first call that exceeds it runs alone.</param>
+    /// <param name="batch">Receives the batch; empty if no calls remain.</param>
+    /// <param name="late">Receives the expired calls, already claimed from their callers.</param>
     public BatchClosing Take(long now, int maxRows, ICollection<T> batch, ICollection<T> late)
     {
         ArgumentNullException.ThrowIfNull(batch);
@@ -136,7 +136,7 @@ public sealed class BatchQueue<T>
         return others ? BatchClosing.Shape : BatchClosing.Idle;
     }
 
-    /// <summary>Takes those who came too late out.</summary>
+    /// <summary>Removes the calls whose deadlines have passed.</summary>
     public void Expire(long now, ICollection<T> late)
     {
         ArgumentNullException.ThrowIfNull(late);
@@ -162,7 +162,7 @@ public sealed class BatchQueue<T>
         NextDeadline = next;
     }
 
-    /// <summary>Takes everyone out.</summary>
+    /// <summary>Removes all calls.</summary>
     public void Clear(ICollection<T> taken)
     {
         ArgumentNullException.ThrowIfNull(taken);

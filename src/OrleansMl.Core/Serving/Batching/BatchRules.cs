@@ -2,14 +2,14 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>A policy as a version on a silo follows it: checked, in the clock's ticks, with what the version and the silo allow.</summary>
-/// <param name="MaxRows">Rows that are run together at most; 1: calls run one by one.</param>
-/// <param name="DelayTicks">How long the first call of a batch waits for others; 0: not.</param>
-/// <param name="QueueLimit">Calls that wait at most.</param>
-/// <param name="Levels">Levels of priority.</param>
-/// <param name="DefaultLevel">The level of calls that ask for none.</param>
-/// <param name="TimeoutTicks">Of calls that name none; 0: no limit.</param>
-/// <param name="Instances">Runs side by side.</param>
+/// <summary>A version's effective batching policy on a silo: validated, converted to clock ticks, and limited to what the version and silo support.</summary>
+/// <param name="MaxRows">The maximum rows per batch. 1 disables batching.</param>
+/// <param name="DelayTicks">How long a batch's first call waits for others; 0 for no wait.</param>
+/// <param name="QueueLimit">The maximum number of queued calls.</param>
+/// <param name="Levels">The number of priority levels.</param>
+/// <param name="DefaultLevel">The priority of calls that specify none.</param>
+/// <param name="TimeoutTicks">The timeout of calls that specify none; 0 for no limit.</param>
+/// <param name="Instances">The number of concurrent runs.</param>
 public sealed record BatchRules(
     int MaxRows,
     long DelayTicks,
@@ -20,11 +20,10 @@ public sealed record BatchRules(
     int Instances
 )
 {
-    /// <summary>The rules for a version.</summary>
-    /// <param name="policy">The model's.</param>
-    /// <param name="batches">Whether the version gives the same answers together as one by one, as a trial proved or the model's owner says.</param>
+    /// <summary>Derives a version's rules from its model's policy.</summary>
+    /// <param name="batches">Whether batching leaves the version's predictions unchanged, as verified by the safety check or declared by the owner.</param>
     /// <param name="threads">The silo's inference threads.</param>
-    /// <param name="frequency">The clock's ticks a second.</param>
+    /// <param name="frequency">Clock ticks per second.</param>
     public static BatchRules Of(BatchingPolicy policy, bool batches, int threads, long frequency)
     {
         ArgumentNullException.ThrowIfNull(policy);
@@ -40,13 +39,13 @@ public sealed record BatchRules(
         );
     }
 
-    /// <summary>The level that a call asks for: 0 is the default, and a lower one than there is counts as the lowest.</summary>
+    /// <summary>Resolves a requested priority. 0 selects the default, and levels beyond the lowest are clamped.</summary>
     public int LevelOf(int asked) => asked <= 0 ? DefaultLevel : Math.Min(asked, Levels);
 
-    /// <summary>When a call is too late to begin.</summary>
-    /// <param name="now">When it came.</param>
-    /// <param name="timeoutMicroseconds">What it asks for; 0: the default.</param>
-    /// <param name="frequency">The clock's ticks a second.</param>
+    /// <summary>Returns the deadline by which a call must start.</summary>
+    /// <param name="now">The arrival timestamp.</param>
+    /// <param name="timeoutMicroseconds">The requested timeout, or 0 for the default.</param>
+    /// <param name="frequency">Clock ticks per second.</param>
     public long DeadlineOf(long now, long timeoutMicroseconds, long frequency)
     {
         var ticks = timeoutMicroseconds > 0 ? Ticks(timeoutMicroseconds, frequency) : TimeoutTicks;

@@ -4,14 +4,14 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// Tries whether calls of a model may be run together: calls of several rows, sizes and magnitudes must get alone what they get beside others,
-/// in any order. A model for which that is not proved runs its calls one by one.
+/// Tests whether a model is safe to batch: calls of varying row counts, sizes and magnitudes must get the same outputs alone as in a batch, in
+/// any order. A model that does not pass runs unbatched.
 /// </summary>
 public sealed class BatchSafetyCheck
 {
     /// <summary>
-    /// Largest difference of a number, in parts of the largest that the model gives for inputs of that magnitude: additions may be done in another order
-    /// in a run of another size, nothing else may differ. Numbers of 16 bits may differ by one in their last place.
+    /// The allowed difference, relative to the model's largest output for inputs of that magnitude. It covers only summation order, which can
+    /// vary with batch size. 16-bit floats may differ by one ULP.
     /// </summary>
     public const double Tolerance = 1e-5;
 
@@ -20,7 +20,7 @@ public sealed class BatchSafetyCheck
     private static readonly TimeSpan Enough = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TooLong = TimeSpan.FromSeconds(60);
 
-    // Rows of the calls that are run together.
+    // Row counts of the calls in each test batch.
     private static readonly int[][] Patterns =
     [
         [1, 1],
@@ -33,7 +33,7 @@ public sealed class BatchSafetyCheck
         [6, 1, 9],
     ];
 
-    // Small beside large, each way round.
+    // Pairs small magnitudes with large ones, in both orders.
     private static readonly double[] Scales = [1, 100, 0.1, 4, 1_000];
 
     private readonly IInferenceSession _session;
@@ -51,12 +51,10 @@ public sealed class BatchSafetyCheck
         _seen = [.. session.Signature.Outputs.Select(_ => new HashSet<int>())];
     }
 
-    /// <summary>Tries.</summary>
-    /// <param name="session">The model.</param>
-    /// <param name="facts">What its file tells; null: nothing is known.</param>
-    /// <param name="sample">Inputs that its owner gave, from whose rows the calls are made; null: they are made up.</param>
-    /// <param name="time">Ends the trial of a slow model sooner; null: all of it is done.</param>
-    /// <returns>Why the version must not be batched; null: it may.</returns>
+    /// <param name="facts">The model file's metadata, or null if unknown.</param>
+    /// <param name="sample">The owner's sample inputs to build calls from, or null to use synthetic ones.</param>
+    /// <param name="time">The clock used to shorten the check for a slow model, or null to run it in full.</param>
+    /// <returns>The reason the version must not be batched, or null if batching is safe.</returns>
     public static string? Run(
         IInferenceSession session,
         ModelFileMetadata? facts = null,
@@ -164,7 +162,7 @@ public sealed class BatchSafetyCheck
     private static double Scale(ProbeSetting setting, int index) =>
         setting.Kind == ProbeKind.Digits ? 1 : Scales[index % Scales.Length];
 
-    // What the model gives for numbers of a magnitude: beside it a difference is large or small.
+    // The model's largest outputs at an input magnitude, which set the scale for differences.
     private double[] LargestOf(ProbeSetting setting, double scale)
     {
         if (_largest.TryGetValue((setting, scale), out var known))

@@ -3,10 +3,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>What a signature alone says of running calls together.</summary>
+/// <summary>Checks whether a signature permits batching.</summary>
 public static class BatchShapes
 {
-    /// <summary>Why calls can't be put together at all, whatever the owner says; null: they can.</summary>
+    /// <summary>Returns why batching is impossible even if the owner enables it, or null if it is possible.</summary>
     public static string? FindBatchingObstacle(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
@@ -47,7 +47,7 @@ public static class BatchShapes
                 continue;
             if (tensor.AnyRank)
                 return $"output '{tensor.Name}' has no shape in the model file";
-            // Trained here, every first dimension is the rows.
+            // In models trained here, the first dimension is always the batch.
             if (tensor.Dimensions is not null && ProbeShapes.NameOf(tensor, 0).Length == 0)
                 return $"the first dimension of '{tensor.Name}' is unnamed in the model file, so output rows cannot be matched to input rows";
         }

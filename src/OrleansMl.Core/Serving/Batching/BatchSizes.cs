@@ -2,16 +2,16 @@ using System.Numerics;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Sizes of runs in classes: each to 64 is its own, above that each power of two ends one. So that what is kept by size stays small whatever callers send.</summary>
+/// <summary>Buckets batch sizes: one bucket per size up to 64, then one per power of two. This bounds per-size state regardless of what callers send.</summary>
 public static class BatchSizes
 {
     private const int Exact = 64;
     private const int ExactBits = 6;
 
-    /// <summary>Number of classes.</summary>
+    /// <summary>The number of buckets.</summary>
     public const int Count = Exact + 31 - ExactBits;
 
-    /// <summary>The class of a run of so many rows, from 0.</summary>
+    /// <summary>Returns a row count's zero-based bucket.</summary>
     public static int ClassOf(long rows)
     {
         if (rows <= Exact)
@@ -20,7 +20,7 @@ public static class BatchSizes
         return Math.Min(Exact + bits - ExactBits - 1, Count - 1);
     }
 
-    /// <summary>The largest size of a class.</summary>
+    /// <summary>Returns the largest size in a bucket.</summary>
     public static int LargestOf(int sizeClass) =>
         sizeClass < Exact ? sizeClass + 1
         : sizeClass >= Count - 1 ? int.MaxValue

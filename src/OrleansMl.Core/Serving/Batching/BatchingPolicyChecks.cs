@@ -3,10 +3,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Says what is wrong with the section <c>batching</c>.</summary>
+/// <summary>Validates a policy's <c>batching</c> section.</summary>
 public static class BatchingPolicyChecks
 {
-    /// <summary>The problems, each with the key, what was expected and what came.</summary>
+    /// <summary>Returns the validation errors, each with the key and the expected and actual values.</summary>
     public static IEnumerable<string> Problems(BatchingPolicy? section)
     {
         foreach (var problem in DeclaredRanges.PolicyProblems(section, "batching"))

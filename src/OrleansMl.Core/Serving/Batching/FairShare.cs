@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// Who runs next when several want to: whoever has run for the shortest time so far. A run is charged with what it is expected to take when it begins
-/// and with what it took when it ends. Who comes back after a pause starts level with the others: time not used is not saved
-/// up. Not thread-safe.
+/// A fair scheduler that picks the participant with the least accumulated run time. A run is charged its estimated time at the start and
+/// corrected at the end. Idle participants accrue no credit and rejoin level with the others. Not thread-safe.
 /// </summary>
 public sealed class FairShare<T>
     where T : class
@@ -12,7 +11,7 @@ public sealed class FairShare<T>
     private long _floor;
     private long _turns;
 
-    /// <summary>Lets a seat wait for a turn; false when it does already.</summary>
+    /// <summary>Enqueues a seat. Returns false if it is already waiting.</summary>
     public bool Add(FairShareSeat<T> seat)
     {
         ArgumentNullException.ThrowIfNull(seat);
@@ -24,7 +23,7 @@ public sealed class FairShare<T>
         return _waiting.Add(seat);
     }
 
-    /// <summary>Takes the seat served least out; null when none waits.</summary>
+    /// <summary>Dequeues the least-served seat, or returns null if none is waiting.</summary>
     public FairShareSeat<T>? Next()
     {
         if (_waiting.Min is not { } seat)
@@ -35,11 +34,11 @@ public sealed class FairShare<T>
         return seat;
     }
 
-    /// <summary>Charges a seat; a negative time gives back.</summary>
+    /// <summary>Charges run time to a seat. A negative value refunds it.</summary>
     public void Charge(FairShareSeat<T> seat, long ticks)
     {
         ArgumentNullException.ThrowIfNull(seat);
-        // The order depends on it.
+        // Reinsert the seat, since its sort key changes.
         if (seat.IsWaiting)
             _waiting.Remove(seat);
         seat.Served = Math.Max(0, seat.Served + ticks);

@@ -1,11 +1,9 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>One who shares: a <see cref="FairShare{T}"/> keeps its account here.</summary>
-/// <param name="owner">Whose it is.</param>
+/// <summary>A participant's accounting state in a <see cref="FairShare{T}"/>.</summary>
 public sealed class FairShareSeat<T>(T owner)
     where T : class
 {
-    /// <summary>Whose it is.</summary>
     public T Owner { get; } = owner;
 
     internal static IComparer<FairShareSeat<T>> Order { get; } =

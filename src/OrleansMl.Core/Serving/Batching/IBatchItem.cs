@@ -1,23 +1,22 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>A call that waits. Times are timestamps of the one clock.</summary>
+/// <summary>A queued call. All times are timestamps of the same clock.</summary>
 public interface IBatchItem
 {
-    /// <summary>Its rows, at least 1.</summary>
+    /// <summary>The row count, at least 1.</summary>
     int Rows { get; }
 
-    /// <summary>What it can share a run with.</summary>
+    /// <summary>Determines which calls it can be batched with.</summary>
     BatchGroup Group { get; }
 
-    /// <summary>Its level, 1 the highest.</summary>
+    /// <summary>The priority level; 1 is the highest.</summary>
     int Priority { get; }
 
-    /// <summary>When it came.</summary>
     long ArrivedAt { get; }
 
-    /// <summary>When it is too late to begin it; <see cref="long.MaxValue"/>: never.</summary>
+    /// <summary>The deadline for starting the call, or <see cref="long.MaxValue"/> if it has none.</summary>
     long Deadline { get; }
 
-    /// <summary>Takes it from its caller, who can't give it up from then on; false when he did before.</summary>
+    /// <summary>Claims the call so that its caller can no longer cancel it. Returns false if it was already cancelled.</summary>
     bool TryTake();
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>What the requests of a <see cref="RequestBurst"/> ask for together.</summary>
+/// <summary>Work deferred and combined across the requests of a <see cref="RequestBurst"/>.</summary>
 public interface IBurstWork
 {
-    /// <summary>Does it, on the thread that read the requests. Failures are told to those who asked.</summary>
+    /// <summary>Runs the work on the thread that read the requests. Failures are reported to the callers.</summary>
     void Run();
 }

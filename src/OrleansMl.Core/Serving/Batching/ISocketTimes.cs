@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>When a connection's bytes come and go. A feature of requests that a <see cref="RequestThread"/> reads.</summary>
+/// <summary>A connection's receive and send times, exposed as a feature of requests that a <see cref="RequestThread"/> reads.</summary>
 public interface ISocketTimes
 {
-    /// <summary>How long ago the network brought what was read last; zero where that is not known.</summary>
+    /// <summary>The time since the most recently read bytes arrived from the network, or zero if unknown.</summary>
     TimeSpan SinceArrival { get; }
 
     /// <summary>
-    /// The clock's timestamp of when the last bytes were handed to the kernel, before that call: it may wake the peer, and be back only when
-    /// he gives the core free again.
+    /// The clock timestamp just before the last send. It is taken first because the system call may wake the peer and return only after the
+    /// peer yields the core.
     /// </summary>
     long SentAt { get; }
 
-    /// <summary>Does something as soon as what was written went to the kernel; at once where the peer doesn't take it.</summary>
+    /// <summary>Runs an action once the written bytes reach the kernel, or immediately if the peer is not accepting data.</summary>
     void AfterSending(Action<object?> action, object? state);
 }

@@ -14,7 +14,7 @@ internal sealed class ProbeCalls(
     private const int Seed = 20;
     private const int MostLengths = 2;
 
-    // Sequences of several steps show more than those of one; what windows and pictures need comes last.
+    // Multi-step sequences reveal more than single steps. The sizes that windows and images need come last.
     private static readonly int[] Lengths = [6, 1, 8, 3, 2, 16, 32, 64, 128, 224, 256, 512];
 
     private readonly IReadOnlyList<TensorSignature> _inputs =
@@ -25,8 +25,8 @@ internal sealed class ProbeCalls(
     private readonly ProbeValues _values = new(facts, Seed);
     private readonly Random _random = new(Seed);
 
-    /// <summary>The ways to make calls that the model takes.</summary>
-    /// <param name="takes">Whether it takes one.</param>
+    /// <summary>Finds the probe settings that the model accepts.</summary>
+    /// <param name="takes">Tests whether the model accepts a call.</param>
     public IReadOnlyList<ProbeSetting> Settings(Func<IReadOnlyList<InferenceTensor>, bool> takes)
     {
         var isOpen = _inputs.Any(input =>
@@ -43,7 +43,7 @@ internal sealed class ProbeCalls(
             if (settings.DistinctBy(setting => setting.Length).Count() == MostLengths)
                 break;
         }
-        // Zeros show the least: only where nothing else is taken.
+        // Zeros reveal the least, so use them only if nothing else is accepted.
         if (settings.Exists(setting => setting.Kind != ProbeKind.Zeros))
             settings.RemoveAll(setting => setting.Kind == ProbeKind.Zeros);
         if (sample is not null)
@@ -51,10 +51,8 @@ internal sealed class ProbeCalls(
         return settings;
     }
 
-    /// <summary>A call.</summary>
-    /// <param name="setting">How it is made.</param>
-    /// <param name="rows">Its rows.</param>
-    /// <param name="scale">How large its numbers are.</param>
+    /// <summary>Builds a probe call.</summary>
+    /// <param name="scale">The magnitude of the values.</param>
     public IReadOnlyList<InferenceTensor> Make(ProbeSetting setting, int rows, double scale) =>
         setting.IsSample
             ? FromSample(rows)
@@ -75,7 +73,7 @@ internal sealed class ProbeCalls(
     {
         var all = (int)sample![0].Shape[0];
         int[] chosen = [.. Enumerable.Range(0, rows).Select(_ => _random.Next(all))];
-        // One call a row, of which the chosen are put together again.
+        // Split the sample into single rows, then recombine the chosen ones.
         var single = TensorBatches.Split(sample, [.. Enumerable.Repeat(1, all)]);
         return TensorBatches.Gather(
             [.. chosen.Select(row => (IReadOnlyList<InferenceTensor>)single[row])],

@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>A way to make calls that a model takes.</summary>
-/// <param name="Kind">What the values look like.</param>
-/// <param name="Length">The length of open dimensions other than the rows'.</param>
+/// <summary>Settings for generating probe calls that a model accepts.</summary>
+/// <param name="Kind">The kind of values to generate.</param>
+/// <param name="Length">The length of dynamic dimensions other than the batch.</param>
 /// <param name="IsSample">Whether the rows are the owner's sample.</param>
 internal sealed record ProbeSetting(ProbeKind Kind, int Length, bool IsSample);

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// The requests that a thread that watches sockets found at one look. What each asks for may wait until all of them are read, to be done
-/// together by that thread. Of one thread at a time.
+/// The requests that a socket thread found in one poll. Their work can be deferred until all are read, then run together on that thread. Used
+/// by one thread at a time.
 /// </summary>
 public sealed class RequestBurst
 {
@@ -11,20 +11,20 @@ public sealed class RequestBurst
 
     private readonly List<IBurstWork> _work = [];
 
-    /// <summary>The one that this thread reads; null: none, so that nobody else is to be waited for.</summary>
+    /// <summary>The burst that this thread is reading, or null if there are no other requests to wait for.</summary>
     public static RequestBurst? Current => _current;
 
-    /// <summary>What is to be done at its end.</summary>
+    /// <summary>The work deferred to the end of the burst.</summary>
     public IReadOnlyList<IBurstWork> Work => _work;
 
-    /// <summary>Begins to read.</summary>
+    /// <summary>Makes this the calling thread's current burst.</summary>
     public void Begin() => _current = this;
 
-    /// <summary>Leaves work to its end.</summary>
+    /// <summary>Defers work to the end of the burst.</summary>
     public void Add(IBurstWork work) => _work.Add(work);
 
-    /// <summary>Ends it, and does what was left to its end. What comes of that is not waited for again.</summary>
-    /// <exception cref="InvalidOperationException">This thread did not begin it. The one that did would wait for ever.</exception>
+    /// <summary>Ends the burst and runs its deferred work. Any follow-up work is not deferred again.</summary>
+    /// <exception cref="InvalidOperationException">Another thread began the burst, and would wait forever.</exception>
     public void End()
     {
         if (_current != this)
@@ -34,7 +34,7 @@ public sealed class RequestBurst
         _current = null;
         try
         {
-            // None throws: who asked is told.
+            // Work items do not throw; they report failures to their callers.
             foreach (var work in _work)
                 work.Run();
         }

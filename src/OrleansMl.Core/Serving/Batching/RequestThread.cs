@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Serving.Batching;
 
 /// <summary>
-/// A thread that reads requests from their sockets. What another thread did for a request goes on here, so that its answer needs no third
-/// thread, which would first look for work for a while, as the pool's do, beside the models.
+/// A thread that reads requests from sockets. Request continuations are posted back to it, so a response needs no third thread; a pool thread
+/// would spin looking for work and compete with the models.
 /// </summary>
 public abstract class RequestThread
 {
-    // So many calls of one model in a row: others come too rarely to this thread to mind a longer wait.
+    // After this many consecutive calls for one model, other calls on this thread are rare enough to tolerate a longer wait.
     internal const int DevotedAfter = 64;
 
     [ThreadStatic]
@@ -15,15 +15,15 @@ public abstract class RequestThread
     private int _last;
     private int _inARow;
 
-    /// <summary>This thread, when it is one; else null.</summary>
+    /// <summary>The current request thread, or null on any other thread.</summary>
     public static RequestThread? Current => _current;
 
-    /// <summary>Does work there soon; on the thread pool, when the thread has ended. The work must be quick and not throw.</summary>
+    /// <summary>Queues work on this thread, or on the thread pool if it has exited. The work must be quick and must not throw.</summary>
     public abstract void Post(IThreadPoolWorkItem work);
 
-    /// <summary>Notes a call that this thread read.</summary>
-    /// <param name="model">A number of the model's own.</param>
-    /// <returns>Whether it has read this model's alone for a while, so that it may run them itself: nothing else waits for it.</returns>
+    /// <summary>Records a call that this thread read.</summary>
+    /// <param name="model">A number that identifies the model.</param>
+    /// <returns>Whether the thread has recently read only this model's calls, so that it can run them inline without delaying others.</returns>
     public bool IsDedicatedTo(int model)
     {
         _inARow = _last == model ? Math.Min(_inARow + 1, DevotedAfter) : 0;
@@ -31,6 +31,6 @@ public abstract class RequestThread
         return _inARow == DevotedAfter;
     }
 
-    /// <summary>Says that the calling thread is this one.</summary>
+    /// <summary>Binds this instance to the calling thread.</summary>
     protected void Enter() => _current = this;
 }

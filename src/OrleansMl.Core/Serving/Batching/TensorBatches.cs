@@ -4,13 +4,12 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Puts calls' tensors together along the first dimension, and gives each call its rows of the outputs.</summary>
+/// <summary>Concatenates calls' tensors along the first dimension and splits the outputs per call.</summary>
 public static class TensorBatches
 {
-    /// <summary>One set of inputs of several calls of one group, whose inputs are in the same order.</summary>
-    /// <param name="calls">Their inputs.</param>
-    /// <param name="rows">Of all of them.</param>
-    /// <param name="memory">Where the block is rented.</param>
+    /// <summary>Concatenates the inputs of one group's calls, which must list their inputs in the same order.</summary>
+    /// <param name="rows">The total row count.</param>
+    /// <param name="memory">Provides the rented buffer.</param>
     public static InferenceTensor[] Gather(
         IReadOnlyList<IReadOnlyList<InferenceTensor>> calls,
         long rows,
@@ -41,10 +40,9 @@ public static class TensorBatches
         return gathered;
     }
 
-    /// <summary>Each call's outputs: slices of the batch's memory, nothing copied.</summary>
-    /// <param name="outputs">The batch's.</param>
-    /// <param name="rows">Of each call, in the order in which they were gathered.</param>
-    /// <exception cref="InvalidDataException">An output does not have as many rows as the calls together.</exception>
+    /// <summary>Splits a batch's outputs into per-call slices without copying.</summary>
+    /// <param name="rows">Each call's row count, in gather order.</param>
+    /// <exception cref="InvalidDataException">An output's row count differs from the calls' total.</exception>
     public static InferenceTensor[][] Split(
         IReadOnlyList<InferenceTensor> outputs,
         IReadOnlyList<int> rows

@@ -5,14 +5,14 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>Compares what a model gave in two runs.</summary>
+/// <summary>Compares a model's outputs from two runs.</summary>
 public static class TensorCloseness
 {
-    // One in the last place of a number of 16 bits: 11 of FP16's count, 8 of BF16's.
+    // One ULP of a 16-bit float: FP16 has 11 significant bits and BF16 has 8.
     private const double HalfStep = 1.0 / 1_024;
     private const double BrainStep = 1.0 / 128;
 
-    /// <summary>Whether two tensors hold the same, up to a part of the largest number that is usual.</summary>
+    /// <summary>Checks whether two tensors are equal within a tolerance relative to the largest typical value.</summary>
     public static bool IsClose(InferenceTensor a, InferenceTensor b, double tolerance, double usual)
     {
         ArgumentNullException.ThrowIfNull(a);
@@ -38,11 +38,11 @@ public static class TensorCloseness
         return true;
     }
 
-    /// <summary>The largest finite number without its sign; 0 for what has no fractions.</summary>
+    /// <summary>Returns the largest finite magnitude, or 0 for a non-floating-point tensor.</summary>
     internal static double Largest(InferenceTensor tensor) =>
         Numbers(tensor) is { } numbers ? Largest(numbers) : 0;
 
-    /// <summary>A number for a tensor's first row, or its first text, by which answers are told apart.</summary>
+    /// <summary>Hashes a tensor's first row or first string, to distinguish outputs.</summary>
     internal static int DigestOfFirst(InferenceTensor tensor)
     {
         var data = tensor.Data.Span;

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Caching;
 
-/// <summary>A kept answer: a copy of the outputs in memory of their own, of which the cache is a holder until it lets the answer go.</summary>
+/// <summary>A copy of a prediction's outputs in its own memory, to which the cache holds a reference until eviction.</summary>
 internal sealed class CachedPrediction
 {
-    // The entry, its node and its place in the dictionary; a tensor's record, name and shape.
+    // Overheads: the entry with its node and dictionary slot; each tensor's record, name and shape.
     private const int EntryBytes = 320;
     private const int TensorBytes = 160;
     private const int Alignment = sizeof(ulong);
@@ -27,13 +27,13 @@ internal sealed class CachedPrediction
 
     public TensorMemory Memory { get; }
 
-    /// <summary>What it counts for.</summary>
+    /// <summary>The size charged against the cache's capacity.</summary>
     public long Bytes { get; }
 
-    /// <summary>The clock's timestamp from which it is too old.</summary>
+    /// <summary>The clock timestamp at which the entry expires.</summary>
     public long ExpiresAt { get; init; }
 
-    /// <summary>Whether it was asked for since it came.</summary>
+    /// <summary>Whether the entry has had a hit since insertion.</summary>
     public bool IsProtected { get; set; }
 
     public static CachedPrediction Copy(

@@ -3,8 +3,9 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Core.Serving.Caching;
 
 /// <summary>
-/// Kept answers, bounded by bytes: segmented least recently used. An answer that comes is on trial; the first hit makes it one of the protected,
-/// which hold four fifths of the room. Answers on trial go first, so that many calls that never repeat push out none that do. Not thread-safe.
+/// A segmented LRU cache of predictions, bounded by bytes. New entries are probationary; the first hit moves them to the protected segment,
+/// which holds four fifths of the capacity. Probationary entries are evicted first, so one-off calls do not displace repeated ones. Not
+/// thread-safe.
 /// </summary>
 internal sealed class PredictionCacheStore(long maxBytes)
 {
@@ -18,13 +19,13 @@ internal sealed class PredictionCacheStore(long maxBytes)
 
     public int Count => _answers.Count;
 
-    /// <summary>Answers that went for want of room.</summary>
+    /// <summary>The number of entries evicted for capacity.</summary>
     public long Evictions { get; private set; }
 
-    /// <summary>Answers that went because they were too old.</summary>
+    /// <summary>The number of entries removed on expiry.</summary>
     public long Expirations { get; private set; }
 
-    /// <summary>The answer, held once more for who takes it; null: there is none, or none any more.</summary>
+    /// <summary>Returns the entry with a reference added for the caller, or null if it is absent or expired.</summary>
     public CachedPrediction? Take(RequestDigest key, long now)
     {
         if (!_answers.TryGetValue(key, out var node))
@@ -40,7 +41,7 @@ internal sealed class PredictionCacheStore(long maxBytes)
         return node.Value;
     }
 
-    /// <summary>Keeps an answer in place of one with the same key; false when it is larger than all the room.</summary>
+    /// <summary>Adds or replaces an entry. Returns false if it exceeds the total capacity.</summary>
     public bool TryAdd(CachedPrediction answer)
     {
         if (answer.Bytes > maxBytes)
@@ -57,14 +58,13 @@ internal sealed class PredictionCacheStore(long maxBytes)
         return true;
     }
 
-    /// <summary>Lets a version's answers go.</summary>
+    /// <summary>Removes a version's entries.</summary>
     public void Drop(ModelVersionId version)
     {
         foreach (var node in _answers.Values.Where(node => node.Value.Version == version).ToList())
             Remove(node);
     }
 
-    /// <summary>Lets all go.</summary>
     public void Clear()
     {
         foreach (var node in _answers.Values.ToList())

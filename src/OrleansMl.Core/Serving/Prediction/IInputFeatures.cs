@@ -11,7 +11,6 @@ public interface IInputFeatures
     /// <summary>Returns what callers may send: the inputs, the keys of the views, and the optional time column.</summary>
     /// <param name="version">The version.</param>
     /// <param name="withTime">Whether the time column is included.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     ValueTask<ModelSignature> OfCallersAsync(
         ModelVersionId version,
         bool withTime,
@@ -30,7 +29,6 @@ public interface IInputFeatures
     /// <param name="version">The version.</param>
     /// <param name="request">The request.</param>
     /// <param name="isJoined">Whether the rows come from <see cref="OfRowsAsync"/>, so that their missing values must stay missing.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The request with every input, the snapshot that features were read from, how they were joined, and the cells that were imputed; each null if there is none.</returns>
     /// <exception cref="Contracts.InvalidInputException">A key is missing.</exception>
     /// <exception cref="Contracts.UnavailableException">A view cannot be read now.</exception>

@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Training.Configuration;
 public static class TrainingConfigParser
 {
     /// <summary>Reads a configuration.</summary>
-    /// <exception cref="InvalidInputException">Something is wrong; the message lists every error with line, column and key, a line each.</exception>
+    /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static TrainingConfig Parse(string yaml, TrainingConfigLimits? limits = null) =>
         TryParse(yaml, out var config, out var errors, limits)
             ? config

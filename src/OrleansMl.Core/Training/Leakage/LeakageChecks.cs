@@ -16,7 +16,6 @@ public static class LeakageChecks
     /// <param name="job">The training's input.</param>
     /// <param name="plan">The training's plan.</param>
     /// <param name="evaluations">The model's scores.</param>
-    /// <param name="cancellationToken">Stops the checks.</param>
     /// <param name="pulse">Called between batches and between columns.</param>
     public static IReadOnlyList<TrainingWarning> Run(
         IDatasetReader reader,

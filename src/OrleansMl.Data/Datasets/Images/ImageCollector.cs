@@ -12,7 +12,6 @@ namespace OrleansMl.Data.Datasets.Images;
 /// <param name="stored">The hashes that need not be stored again; new ones are added.</param>
 /// <param name="limits">The limits.</param>
 /// <param name="handOver">Receives each finished pack.</param>
-/// <param name="cancellationToken">Checked for every image.</param>
 internal sealed class ImageCollector(
     string directory,
     HashSet<string> stored,

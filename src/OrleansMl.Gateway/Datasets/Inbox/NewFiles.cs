@@ -18,7 +18,6 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
     /// <param name="paths">All files of the inbox.</param>
     /// <param name="dataset">The dataset; null if it does not exist yet.</param>
     /// <param name="appends">Whether rows are appended. Otherwise a changed file replaces them, and is imported whole.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     public async Task<(List<InboxFile> Files, List<string> Notes)> FindAsync(
         IEnumerable<string> paths,
         DatasetSnapshot? dataset,

@@ -24,7 +24,7 @@ internal static class InferenceResponseWriter
     );
     private static readonly JsonEncodedText DataKey = JsonEncodedText.Encode("data");
 
-    // Writing is of one piece on one thread, and a writer keeps nothing of what it wrote before.
+    // Safe to reuse: writing is synchronous on one thread, and the writer retains no earlier output.
     [ThreadStatic]
     private static Utf8JsonWriter? _writer;
 

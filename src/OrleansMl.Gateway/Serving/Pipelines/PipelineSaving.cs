@@ -20,7 +20,6 @@ internal sealed class PipelineSaving(
 {
     /// <param name="text">The pipeline's definition.</param>
     /// <param name="require">Throws if a model that a step names may not be read.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<PipelinePlan> PlanAsync(
         string text,
         Action<ResourceUse> require,

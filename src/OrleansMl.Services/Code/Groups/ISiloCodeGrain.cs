@@ -16,7 +16,6 @@ internal interface ISiloCodeGrain : IGrainWithStringKey
 
     /// <summary>Starts this silo's workers of an attempt whose rank 0 runs elsewhere.</summary>
     /// <param name="launch">A <see cref="CodeLaunch"/> as JSON.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     [Alias("StartWorkers")]
     Task StartWorkersAsync(string launch, CancellationToken cancellationToken);
 

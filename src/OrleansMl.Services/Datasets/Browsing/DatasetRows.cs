@@ -31,7 +31,6 @@ public sealed class DatasetRows(
     /// <param name="from">The position of the first row to search.</param>
     /// <param name="offset">The number of matches before the page.</param>
     /// <param name="limit">The page's size.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     /// <exception cref="Contracts.InvalidInputException">The SQL condition is invalid, or fails for a row.</exception>
     public async Task<RowMatches> FindAsync(
         DatasetManifest version,

@@ -22,7 +22,6 @@ public static class RoundCombiner
     /// <param name="rule">Combines the updates one by one; null: their weighted mean.</param>
     /// <param name="noise">Added to the sums; null: none.</param>
     /// <param name="workers">Run the loops.</param>
-    /// <param name="cancellationToken">Ends it between two windows.</param>
     /// <exception cref="ArgumentException">Sums, updates and strategy don't fit each other.</exception>
     /// <exception cref="InvalidDataException">A file isn't what the layout says, or the step gave a weight that is no finite number; the message says which.</exception>
     public static CombinedWeights Combine(

@@ -22,7 +22,6 @@ internal sealed class RoundEvaluation(
     /// <summary>Refuses a job whose weights can't be scored, before its first round.</summary>
     /// <param name="start">The job's start.</param>
     /// <param name="central">Dataset and split; the dataset is given.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="InvalidInputException">It is so; the message says why.</exception>
     public Task CheckAsync(
         ModelVersionSnapshot start,
@@ -34,7 +33,6 @@ internal sealed class RoundEvaluation(
     /// <param name="start">The job's start, whose configuration says what the outputs are.</param>
     /// <param name="model">The path of the model file with the weights.</param>
     /// <param name="central">Dataset and split; the dataset is given.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="InvalidInputException">The dataset isn't there, or can't judge this model.</exception>
     public async Task<Evaluation> ScoreAsync(
         ModelVersionSnapshot start,

@@ -23,7 +23,6 @@ internal sealed class RoundModels(
     /// <param name="form">Of the round.</param>
     /// <param name="weights">The path of the next weights.</param>
     /// <param name="folder">For the files.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<CombinedRound> AddAsync(
         CombinedRound result,
         CombineRound ask,

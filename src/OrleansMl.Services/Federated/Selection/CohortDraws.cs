@@ -15,7 +15,6 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     /// <param name="job">The job's ask.</param>
     /// <param name="seed">Of the draw.</param>
     /// <param name="resting">Devices that sit out.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<Cohort> DrawAsync(
         FederatedSpec job,
         long seed,

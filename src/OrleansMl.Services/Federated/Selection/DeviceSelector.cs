@@ -142,7 +142,6 @@ public sealed class DeviceSelector : IOfferSink
     /// <summary>Checks in like <see cref="CheckIn"/>, but waits for a task if none is available, unless too many devices are already waiting.</summary>
     /// <param name="request">The device's check-in request.</param>
     /// <param name="timeout">The maximum time to wait.</param>
-    /// <param name="cancellationToken">Cancelled when the device disconnects.</param>
     public ValueTask<SelectionResult> WaitAsync(
         DeviceRequest request,
         TimeSpan timeout,

@@ -35,7 +35,6 @@ public sealed class FederatedSubmission(
     /// <param name="text">The definition, YAML or JSON.</param>
     /// <param name="require">Throws where the caller may not touch a model.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="name">The name that it must have; null: any.</param>
     public async Task<FederatedJobSnapshot> SubmitAsync(
         string text,
@@ -69,7 +68,6 @@ public sealed class FederatedSubmission(
     /// <param name="known">The job that it is to change; null: none.</param>
     /// <param name="require">Throws where the caller may not touch a model.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     public Task<FederatedSpec> PlanAsync(
         string text,
         FederatedSpec? known,

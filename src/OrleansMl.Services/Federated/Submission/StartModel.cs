@@ -47,7 +47,6 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
     /// <param name="version">The version.</param>
     /// <param name="weights">Its weights' file.</param>
     /// <param name="layout">What is going to be replaced.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="InvalidDataException">A constant is missing, has another shape, or holds something else.</exception>
     public async Task CheckAsync(
         ModelVersionSnapshot version,
@@ -80,7 +79,6 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
     /// <param name="weights">The file with the weights.</param>
     /// <param name="layout">What is replaced.</param>
     /// <param name="to">The file to write.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The path of the weights file to register with the model file.</returns>
     /// <exception cref="InvalidInputException">The engine refuses the file.</exception>
     public async Task<string> WriteAsync(

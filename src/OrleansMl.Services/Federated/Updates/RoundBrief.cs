@@ -18,7 +18,7 @@ internal sealed record RoundBrief
     [Id(1)]
     public required FederatedSpec Spec { get; init; }
 
-    /// <summary>The oldest round whose base an update may have: the round itself but for buffered rounds.</summary>
+    /// <summary>The oldest base round that an update may use. Equals the current round except for buffered rounds.</summary>
     [Id(2)]
     public required int Oldest { get; init; }
 

@@ -31,7 +31,6 @@ internal sealed class UpdateValidation(
     /// <summary>By what an update multiplies the loss; not a number when nothing can be said.</summary>
     /// <param name="form">The round in which it would count.</param>
     /// <param name="update">The update, all finite.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="InvalidDataException">With the update a weight is no finite number.</exception>
     public async Task<double> FindLossRatioAsync(
         RoundForm form,

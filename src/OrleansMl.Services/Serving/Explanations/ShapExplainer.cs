@@ -41,7 +41,6 @@ public sealed class ShapExplainer(
     /// <param name="rows">The inputs of the rows to explain, followed by those of the background.</param>
     /// <param name="count">The number of rows to explain.</param>
     /// <param name="request">The options.</param>
-    /// <param name="cancellationToken">Stops the computation.</param>
     /// <exception cref="InvalidInputException">An option is invalid, or the request would cost too much.</exception>
     /// <exception cref="OverloadedException">Too many such requests are waiting.</exception>
     public async Task<ShapResponse> ExplainAsync(

@@ -25,7 +25,6 @@ internal interface ISharedTraining : IGrainWithStringKey
     /// <summary>Leader: the others' changes, once all have sent theirs; null: some are still at work. Waits some seconds.</summary>
     /// <param name="round">The round.</param>
     /// <param name="isLate">Whether its time is over: whoever has sent nothing is waited for no more, until he asks for a round again.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     [Alias("Collect")]
     Task<IReadOnlyList<SharedChange>?> CollectAsync(
         int round,

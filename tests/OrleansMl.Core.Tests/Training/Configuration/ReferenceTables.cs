@@ -4,10 +4,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
-/// <summary>The keys of a document as Markdown tables, read off the same declarations as the reader.</summary>
+/// <summary>Generates Markdown tables of a document's keys from the same declarations that the parser uses.</summary>
 internal static class ReferenceTables
 {
-    /// <summary>A table a mapping, in the document's order.</summary>
+    /// <summary>Writes one table per mapping, in document order.</summary>
     public static string Of(Type document)
     {
         var text = new StringBuilder();

@@ -3,15 +3,15 @@ using OrleansMl.Updates.Codecs;
 namespace OrleansMl.Core.Federated.Rounds.Clusters;
 
 /// <summary>
-/// Which of a job's models an update changes, and the mean over those devices alone (Ghosh et al. 2020, "An Efficient Framework for
-/// Clustered Federated Learning", Algorithm 1 with model averaging).
+/// Determines which of a job's models an update changes, and averages each model over its own devices (Ghosh et al. 2020, "An Efficient
+/// Framework for Clustered Federated Learning", Algorithm 1 with model averaging).
 /// </summary>
 public static class ClusterShares
 {
-    /// <summary>The model that an update changes; null: it changes none.</summary>
-    /// <param name="update">Finite, with the tensors of all models.</param>
-    /// <param name="clusters">Models.</param>
-    /// <exception cref="InvalidDataException">It changes more than one: a device has a say in the one that it chose alone.</exception>
+    /// <summary>Returns the model that an update changes, or null if it changes none.</summary>
+    /// <param name="update">A finite update with the tensors of all models.</param>
+    /// <param name="clusters">The number of models.</param>
+    /// <exception cref="InvalidDataException">The update changes several models; a device may affect only the one it chose.</exception>
     public static int? FindChosen(UpdateFile update, int clusters)
     {
         ArgumentNullException.ThrowIfNull(update);
@@ -26,11 +26,10 @@ public static class ClusterShares
         return chosen;
     }
 
-    /// <summary>Turns a window of the mean over all devices of a round into the mean over those that chose each model. A model that nobody chose stays.</summary>
-    /// <param name="delta">The window.</param>
-    /// <param name="offset">Its first element in the tensors of all models.</param>
-    /// <param name="elements">Of all models.</param>
-    /// <param name="shares">Of the round's weight, by model.</param>
+    /// <summary>Rescales a window of the mean over all devices to the mean over the devices that chose each model. A model that no device chose is unchanged.</summary>
+    /// <param name="offset">The window's offset within the tensors of all models.</param>
+    /// <param name="elements">The total element count of all models.</param>
+    /// <param name="shares">Each model's fraction of the round's total weight.</param>
     internal static void Divide(
         Span<double> delta,
         long offset,

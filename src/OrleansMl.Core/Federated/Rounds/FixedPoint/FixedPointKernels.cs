@@ -5,24 +5,21 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 /// <summary>
-/// <c>sum += round(value · factor)</c> in 64-bit integers. Each step is one IEEE operation a value – widen, multiply, add – so
-/// that vectors of any width and plain code give the same bits. Multiplication and addition are never fused.
+/// Computes <c>sum += round(value · factor)</c> in 64-bit integers. Each step (widen, multiply, add) is one IEEE operation per value, so scalar
+/// code and vectors of any width are bit-identical. Multiplication and addition are never fused.
 /// </summary>
 internal static class FixedPointKernels
 {
     /// <summary>
-    /// 1.5 · 2⁵²: a number below 2⁵¹ in magnitude, added to it, loses its fraction by the processor's own rounding (half to even),
-    /// and the sum's bits are then the whole number beside this one's bits. No processor before AVX-512 converts doubles to 64-bit
-    /// integers in vectors.
+    /// 1.5 · 2⁵². Adding a value below 2⁵¹ in magnitude makes the CPU round it half to even; the sum's bits minus this constant's bits are then
+    /// the integer. CPUs before AVX-512 cannot convert vectors of doubles to 64-bit integers.
     /// </summary>
     private const double Magic = 6_755_399_441_055_744;
 
-    /// <summary>Its bits.</summary>
     private const long MagicBits = 0x4338_0000_0000_0000;
 
     /// <summary>Adds one update.</summary>
-    /// <param name="sums">The sums.</param>
-    /// <param name="values">As many.</param>
+    /// <param name="values">One value per sum.</param>
     /// <param name="factor">Coefficient · 2^bits.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Add(Span<long> sums, ReadOnlySpan<float> values, double factor)
@@ -47,7 +44,7 @@ internal static class FixedPointKernels
         AddPlainly(sums[i..], values[i..], factor);
     }
 
-    /// <summary>Adds four updates: the sums are loaded and stored once for all, which is most of the work of adding one.</summary>
+    /// <summary>Adds four updates with one load and store of the sums, which dominate the cost of adding one.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Add(
         Span<long> sums,
@@ -85,7 +82,7 @@ internal static class FixedPointKernels
         AddPlainly(sums[i..], values3[i..], factors[3]);
     }
 
-    /// <summary>What all others have to equal.</summary>
+    /// <summary>The scalar reference that the other kernels must match.</summary>
     public static void AddPlainly(Span<long> sums, ReadOnlySpan<float> values, double factor)
     {
         for (var i = 0; i < sums.Length; i++)
@@ -94,7 +91,7 @@ internal static class FixedPointKernels
             );
     }
 
-    /// <summary>Four values in units, plus the bits of <see cref="Magic"/>.</summary>
+    /// <summary>Converts four values to fixed point, biased by the bits of <see cref="Magic"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<long> Units(ref float value, Vector256<double> factors) =>
         (

@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 /// <summary>
-/// The unit of a round's sums, <c>2^−bits</c>: as small as the range of a 64-bit sum and the exact range of the conversion
-/// allow. It is chosen when a round opens, from what its updates may hold at most.
+/// Chooses the unit of a round's sums, <c>2^−bits</c>: the smallest that the 64-bit range and exact conversion allow. It is fixed when the
+/// round opens, from the bounds on its updates.
 /// </summary>
 public static class FixedPointScale
 {
-    /// <summary>The most that a weight may change by in an update, where nothing else is asked for. Networks that learn stay far below; one that passes it has diverged.</summary>
+    /// <summary>The default bound on a weight's change in one update. Healthy training stays far below it; exceeding it indicates divergence.</summary>
     public const double UsualValue = 1_024;
 
     /// <summary>With a coarser unit than 2⁻²⁰ small changes would vanish.</summary>
@@ -15,10 +15,10 @@ public static class FixedPointScale
     private const int ContributionBits = 50;
     private const int SumBits = 62;
 
-    /// <summary>The unit's exponent for a round.</summary>
+    /// <summary>Computes the number of fractional bits for a round.</summary>
     /// <param name="maxCoefficient">The largest coefficient of an update; over 0, finite.</param>
     /// <param name="maxValue">The largest magnitude in an update; over 0, finite.</param>
-    /// <param name="updates">The most updates that are summed, at least 1.</param>
+    /// <param name="updates">The maximum number of updates summed, at least 1.</param>
     /// <returns>At least <see cref="LeastBits"/>.</returns>
     /// <exception cref="ArgumentException">The unit would be coarser than 2⁻²⁰.</exception>
     public static int Bits(double maxCoefficient, double maxValue, int updates)
@@ -41,15 +41,14 @@ public static class FixedPointScale
                 $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Updates have aggregation weights of up to {maxCoefficient} and values of up to {maxValue}. Reduce the number of updates (currently {updates}) or the maximum number of examples per update.",
                 nameof(maxCoefficient)
             );
-        // Finer than this nothing is gained, and 2^bits stays a usual number.
+        // A finer scale gains nothing, and the cap keeps 2^bits finite.
         return Math.Min(bits, 1_000);
     }
 
-    /// <summary>Whether an update can be summed: one that can't would wrap the sum, and has to be refused before it counts.</summary>
-    /// <param name="largest">The largest magnitude in it.</param>
-    /// <param name="coefficient">Its coefficient.</param>
-    /// <param name="bits">The round's.</param>
-    /// <param name="updates">The most updates of the round.</param>
+    /// <summary>Checks whether an update can be summed without overflow. One that cannot must be rejected before it counts.</summary>
+    /// <param name="largest">The largest magnitude in the update.</param>
+    /// <param name="bits">The round's scale.</param>
+    /// <param name="updates">The round's maximum number of updates.</param>
     public static bool Fits(float largest, double coefficient, int bits, int updates) =>
         Math.Abs(largest * coefficient) * Unit(bits)
         <= Math.Min(
@@ -60,7 +59,7 @@ public static class FixedPointScale
     /// <summary><c>2^bits</c>, exactly.</summary>
     internal static double Unit(int bits) => Math.ScaleB(1, bits);
 
-    /// <summary>The logarithm to base 2, rounded up, without a logarithm's rounding.</summary>
+    /// <summary>Computes ceil(log2(value)) exactly.</summary>
     private static int LogCeiling(double value)
     {
         var exponent = Math.ILogB(value);

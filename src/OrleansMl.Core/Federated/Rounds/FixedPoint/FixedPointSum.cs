@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 /// <summary>
-/// A sum of updates in 64-bit integers, which wrap: the same updates give the same bits in any order, over any tree of sums and
-/// after any replay. Several threads may add to different windows (<see cref="RoundWindow"/>) at once, never to one.
+/// Sums updates in wrapping 64-bit integers, so the result is bit-identical for any order, reduction tree or replay. Threads may add to
+/// different windows (<see cref="RoundWindow"/>) concurrently, but never to the same one.
 /// </summary>
 public sealed class FixedPointSum : IDisposable
 {
     /// <summary>
-    /// Elements that are added up at once. Their sums, 128 KiB, stay in a core's second cache, and each update is read in runs that
-    /// are long enough for the processor to fetch ahead: 1,024 took 1.5 times as long, 65,536 as well.
+    /// Elements per tile. Their sums (128 KiB) stay in the L2 cache, and reads are long enough for hardware prefetching. Tiles of 1,024 and
+    /// 65,536 both took 1.5 times as long.
     /// </summary>
     private const int Tile = 16_384;
 
@@ -16,11 +16,10 @@ public sealed class FixedPointSum : IDisposable
 
     private readonly SumMemory _memory;
 
-    /// <summary>Which windows were touched: memory is cleared as it is first used, by the thread that uses it, and not a pass earlier.</summary>
+    /// <summary>Tracks initialized windows. Each is cleared on first use by the thread that uses it, which saves a separate pass.</summary>
     private readonly bool[] _begun;
 
-    /// <summary>A sum of nothing.</summary>
-    /// <param name="elements">Of each update, at least 0; eight bytes of memory are taken for each.</param>
+    /// <param name="elements">Elements per update, at least 0. Each takes eight bytes.</param>
     public FixedPointSum(long elements)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(elements);
@@ -29,13 +28,12 @@ public sealed class FixedPointSum : IDisposable
         _memory = SumMemory.Take(elements);
     }
 
-    /// <summary>Of each update.</summary>
+    /// <summary>Elements per update.</summary>
     public long Elements { get; }
 
     /// <summary>Adds <c>round(value · coefficient · 2^bits)</c>, half to even.</summary>
-    /// <param name="offset">The first value's element.</param>
-    /// <param name="values">Such that <see cref="FixedPointScale.Fits"/>.</param>
-    /// <param name="coefficient">The update's.</param>
+    /// <param name="offset">The element index of the first value.</param>
+    /// <param name="values">Values that satisfy <see cref="FixedPointScale.Fits"/>.</param>
     /// <param name="bits">The round's scale; the same for every update of a sum.</param>
     public void Add(long offset, ReadOnlySpan<float> values, double coefficient, int bits)
     {
@@ -50,8 +48,8 @@ public sealed class FixedPointSum : IDisposable
         }
     }
 
-    /// <summary>Adds a window of several updates, a tile of all of them at a time: the sums stay in the cache.</summary>
-    /// <param name="offset">The first value's element in the model.</param>
+    /// <summary>Adds a window of several updates tile by tile, so that the sums stay in cache.</summary>
+    /// <param name="offset">The first value's element index in the model.</param>
     /// <param name="slices">All of the same length.</param>
     /// <param name="bits">The round's scale.</param>
     public void AddMany(long offset, ReadOnlySpan<UpdateSlice> slices, int bits)
@@ -72,7 +70,6 @@ public sealed class FixedPointSum : IDisposable
     /// <summary>Adds several whole updates, window by window.</summary>
     /// <param name="updates">Each with <see cref="Elements"/> values.</param>
     /// <param name="bits">The round's scale.</param>
-    /// <param name="workers">Run the loop.</param>
     public void AddMany(ReadOnlyMemory<UpdateSlice> updates, int bits, IWorkers workers)
     {
         ArgumentNullException.ThrowIfNull(workers);
@@ -93,8 +90,7 @@ public sealed class FixedPointSum : IDisposable
     }
 
     /// <summary>Adds sums of the same scale, wrapping.</summary>
-    /// <param name="offset">The first one's element.</param>
-    /// <param name="sums">Of some updates.</param>
+    /// <param name="offset">The element index of the first sum.</param>
     public void Add(long offset, ReadOnlySpan<long> sums)
     {
         Check(offset, sums.Length);
@@ -109,8 +105,8 @@ public sealed class FixedPointSum : IDisposable
     }
 
     /// <summary>Copies sums out.</summary>
-    /// <param name="offset">The first one's element.</param>
-    /// <param name="into">Filled whole.</param>
+    /// <param name="offset">The element index of the first sum.</param>
+    /// <param name="into">The destination, which is filled completely.</param>
     public void Read(long offset, Span<long> into)
     {
         Check(offset, into.Length);
@@ -123,7 +119,7 @@ public sealed class FixedPointSum : IDisposable
         }
     }
 
-    /// <summary>The sums of a window, in place: not to be used after <see cref="Dispose"/>.</summary>
+    /// <summary>Returns a window's sums without copying. The span is invalid after <see cref="Dispose"/>.</summary>
     /// <param name="window">From 0 to below <see cref="RoundWindow.Count"/>.</param>
     public ReadOnlySpan<long> Window(long window)
     {
@@ -132,7 +128,7 @@ public sealed class FixedPointSum : IDisposable
         return Part(offset, count);
     }
 
-    /// <summary>Gives the memory back. Nothing may use the sum any more.</summary>
+    /// <summary>Frees the memory. The sum must no longer be in use.</summary>
     public void Dispose() => _memory.Dispose();
 
     private void AddTiles(
@@ -174,7 +170,7 @@ public sealed class FixedPointSum : IDisposable
         }
     }
 
-    /// <summary>The sums from an element on, at most to the end of its window.</summary>
+    /// <summary>Returns the sums from an offset, up to the end of its window at most.</summary>
     private Span<long> Part(long offset, int most)
     {
         var window = offset / RoundWindow.Elements;

@@ -6,20 +6,16 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
-/// <summary>
-/// Numbers outside the collected heap: two models' worth of memory a sum, which has to go back when the round ends and not when
-/// a collection of large objects comes by.
-/// </summary>
+/// <summary>Unmanaged memory for a sum. A sum is twice the model's size and must be freed when the round ends, not at the next large object heap collection.</summary>
 internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
 {
     public SumMemory()
         : base(ownsHandle: true) { }
 
-    /// <summary>From here on larger pages are worth asking for.</summary>
+    /// <summary>The size from which huge pages are worth requesting.</summary>
     private const long LargeBytes = 4 << 20;
 
-    /// <summary>Takes memory; its content is what was there.</summary>
-    /// <exception cref="OutOfMemoryException">There is not enough.</exception>
+    /// <summary>Allocates uninitialized memory.</summary>
     public static SumMemory Take(long elements)
     {
         var bytes = checked(Math.Max(1, elements) * sizeof(long));
@@ -30,7 +26,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
         return memory;
     }
 
-    /// <summary>A piece of it, for as long as the caller keeps this from being released.</summary>
+    /// <summary>Returns a slice that is valid only while the caller keeps this handle alive.</summary>
     public Span<long> Slice(long offset, int count) =>
         MemoryMarshal.CreateSpan(
             ref Unsafe.AddByteOffset(
@@ -47,8 +43,8 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
     }
 
     /// <summary>
-    /// The first touch of each page costs about as much as summing a few updates into it; with pages of 2 MiB there are 512 times
-    /// fewer. Advice: where the system doesn't take it, all works as before.
+    /// Requests 2 MiB pages, which cut page faults 512-fold; each fault costs about as much as summing a few updates into the page. The OS may
+    /// ignore this advice harmlessly.
     /// </summary>
     [SupportedOSPlatform("linux")]
     private static void AskForLargePages(nint address, long bytes)

@@ -5,9 +5,9 @@ using OrleansMl.Updates.Codecs;
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 /// <summary>
-/// Measures an update in one pass. The squares go into eight sums by their place, which are then added in a fixed order, for each
-/// window (<see cref="RoundWindow"/>) alone: vectors of any width, plain code, memory and file give the same bits. A square of a
-/// 32-bit float is exact in 64 bits, so that it doesn't matter whether it is fused with its addition.
+/// Computes an update's statistics in one pass. Per window (<see cref="RoundWindow"/>), squares accumulate in eight lanes by index and are
+/// reduced in a fixed order, so results are bit-identical for scalar code and any vector width, from memory or file. A 32-bit float's square is
+/// exact in 64 bits, so fused multiply-add makes no difference.
 /// </summary>
 public static class UpdateStatistics
 {
@@ -29,9 +29,9 @@ public static class UpdateStatistics
         return figures;
     }
 
-    /// <summary>Measures a set of an update, window by window.</summary>
-    /// <param name="file">Checked as to its shapes.</param>
-    /// <param name="set">0: the changes of the weights. 1: those of SCAFFOLD's control.</param>
+    /// <summary>Measures one tensor set of an update, window by window.</summary>
+    /// <param name="file">An update whose shapes are already validated.</param>
+    /// <param name="set">0 for the weight deltas, 1 for SCAFFOLD's control variate deltas.</param>
     public static VectorStatistics Of(UpdateFile file, int set)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -49,7 +49,7 @@ public static class UpdateStatistics
         return figures;
     }
 
-    /// <summary>What <see cref="OfWindow"/> has to equal.</summary>
+    /// <summary>The scalar reference that <see cref="OfWindow"/> must match.</summary>
     internal static VectorStatistics OfWindowPlainly(ReadOnlySpan<float> values)
     {
         Span<double> sums = stackalloc double[Lanes];

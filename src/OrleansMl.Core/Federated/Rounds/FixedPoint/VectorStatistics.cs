@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
-/// <summary>What an update is judged by before it counts.</summary>
-/// <param name="Finite">Whether no value is infinite or not a number. The other two mean nothing where one is.</param>
+/// <summary>The statistics used to validate an update before it is accepted.</summary>
+/// <param name="Finite">Whether all values are finite. If not, the other members are meaningless.</param>
 /// <param name="Largest">The largest magnitude.</param>
-/// <param name="SquaredNorm">The sum of the squares; the same bits on every machine.</param>
+/// <param name="SquaredNorm">The sum of squares, bit-identical on every machine.</param>
 public readonly record struct VectorStatistics(bool Finite, float Largest, double SquaredNorm)
 {
     /// <summary>The Euclidean length.</summary>

@@ -3,19 +3,18 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// Krum, then a trimmed mean (El Mhamdi et al. 2018, arXiv 1802.07927, section 4): θ = n − 2f updates are chosen one after the
-/// other by Krum among those left, and each coordinate is the mean of its θ − 2f values nearest to their median. So an update that
-/// is near the others but for one coordinate gains nothing. Needs n ≥ 4f + 3 updates.
+/// Krum followed by a trimmed mean (El Mhamdi et al. 2018, arXiv 1802.07927, section 4). Selects θ = n − 2f updates by repeated Krum, then
+/// averages each coordinate's θ − 2f values nearest their median. This defeats updates that deviate in only one coordinate. Requires n ≥ 4f + 3
+/// updates.
 /// </summary>
 public sealed class Bulyan : IRobustRule
 {
-    /// <summary>In a job's <c>aggregation.rule</c>.</summary>
+    /// <summary>The rule's name in <c>aggregation.rule</c>.</summary>
     public const string Name = "bulyan";
 
     private readonly int _byzantine;
 
-    /// <summary>Makes the rule.</summary>
-    /// <param name="byzantine">f: updates that may be arbitrary, at least 0.</param>
+    /// <param name="byzantine">f, the number of Byzantine updates tolerated; at least 0.</param>
     public Bulyan(int byzantine)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(byzantine);
@@ -58,7 +57,7 @@ public sealed class Bulyan : IRobustRule
         );
     }
 
-    /// <summary>The means of the values nearest to the medians, for four columns. Of two that are equally far the smaller is taken.</summary>
+    /// <summary>Averages the values nearest the median in four columns. Ties go to the smaller value.</summary>
     private static Vector256<double> Mean(
         ReadOnlySpan<int> sorted,
         int rows,
@@ -68,7 +67,7 @@ public sealed class Bulyan : IRobustRule
         bool upper
     )
     {
-        // The nearest values stand in a row: where it begins is the number of steps by which it gets nearer.
+        // The nearest values are contiguous. Their start index is the number of shifts that bring the range closer to the median.
         var begin = Vector256<double>.Zero;
         for (var row = 0; row + kept < rows; row++)
         {

@@ -8,20 +8,20 @@ namespace OrleansMl.Core.Federated.Rounds.Robust;
 /// Sorts 16 columns of a tile at once. A tile is row-major, rows × 16; a row is an update, a column a coordinate.
 /// </summary>
 /// <remarks>
-/// Merge exchange (Batcher 1968; Knuth, volume 3, 5.2.2, algorithm M): which rows are compared doesn't depend on the values, so
-/// that a comparison is a minimum and a maximum of whole vectors. Floats are sorted as integers of the same order: that is a total
-/// order (−0 before +0, NaN outside of the infinities), the same on every processor, where its minimum of floats isn't.
+/// Uses merge exchange (Batcher 1968; Knuth, volume 3, 5.2.2, algorithm M). Its comparisons are data-independent, so each is a vector min and
+/// max. Floats are sorted as order-preserving integers, which gives a total order (−0 before +0, NaN beyond the infinities) that, unlike
+/// floating-point min, is the same on every CPU.
 /// </remarks>
 internal static class ColumnSort
 {
-    /// <summary>Columns of a tile: with 100 rows it takes 6.4 KB, a fifth of a core's nearest cache.</summary>
+    /// <summary>Columns per tile. With 100 rows a tile takes 6.4 KB, a fifth of the L1 cache.</summary>
     public const int Columns = 16;
 
     private const int Half = Columns / 2;
 
-    /// <summary>Takes 16 neighbouring coordinates of every row into a tile.</summary>
+    /// <summary>Loads 16 adjacent coordinates of every row into a tile.</summary>
     /// <param name="rows">Row-major; its stride is <paramref name="stride"/>.</param>
-    /// <param name="stride">Floats from a row's begin to the next one's.</param>
+    /// <param name="stride">The distance between rows, in floats.</param>
     /// <param name="column">The first coordinate; at least 16 follow in a row.</param>
     /// <param name="tile">Rows × 16.</param>
     public static void Load(ReadOnlySpan<float> rows, int stride, int column, Span<int> tile)
@@ -76,7 +76,7 @@ internal static class ColumnSort
     public static Vector256<float> Values(ReadOnlySpan<int> tile, int row, int half) =>
         Turn(Vector256.Create(tile.Slice((row * Columns) + (half * Half), Half))).AsSingle();
 
-    // Its own inverse: the order of negative floats is that of their bits turned round.
+    // Self-inverse: negative floats sort in the reverse order of their bits.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<int> Turn(Vector256<int> bits) =>
         bits ^ ((bits >> 31) & Vector256.Create(int.MaxValue));

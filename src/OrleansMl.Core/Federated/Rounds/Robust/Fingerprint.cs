@@ -4,15 +4,14 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// Tells updates of the same norm apart. Eight sums side by side, each a chain of one-to-one steps, so that two updates that
-/// differ in one value never share theirs. No protection against someone who looks for a collision: what he gains is that two
-/// updates of his change places.
+/// Distinguishes updates of equal norm. Uses eight parallel chains of bijective steps, so updates that differ in a single value never collide.
+/// Not collision-resistant, but an attacker could only swap the order of two of their own updates.
 /// </summary>
 internal struct Fingerprint
 {
     private Vector256<uint> _state;
 
-    /// <summary>Takes the next values; their number is a multiple of 8.</summary>
+    /// <summary>Adds values, whose count must be a multiple of 8.</summary>
     public void Add(ReadOnlySpan<float> values)
     {
         var state = _state;
@@ -22,7 +21,7 @@ internal struct Fingerprint
         _state = state;
     }
 
-    /// <summary>Of all that was taken.</summary>
+    /// <summary>The fingerprint of all values added.</summary>
     public readonly ulong Value
     {
         get
@@ -34,7 +33,7 @@ internal struct Fingerprint
         }
     }
 
-    /// <summary>The fingerprint of two parts, one after the other.</summary>
+    /// <summary>Combines the fingerprints of two consecutive parts.</summary>
     public static ulong Join(ulong first, ulong second) =>
         ((first ^ second) * 0x9E3779B97F4A7C15) + (first >> 32);
 }

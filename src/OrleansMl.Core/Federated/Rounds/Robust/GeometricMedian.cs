@@ -1,22 +1,22 @@
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The point with the smallest sum of distances to all updates, by smoothed Weiszfeld steps (Pillutla et al. 2019, arXiv
-/// 1912.13445, algorithm 2). Withstands less than half of the updates being wrong.
+/// Finds the point that minimizes the sum of distances to all updates, by smoothed Weiszfeld iterations (Pillutla et al. 2019, arXiv
+/// 1912.13445, algorithm 2). Robust while fewer than half of the updates are corrupt.
 /// </summary>
 /// <remarks>
-/// Every step's point is a weighted mean of the updates, and its distances follow from their products: the steps work on the
-/// weights alone, and the updates are read once before them and once after.
+/// Each iterate is a weighted mean of the updates, so its distances follow from their dot products. The iterations use only the weights; the
+/// updates are read once before and once after.
 /// </remarks>
 public sealed class GeometricMedian : IRobustRule
 {
-    /// <summary>In a job's <c>aggregation.rule</c>.</summary>
+    /// <summary>The rule's name in <c>aggregation.rule</c>.</summary>
     public const string Name = "geometric_median";
 
-    /// <summary>A distance below this share of the honest updates' own counts as this: an update that the point lies on would weigh infinitely.</summary>
+    /// <summary>The floor on distances, relative to those between honest updates. Without it, an update at the current point would get infinite weight.</summary>
     private const double Smoothing = 1e-6;
 
-    /// <summary>The steps end when one is shorter than this share of the honest updates' distances.</summary>
+    /// <summary>The step length at which iteration stops, relative to the distances between honest updates.</summary>
     private const double Precision = 1e-10;
 
     /// <inheritdoc/>
@@ -42,17 +42,17 @@ public sealed class GeometricMedian : IRobustRule
         );
     }
 
-    /// <summary>The updates' weights in the geometric median, by <see cref="GramMatrix.Order"/>; their sum is 1.</summary>
+    /// <summary>Computes the updates' weights in the geometric median, in <see cref="GramMatrix.Order"/>. They sum to 1.</summary>
     private static double[] Weigh(GramMatrix gram, CancellationToken cancellationToken)
     {
-        // Less than half are wrong, so the middle one of an honest update's distances is no longer than one between honest ones.
+        // Fewer than half are corrupt, so an honest update's median distance is bounded by a distance between honest updates.
         var distances = new double[gram.Count];
         for (var i = 0; i < distances.Length; i++)
             distances[i] = MiddleDistance(gram, gram.Order[i]);
         var scale = distances.Min();
         if (scale == 0)
         {
-            // More than half are the same, and that is the median.
+            // More than half of the updates are identical, so they are the median.
             var same = distances.Count(static distance => distance == 0);
             return [.. distances.Select(distance => distance == 0 ? 1.0 / same : 0)];
         }
@@ -66,7 +66,7 @@ public sealed class GeometricMedian : IRobustRule
             cancellationToken.ThrowIfCancellationRequested();
             SetDistances(products, weights, distances);
             var next = ToWeights(distances, scale);
-            // The weights' changes add up to 0, so the point moves by the sum of change · (update − point): at most by this.
+            // The weight changes sum to 0, so the point moves by the sum of change · (update − point), which this bounds.
             var moved = 0.0;
             for (var i = 0; i < next.Length; i++)
                 moved += Math.Abs(next[i] - weights[i]) * distances[i];
@@ -94,8 +94,8 @@ public sealed class GeometricMedian : IRobustRule
     }
 
     /// <summary>
-    /// Distances from the updates to their weighted mean z: ‖x − z‖² = x·x − 2 x·z + z·z. A far update has a small weight here, so
-    /// that its products stay small too; in the same formula by distances alone, its square would drown the others.
+    /// Computes each update's distance to the weighted mean z as ‖x − z‖² = x·x − 2 x·z + z·z. A distant update has a small weight, so its
+    /// terms stay small; in a formula based on pairwise distances, its square would swamp the others.
     /// </summary>
     private static void SetDistances(double[][] products, double[] weights, double[] distances)
     {

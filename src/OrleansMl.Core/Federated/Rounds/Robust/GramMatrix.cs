@@ -3,19 +3,19 @@ using System.Collections.Concurrent;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The products of a round's updates with each other, and so their distances. It is all that the rules which weigh whole updates
-/// need: the updates themselves are read once for it, and once more for the result.
+/// The pairwise dot products of a round's updates, from which their distances follow. Rules that weight whole updates need nothing else, so
+/// updates are read once for this matrix and once for the result.
 /// </summary>
 /// <remarks>
-/// The product of two 32-bit floats is exact in 64 bits, and only their sums are rounded: a distance is off by some 1e-15 of the
-/// larger of both squared norms. An update's products don't depend on its place among the others. Memory: 4 · updates² bytes
-/// for each stripe, 32 MiB at most with up to 2,800 updates, and a window of coordinates a thread.
+/// Products of 32-bit floats are exact in 64 bits and only sums are rounded, so a distance's error is about 1e-15 of the larger squared norm.
+/// The products do not depend on update order. Memory: 4 · updates² bytes per stripe (at most 32 MiB for up to 2,800 updates), plus one
+/// coordinate window per thread.
 /// </remarks>
 public sealed class GramMatrix
 {
     /// <summary>
-    /// Stripes of coordinates that threads work on without waiting for each other. Each has products of its own: with over 500
-    /// updates there are fewer, for <see cref="StripeBytes"/>.
+    /// The maximum number of coordinate stripes that threads process independently. Each has its own products, so above 500 updates fewer are
+    /// used, to fit <see cref="StripeBytes"/>.
     /// </summary>
     private const int MostStripes = 32;
 
@@ -39,16 +39,13 @@ public sealed class GramMatrix
         );
     }
 
-    /// <summary>Updates.</summary>
+    /// <summary>The number of updates.</summary>
     public int Count { get; }
 
-    /// <summary>
-    /// The updates' numbers by their norms, equal ones by a fingerprint of their content: an order that belongs to the updates.
-    /// Who sums or chooses in it gets the same bits whichever update was first.
-    /// </summary>
+    /// <summary>The update indices sorted by norm, then by content fingerprint. Summing or selecting in this order gives bit-identical results for any arrival order.</summary>
     internal int[] Order { get; }
 
-    /// <summary>The product of two updates.</summary>
+    /// <summary>The dot product of two updates.</summary>
     public double this[int first, int second] =>
         first >= second
             ? _products[GramStripe.Pairs(first) + second]
@@ -60,10 +57,9 @@ public sealed class GramMatrix
             ? 0
             : Math.Max(0, this[first, first] + this[second, second] - (2 * this[first, second]));
 
-    /// <summary>Multiplies every update with every other.</summary>
+    /// <summary>Computes all pairwise dot products.</summary>
     /// <param name="updates">At least one.</param>
-    /// <param name="workers">Do the work. Their number changes no bit: a stripe of coordinates belongs to one thread, and what stripes give is added in their order.</param>
-    /// <param name="cancellationToken">Ends it between two windows.</param>
+    /// <param name="workers">The worker threads. Their number does not affect the result: each stripe runs on one thread, and stripes are added in order.</param>
     public static GramMatrix Of(
         IUpdateWindows updates,
         IWorkers workers,

@@ -4,22 +4,22 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The products of all pairs of updates over a stripe of coordinates, by one thread. It goes on in slices of 512 coordinates, which
-/// all updates have in its cache as 64-bit floats.
+/// Computes all pairwise dot products over one stripe of coordinates on one thread. Works in slices of 512 coordinates, held in cache as
+/// doubles for all updates.
 /// </summary>
 internal sealed class GramStripe
 {
     /// <summary>Coordinates worked on at a time.</summary>
     public const int Slice = 512;
 
-    /// <summary>What is read of the updates at a time, in bytes: 4,096 coordinates of 100 updates.</summary>
+    /// <summary>Bytes read from the updates at a time: 4,096 coordinates of 100 updates.</summary>
     private const int WindowBytes = 2 << 20;
     private const int LargestWindow = 32 * Slice;
 
     private const int Rows = 4;
     private const int Columns = 3;
 
-    /// <summary>Updates that are multiplied with as many others before the next: both stay near.</summary>
+    /// <summary>Updates per block, sized so that the two blocks being multiplied stay in cache.</summary>
     private const int Block = 24;
 
     private readonly int _count;
@@ -33,21 +33,18 @@ internal sealed class GramStripe
         Fingerprints = new Fingerprint[count];
     }
 
-    /// <summary>Of update i with j, at most i, at <c>Pairs(i) + j</c>.</summary>
+    /// <summary>The product of updates i and j ≤ i is at <c>Pairs(i) + j</c>.</summary>
     public double[] Products { get; }
 
-    /// <summary>Of each update's part.</summary>
+    /// <summary>Each update's fingerprint over this stripe.</summary>
     public Fingerprint[] Fingerprints { get; }
 
-    /// <summary>Pairs among some updates, each with itself included.</summary>
+    /// <summary>Counts unordered pairs, including self-pairs.</summary>
     public static long Pairs(int count) => (long)count * (count + 1) / 2;
 
-    /// <summary>Multiplies.</summary>
-    /// <param name="updates">All of them.</param>
     /// <param name="begin">The stripe's first coordinate.</param>
-    /// <param name="end">The one after its last.</param>
-    /// <param name="scratch">Nobody else's meanwhile.</param>
-    /// <param name="cancellationToken">Ends it between two windows.</param>
+    /// <param name="end">The stripe's exclusive end.</param>
+    /// <param name="scratch">Scratch memory for this call's exclusive use.</param>
     public static GramStripe Of(
         IUpdateWindows updates,
         long begin,
@@ -97,7 +94,7 @@ internal sealed class GramStripe
         }
     }
 
-    /// <summary>Adds the slice's part to the products of a block of updates with another.</summary>
+    /// <summary>Adds the current slice's contribution to the products of two blocks of updates.</summary>
     private void Multiply(int row, int column)
     {
         Span<double> sums = stackalloc double[Rows * Columns];
@@ -115,7 +112,7 @@ internal sealed class GramStripe
         }
     }
 
-    /// <summary>Four updates with three others over a slice: twelve running sums, which is what the processor's registers hold.</summary>
+    /// <summary>Multiplies four updates by three over a slice. The twelve accumulators fit in the CPU's registers.</summary>
     private static void Multiply(ref double a, ref double b, Span<double> sums)
     {
         Vector256<double> s00 = default,
@@ -178,18 +175,17 @@ internal sealed class GramStripe
         sums[2] = Sum(third);
     }
 
-    // Written out, because the order in which Vector256.Sum adds is the processor's.
+    // Explicit because the summation order of Vector256.Sum depends on the CPU.
     private static double Sum(Vector256<double> lanes)
     {
         var pairs = lanes.GetLower() + lanes.GetUpper();
         return pairs[0] + pairs[1];
     }
 
-    /// <summary>A thread's memory, for one stripe after another.</summary>
+    /// <summary>Per-thread memory, reused across stripes.</summary>
     public sealed class Scratch
     {
-        /// <summary>Takes it.</summary>
-        /// <param name="count">Updates.</param>
+        /// <param name="count">The number of updates.</param>
         /// <param name="length">Coordinates of the longest stripe.</param>
         public Scratch(int count, long length)
         {
@@ -197,7 +193,7 @@ internal sealed class GramStripe
             var needed = (length + Slice - 1) / Slice * Slice;
             Window = (int)Math.Min(needed, Math.Clamp(fitting, Slice, LargestWindow));
             Values = new float[(long)Window * count];
-            // Whole groups of rows and of columns can be read; what the last ones have too much is never stored.
+            // Padded so that full row and column groups can be read; results for the padding are never stored.
             Panel = new double[(long)(count + Rows) * Slice];
         }
 

@@ -1,21 +1,18 @@
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// Combines updates so that some may be arbitrary, where a mean follows a single one anywhere. A rule's result depends on the
-/// updates alone: not on the number of threads, nor on which was first.
+/// A Byzantine-robust aggregation rule; a plain mean can be moved arbitrarily by one update. The result depends only on the updates, not on
+/// thread count or arrival order.
 /// </summary>
 public interface IRobustRule
 {
-    /// <summary>The fewest updates for which the rule's promise holds.</summary>
-    /// <param name="byzantine">Updates that may be arbitrary; at least 0.</param>
+    /// <summary>Returns the minimum number of updates for the rule's guarantee to hold.</summary>
+    /// <param name="byzantine">The number of Byzantine updates tolerated; at least 0.</param>
     int Least(int byzantine);
 
-    /// <summary>Combines.</summary>
-    /// <param name="updates">Read in windows; none more than twice.</param>
+    /// <param name="updates">The updates, read in windows and at most twice.</param>
     /// <param name="sink">Gets every element once.</param>
-    /// <param name="workers">Run the loops.</param>
-    /// <param name="cancellationToken">Ends it between two windows.</param>
-    /// <exception cref="InvalidOperationException">There are fewer updates than <see cref="Least"/> asks for.</exception>
+    /// <exception cref="InvalidOperationException">There are fewer updates than <see cref="Least"/> requires.</exception>
     void Combine(
         IUpdateWindows updates,
         IWindowSink sink,

@@ -1,23 +1,23 @@
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The one update that is nearest to its n − f − 2 nearest others (Blanchard et al. 2017, arXiv 1703.02757, section 4), or the
-/// mean of several such (Multi-Krum, section 5). Needs n ≥ 2f + 3 updates.
+/// Selects the update closest to its n − f − 2 nearest neighbors (Blanchard et al. 2017, arXiv 1703.02757, section 4), or averages several such
+/// updates (Multi-Krum, section 5). Requires n ≥ 2f + 3 updates.
 /// </summary>
 public sealed class Krum : IRobustRule
 {
-    /// <summary>In a job's <c>aggregation.rule</c>.</summary>
+    /// <summary>The rule's name in <c>aggregation.rule</c>.</summary>
     public const string Name = "krum";
 
-    /// <summary>That of the mean of several.</summary>
+    /// <summary>The name of Multi-Krum.</summary>
     public const string SeveralName = "multi_krum";
 
     private readonly string _name;
     private readonly int _byzantine;
     private readonly int _keep;
 
-    /// <summary>Makes the rule that takes one update as it is.</summary>
-    /// <param name="byzantine">f: updates that may be arbitrary, at least 0.</param>
+    /// <summary>Creates plain Krum, which selects one update unchanged.</summary>
+    /// <param name="byzantine">f, the number of Byzantine updates tolerated; at least 0.</param>
     public Krum(int byzantine)
         : this(Name, byzantine, 1) { }
 
@@ -27,9 +27,9 @@ public sealed class Krum : IRobustRule
         (_name, _byzantine, _keep) = (name, byzantine, keep);
     }
 
-    /// <summary>Makes the rule that takes the mean of the best.</summary>
-    /// <param name="byzantine">f: updates that may be arbitrary, at least 0.</param>
-    /// <param name="keep">Updates in the mean, at least 1; with more than n − f of n an arbitrary one is among them.</param>
+    /// <summary>Creates Multi-Krum, which averages the best updates.</summary>
+    /// <param name="byzantine">f, the number of Byzantine updates tolerated; at least 0.</param>
+    /// <param name="keep">The number of updates to average, at least 1. Keeping more than n − f admits a Byzantine update.</param>
     public static Krum Several(int byzantine, int keep)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(keep, 1);

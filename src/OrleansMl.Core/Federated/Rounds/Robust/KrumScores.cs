@@ -1,28 +1,26 @@
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// Krum's scores (Blanchard et al. 2017, arXiv 1703.02757, section 4): an update's is the sum of the squared distances to its
-/// n − f − 2 nearest others, among n of which f may be arbitrary. The smallest is the best. Not thread-safe.
+/// Computes Krum scores (Blanchard et al. 2017, arXiv 1703.02757, section 4): the sum of an update's squared distances to its n − f − 2 nearest
+/// neighbors, where f of n may be Byzantine. Lower is better. Not thread-safe.
 /// </summary>
-/// <remarks>Equal scores go to the smaller update: two that are each other's nearest have the same one when n is 2f + 3 and f is 0.</remarks>
+/// <remarks>Ties go to the smaller update. Mutual nearest neighbors tie when n is 2f + 3 and f is 0.</remarks>
 internal sealed class KrumScores
 {
     private readonly int _byzantine;
 
-    /// <summary>By place in <see cref="GramMatrix.Order"/>, so that equal scores don't depend on who was first.</summary>
+    /// <summary>Kept in <see cref="GramMatrix.Order"/>, so that ties do not depend on arrival order.</summary>
     private readonly List<Candidate> _candidates;
 
     /// <summary>Sorts each update's distances to the others.</summary>
-    /// <param name="gram">The updates' products.</param>
-    /// <param name="byzantine">Updates that may be arbitrary.</param>
+    /// <param name="byzantine">The number of Byzantine updates tolerated.</param>
     public KrumScores(GramMatrix gram, int byzantine)
     {
         _byzantine = byzantine;
         _candidates = [.. gram.Order.Select(update => new Candidate(gram, update))];
     }
 
-    /// <summary>The updates with the best scores, the best first.</summary>
-    /// <param name="keep">How many.</param>
+    /// <summary>Returns the best-scoring updates, best first.</summary>
     public int[] Best(int keep)
     {
         var neighbours = Neighbours;
@@ -36,7 +34,7 @@ internal sealed class KrumScores
         ];
     }
 
-    /// <summary>Takes the best update out, after which the others are scored without it.</summary>
+    /// <summary>Removes and returns the best update. Later scores exclude it.</summary>
     public int TakeBest()
     {
         var neighbours = Neighbours;
@@ -47,7 +45,7 @@ internal sealed class KrumScores
         return best.Update;
     }
 
-    // Bulyan takes out so many that the formula ends at f − 1 neighbours: none for one arbitrary update, and then all would be alike.
+    // Bulyan removes so many updates that the formula reaches f − 1 neighbors. For f = 1 that is none, and all scores would tie.
     private int Neighbours =>
         Math.Min(_candidates.Count - 1, Math.Max(1, _candidates.Count - _byzantine - 2));
 
@@ -70,7 +68,7 @@ internal sealed class KrumScores
 
         public double Score(int neighbours)
         {
-            // From the smallest up: the same bits for the same distances.
+            // Sum in ascending order, so that equal distances give bit-identical scores.
             var score = 0.0;
             foreach (var distance in _distances.AsSpan(0, neighbours))
                 score += distance;

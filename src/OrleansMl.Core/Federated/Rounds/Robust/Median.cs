@@ -3,12 +3,12 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The median of each coordinate; of an even number of updates the mean of the middle two. Withstands less than half of the
-/// updates being wrong (Yin et al. 2018, arXiv 1803.01498, definition 1).
+/// The coordinate-wise median, averaging the middle two for an even count. Robust while fewer than half of the updates are corrupt (Yin et al.
+/// 2018, arXiv 1803.01498, definition 1).
 /// </summary>
 public sealed class Median : IRobustRule
 {
-    /// <summary>In a job's <c>aggregation.rule</c>.</summary>
+    /// <summary>The rule's name in <c>aggregation.rule</c>.</summary>
     public const string Name = "median";
 
     /// <inheritdoc/>

@@ -4,22 +4,20 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
-/// <summary>The rules by their names in a job's <c>aggregation</c>.</summary>
+/// <summary>Resolves rule names in a job's <c>aggregation</c> section.</summary>
 public static class RobustRules
 {
-    /// <summary>The name of the plain mean, which is summed as the updates come and needs no rule.</summary>
+    /// <summary>The name of the plain mean, which is summed as updates arrive and needs no rule.</summary>
     public const string Mean = "mean";
 
     private const string Share = "share";
     private const string Byzantine = "byzantine";
     private const string Keep = "keep";
 
-    /// <summary>The rules' names.</summary>
     internal static IReadOnlyList<string> Names =>
         Declarations.Of(typeof(AggregationParameters)).Words;
 
-    /// <summary>A job's rule, or null for the plain mean.</summary>
-    /// <param name="spec">Its name and parameters.</param>
+    /// <summary>Creates a job's rule, or returns null for the plain mean.</summary>
     /// <exception cref="InvalidInputException">The rule is unknown, or a parameter is missing or out of its range.</exception>
     public static IRobustRule? Create(AggregationSpec spec)
     {
@@ -39,10 +37,9 @@ public static class RobustRules
         };
     }
 
-    /// <summary>Refuses a rule that a round's fewest updates can't satisfy, before the first round.</summary>
-    /// <param name="spec">The rule.</param>
-    /// <param name="quorum">Updates with which a round counts.</param>
-    /// <exception cref="InvalidInputException">As for <see cref="Create"/>, or there are too few; the message says how many are needed.</exception>
+    /// <summary>Rejects, before the first round, a rule that needs more updates than the quorum.</summary>
+    /// <param name="quorum">The minimum number of updates in a successful round.</param>
+    /// <exception cref="InvalidInputException">As for <see cref="Create"/>, or the quorum is too small; the message gives the required number.</exception>
     public static void CheckQuorum(AggregationSpec spec, int quorum)
     {
         var rule = Create(spec);
@@ -51,8 +48,8 @@ public static class RobustRules
             throw new InvalidInputException($"cohort.quorum: {lack}");
     }
 
-    /// <summary>Refuses to combine fewer updates than a rule's promise needs.</summary>
-    /// <exception cref="InvalidOperationException">There are fewer; the message says how many are needed.</exception>
+    /// <summary>Throws if there are too few updates for the rule's guarantee.</summary>
+    /// <exception cref="InvalidOperationException">There are too few updates. The message gives the required number.</exception>
     internal static void Check(IRobustRule rule, string name, int byzantine, IUpdateWindows updates)
     {
         ArgumentNullException.ThrowIfNull(updates);

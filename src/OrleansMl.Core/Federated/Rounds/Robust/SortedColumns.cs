@@ -4,33 +4,27 @@ using System.Numerics;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The walk of the rules that look at each coordinate alone: windows of coordinates are read from all updates, sorted column by
-/// column, and reduced to a value each. A window belongs to one thread, so that threads share nothing.
+/// The shared loop of coordinate-wise rules: reads a window from all updates, sorts each column and reduces it to one value. Each window runs
+/// on one thread, so threads share nothing.
 /// </summary>
 internal static class SortedColumns
 {
-    /// <summary>
-    /// What a thread keeps of the updates at a time, in bytes: 4,096 coordinates of 100 updates. Larger windows leave the cache,
-    /// smaller ones cost more reads.
-    /// </summary>
+    /// <summary>Bytes of updates buffered per thread: 4,096 coordinates of 100 updates. Larger windows overflow the cache; smaller ones need more reads.</summary>
     private const int WindowBytes = 2 << 20;
 
     private const int LeastWindow = 256;
     private const int LargestWindow = 16_384;
 
-    /// <summary>Makes the values of 16 coordinates from their sorted columns.</summary>
+    /// <summary>Reduces 16 sorted columns to one value each.</summary>
     /// <param name="sorted">Rows × 16; see <see cref="ColumnSort.Values"/>.</param>
-    /// <param name="rows">Updates.</param>
-    /// <param name="results">16.</param>
+    /// <param name="rows">The number of updates.</param>
+    /// <param name="results">Receives the 16 results.</param>
     public delegate void Reduction(ReadOnlySpan<int> sorted, int rows, Span<double> results);
 
-    /// <summary>Walks over all coordinates.</summary>
-    /// <param name="updates">What is combined.</param>
-    /// <param name="chosen">The numbers of the updates that count, at least one.</param>
+    /// <summary>Sorts and reduces all coordinates.</summary>
+    /// <param name="chosen">The indices of the updates to include, at least one.</param>
     /// <param name="reduce">Called on the workers' threads.</param>
     /// <param name="sink">Gets every coordinate once.</param>
-    /// <param name="workers">Do the work.</param>
-    /// <param name="cancellationToken">Ends the walk between windows.</param>
     public static void Combine(
         IUpdateWindows updates,
         IReadOnlyList<int> chosen,
@@ -53,7 +47,7 @@ internal static class SortedColumns
                 var length = (int)Math.Min(window, updates.Elements - offset);
                 for (var row = 0; row < chosen.Count; row++)
                     updates.Read(chosen[row], offset, scratch.Values.AsSpan(row * window, length));
-                // The last tile may go over the window's end: what it makes of old values there isn't written.
+                // The last tile may extend past the window; results from the stale values there are not written.
                 for (var column = 0; column < length; column += ColumnSort.Columns)
                 {
                     ColumnSort.Load(scratch.Values, window, column, scratch.Tile);

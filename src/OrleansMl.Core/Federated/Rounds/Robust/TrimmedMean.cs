@@ -4,12 +4,12 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
 /// <summary>
-/// The mean of each coordinate without the ⌊share · updates⌋ smallest and as many largest values (Yin et al. 2018, arXiv
-/// 1803.01498, definition 2). Withstands as many wrong updates as are left out at an end.
+/// The coordinate-wise mean after dropping the ⌊share · updates⌋ smallest and largest values (Yin et al. 2018, arXiv 1803.01498, definition 2).
+/// Tolerates as many corrupt updates as are trimmed from one end.
 /// </summary>
 public sealed class TrimmedMean : IRobustRule
 {
-    /// <summary>In a job's <c>aggregation.rule</c>.</summary>
+    /// <summary>The rule's name in <c>aggregation.rule</c>.</summary>
     public const string Name = "trimmed_mean";
 
     // 0.29 · 100 is 28.999999999999996 in binary.
@@ -17,9 +17,8 @@ public sealed class TrimmedMean : IRobustRule
 
     private readonly double _share;
 
-    /// <summary>Makes the rule.</summary>
-    /// <param name="share">Left out at each end, from 0 to below 0.5.</param>
-    /// <exception cref="InvalidInputException">The share is another.</exception>
+    /// <param name="share">The fraction trimmed from each end, in [0, 0.5).</param>
+    /// <exception cref="InvalidInputException">The fraction is out of range.</exception>
     public TrimmedMean(double share)
     {
         if (!(share >= 0 && share < 0.5))
@@ -29,8 +28,11 @@ public sealed class TrimmedMean : IRobustRule
         _share = share;
     }
 
-    /// <summary>The fewest updates of which at least <paramref name="byzantine"/> are left out at each end; <see cref="int.MaxValue"/> with a share of 0, which leaves out none.</summary>
-    /// <param name="byzantine">Updates that may be arbitrary; at least 0.</param>
+    /// <summary>
+    /// Returns the minimum update count at which <paramref name="byzantine"/> values are trimmed from each end, or <see cref="int.MaxValue"/>
+    /// if the trim fraction is 0.
+    /// </summary>
+    /// <param name="byzantine">The number of Byzantine updates tolerated; at least 0.</param>
     public int Least(int byzantine) =>
         byzantine == 0
             ? 1
@@ -56,7 +58,7 @@ public sealed class TrimmedMean : IRobustRule
         );
     }
 
-    /// <summary>Values left out at each end.</summary>
+    /// <summary>Returns the number of values trimmed from each end.</summary>
     private int Trimmed(int updates) => (int)Math.Floor((_share * updates) + Slack);
 
     private static void Reduce(ReadOnlySpan<int> sorted, int from, int to, Span<double> results)

@@ -6,15 +6,12 @@ namespace OrleansMl.Core.Federated.Rounds.Robust;
 /// <summary>Writes a weighted sum of some updates, window by window.</summary>
 internal static class WeightedUpdates
 {
-    /// <summary>Coordinates a thread works on at a time: 192 KiB, which stay in its cache while update after update is added.</summary>
+    /// <summary>Coordinates per thread at a time: 192 KiB, which stay in cache while the updates are added.</summary>
     private const int Window = 16_384;
 
-    /// <summary>Sums.</summary>
-    /// <param name="updates">Read once, those of the parts alone.</param>
-    /// <param name="parts">Numbers and weights, added in this order.</param>
+    /// <param name="updates">The updates. Only the selected ones are read, once each.</param>
+    /// <param name="parts">Update indices and weights, added in this order.</param>
     /// <param name="sink">Gets every coordinate once.</param>
-    /// <param name="workers">Do the work.</param>
-    /// <param name="cancellationToken">Ends it between two windows.</param>
     public static void Combine(
         IUpdateWindows updates,
         IReadOnlyList<(int Update, double Weight)> parts,
@@ -46,10 +43,10 @@ internal static class WeightedUpdates
         );
     }
 
-    /// <summary>Adds to each sum its value times the weight; both have the same length, a multiple of 8.</summary>
+    /// <summary>Adds the weighted values to the sums. Both spans have the same length, a multiple of 8.</summary>
     private static void Add(Span<double> sums, ReadOnlySpan<float> values, double weight)
     {
-        // A product and a sum, never fused: the same bits on processors with and without the fused instruction.
+        // Never fuse the multiply and add, so results are bit-identical on CPUs with and without FMA.
         var factor = Vector256.Create(weight);
         for (var i = 0; i < values.Length; i += Vector256<float>.Count)
         {

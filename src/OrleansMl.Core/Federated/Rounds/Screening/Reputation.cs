@@ -3,21 +3,20 @@ using OrleansMl.Contracts.Federated;
 namespace OrleansMl.Core.Federated.Rounds.Screening;
 
 /// <summary>
-/// A device's standing, 1 to 0: 1 / (1 + r), where r counts the refusals of its updates for their content and falls by one in 30
-/// days. One number says enough: as many refusals within 30 days as a job allows always bar a device, and one that is refused once
-/// in 30 days never is.
+/// Scores a device from 1 down to 0 as 1 / (1 + r), where r counts updates rejected for their content and decays by one per 30 days. This
+/// single number suffices: reaching a job's rejection limit within 30 days always bars a device, while one rejection per 30 days never does.
 /// </summary>
 public static class Reputation
 {
-    /// <summary>Days in which one refusal is forgotten.</summary>
+    /// <summary>The number of days in which one rejection decays.</summary>
     public const int Memory = 30;
 
-    /// <summary>Kept in 32 bits, the count may be off by less than this.</summary>
+    /// <summary>The tolerance for rounding errors from 32-bit storage.</summary>
     private const double Slack = 0.001;
 
     /// <summary>
-    /// Whether a refusal speaks against the device: it is for what the update holds, not for when it came, or how it got here. A second
-    /// update for the same task doesn't either: an app that was restarted trains anew.
+    /// Checks whether a rejection lowers reputation. Only content problems do, not timing or transport. Nor does a second update for the same
+    /// task, since a restarted app retrains.
     /// </summary>
     /// <param name="refusal">One of <see cref="UpdateRefusals"/>.</param>
     public static bool Counts(string refusal) =>
@@ -31,10 +30,10 @@ public static class Reputation
                 or UpdateRefusals.Loss
                 or UpdateRefusals.Facts;
 
-    /// <summary>The reputation after a round.</summary>
-    /// <param name="reputation">Before it, over 0 to 1.</param>
-    /// <param name="days">Since that was written, at least 0.</param>
-    /// <param name="refusals">For content, in this round.</param>
+    /// <summary>Computes the reputation after a round.</summary>
+    /// <param name="reputation">The previous reputation, in (0, 1].</param>
+    /// <param name="days">Days since it was stored, at least 0.</param>
+    /// <param name="refusals">Rejections for content in this round.</param>
     public static double After(double reputation, int days, int refusals)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(days);
@@ -43,8 +42,8 @@ public static class Reputation
     }
 
     /// <summary>Whether a device is to be quarantined.</summary>
-    /// <param name="reputation">As <see cref="After"/> gives it.</param>
-    /// <param name="quarantineAfter">Refusals within 30 days that bar a device; 0: none do.</param>
+    /// <param name="reputation">A result of <see cref="After"/>.</param>
+    /// <param name="quarantineAfter">The number of rejections within 30 days that bars a device. 0 disables quarantine.</param>
     public static bool IsBarred(double reputation, int quarantineAfter) =>
         quarantineAfter > 0 && Refusals(reputation) > quarantineAfter - 1 + Slack;
 

@@ -2,25 +2,25 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Core.Federated.Rounds.Screening;
 
-/// <summary>What becomes of an update.</summary>
+/// <summary>The result of screening an update.</summary>
 public sealed record ScreenVerdict
 {
-    /// <summary>It counts as it is.</summary>
+    /// <summary>Accepts the update unchanged.</summary>
     public static ScreenVerdict Accept { get; } = new();
 
-    /// <summary>Why it doesn't count: one of <see cref="UpdateRefusals"/>. Null: it does.</summary>
+    /// <summary>The rejection reason from <see cref="UpdateRefusals"/>, or null if accepted.</summary>
     public string? Refusal { get; private init; }
 
-    /// <summary>The same for people: what was expected and what came.</summary>
+    /// <summary>A human-readable reason with the expected and actual values.</summary>
     public string Message { get; private init; } = "";
 
-    /// <summary>Multiplies the update, over 0 to 1.</summary>
+    /// <summary>The scale applied to the update, in (0, 1].</summary>
     public double Factor { get; private init; } = 1;
 
-    /// <summary>It counts when multiplied by a factor.</summary>
+    /// <summary>Accepts the update scaled by a factor.</summary>
     internal static ScreenVerdict Scale(double factor) => new() { Factor = factor };
 
-    /// <summary>It doesn't count.</summary>
+    /// <summary>Rejects the update.</summary>
     internal static ScreenVerdict Refuse(string refusal, string message) =>
         new() { Refusal = refusal, Message = message };
 }

@@ -3,19 +3,15 @@ using OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 namespace OrleansMl.Core.Federated.Rounds.Screening;
 
-/// <summary>
-/// Judges an update when it comes, by itself and by what is known of the round before: never by others of its round, so that it
-/// doesn't matter which came first.
-/// </summary>
+/// <summary>Screens an update on arrival using only the update and the previous round, so the result does not depend on arrival order.</summary>
 /// <param name="spec">The job's limits.</param>
 public sealed class UpdateScreen(ScreeningSpec spec)
 {
-    /// <summary>Judges.</summary>
-    /// <param name="facts">What the device says of its work.</param>
-    /// <param name="figures">Of the update as it came.</param>
-    /// <param name="cosine">Of the angle between it and the last round's result; null: there is none, or nobody asked.</param>
-    /// <param name="medianNorm">The median of the last round's norms; null: there is none.</param>
-    /// <param name="lossRatio">Loss on the central dataset with the update, divided by that without; null: nobody asked.</param>
+    /// <param name="facts">The metadata reported by the device.</param>
+    /// <param name="figures">Statistics of the update as received.</param>
+    /// <param name="cosine">The cosine similarity to the previous round's result, or null if unavailable or not requested.</param>
+    /// <param name="medianNorm">The previous round's median norm, or null if unavailable.</param>
+    /// <param name="lossRatio">The central dataset's loss with the update divided by the loss without it, or null if not requested.</param>
     public ScreenVerdict Judge(
         UpdateFacts facts,
         VectorStatistics figures,
@@ -43,7 +39,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
                 UpdateRefusals.Cosine,
                 $"The update's cosine similarity with the last round's aggregated update is {cosine:G4}; expected at least {spec.MinCosine:G4}."
             );
-        // Written so that a loss that is no number is refused too.
+        // The negated comparison also rejects NaN.
         if (spec.MaxLossRatio > 0 && lossRatio is { } ratio && !(ratio <= spec.MaxLossRatio))
             return ScreenVerdict.Refuse(
                 UpdateRefusals.Loss,
@@ -59,7 +55,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
             );
     }
 
-    /// <summary>What can't be so in a device's facts, or null. A loss that is no number means that none was told.</summary>
+    /// <summary>Describes an impossible value in a device's metadata, or returns null. A NaN loss means that none was reported.</summary>
     private static string? FindImpossible(UpdateFacts facts)
     {
         if (facts.Examples < 1)

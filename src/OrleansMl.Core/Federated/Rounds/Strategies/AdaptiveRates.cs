@@ -1,13 +1,13 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>The numbers of an adaptive server optimizer, named as in its paper.</summary>
+/// <summary>The hyperparameters of an adaptive server optimizer, named as in its paper.</summary>
 /// <param name="LearningRate">η.</param>
-/// <param name="Beta1">β₁, the decay of the mean change.</param>
-/// <param name="Beta2">β₂, the decay of its square.</param>
-/// <param name="Tau">τ, the adaptivity: added to the root, and its square is where the second moment starts.</param>
+/// <param name="Beta1">β₁, the first moment's decay.</param>
+/// <param name="Beta2">β₂, the second moment's decay.</param>
+/// <param name="Tau">τ, the adaptivity. It is added to the square root, and τ² is the initial second moment.</param>
 /// <param name="BiasCorrection">
-/// Whether the second moment starts at 0 and the rate is corrected for it, as a widespread framework does:
-/// <c>η√(1 − β₂ʳ⁺¹)/(1 − β₁ʳ⁺¹)</c> in round r, from 1.
+/// Whether the second moment starts at 0 with a bias-corrected rate, as in a widely used framework: <c>η√(1 − β₂ʳ⁺¹)/(1 − β₁ʳ⁺¹)</c> in round
+/// r, counted from 1.
 /// </param>
 public sealed record AdaptiveRates(
     double LearningRate,

@@ -1,11 +1,7 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>
-/// <c>m ← β₁m + (1 − β₁)Δ; v ← …; w += ηm/(√v + τ)</c> (Reddi et al. 2021, Algorithm 2). What v becomes is where its three
-/// optimizers differ.
-/// </summary>
-/// <param name="rates">Its numbers.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <summary><c>m ← β₁m + (1 − β₁)Δ; v ← …; w += ηm/(√v + τ)</c> (Reddi et al. 2021, Algorithm 2). The three optimizers differ in how they update v.</summary>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 public abstract class AdaptiveStrategy(AdaptiveRates rates, int mostExamples)
     : MeanStrategy(mostExamples)
 {
@@ -13,7 +9,6 @@ public abstract class AdaptiveStrategy(AdaptiveRates rates, int mostExamples)
     public override IReadOnlyList<StrategySlot> Slots { get; } =
     [new("momentum"), new("second", Start: rates.BiasCorrection ? 0 : rates.Tau * rates.Tau)];
 
-    /// <summary>Its numbers.</summary>
     protected AdaptiveRates Rates { get; } = rates;
 
     /// <inheritdoc/>
@@ -32,7 +27,7 @@ public abstract class AdaptiveStrategy(AdaptiveRates rates, int mostExamples)
         }
     }
 
-    /// <summary>Takes a round's change into the second moment.</summary>
+    /// <summary>Updates the second moment with a round's delta.</summary>
     protected abstract void UpdateSecond(Span<double> second, ReadOnlySpan<double> delta);
 
     private double Rate(int round) =>
@@ -42,7 +37,7 @@ public abstract class AdaptiveStrategy(AdaptiveRates rates, int mostExamples)
                 / (1 - Power(Rates.Beta1, round + 1))
             : Rates.LearningRate;
 
-    /// <summary>By multiplications alone: the system's power function rounds differently from machine to machine.</summary>
+    /// <summary>Computes a power by multiplication only, since the system's power function rounds differently across machines.</summary>
     private static double Power(double value, int exponent)
     {
         var power = 1.0;

@@ -3,11 +3,11 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// <summary><c>v += Δ²</c>, without momentum (Reddi et al. 2021, Algorithm 2).</summary>
 /// <param name="learningRate">η.</param>
 /// <param name="tau">τ.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 public sealed class FedAdagrad(double learningRate, double tau, int mostExamples)
     : AdaptiveStrategy(new AdaptiveRates(learningRate, 0, 1, tau), mostExamples)
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedadagrad";
 
     /// <inheritdoc/>

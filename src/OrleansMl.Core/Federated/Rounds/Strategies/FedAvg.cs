@@ -1,16 +1,16 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>
-/// <c>w += ηΔ</c>, Δ the mean of the updates by their examples (McMahan et al. 2017, Algorithm 1, where η = 1). FedProx
-/// (Li et al. 2020, Algorithm 2) does the same on the server; its term is in the devices' work.
+/// <c>w += ηΔ</c>, where Δ is the example-weighted mean of the updates (McMahan et al. 2017, Algorithm 1, with η = 1). FedProx (Li et al. 2020,
+/// Algorithm 2) has the same server step; its proximal term applies on the devices.
 /// </summary>
 /// <param name="learningRate">η.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 /// <param name="name"><c>fedavg</c> or <c>fedprox</c>.</param>
 public sealed class FedAvg(double learningRate, int mostExamples, string name = FedAvg.Type)
     : MeanStrategy(mostExamples)
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedavg";
 
     /// <summary>FedProx's name in a configuration.</summary>

@@ -1,10 +1,13 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary><c>v ← βv + Δ; w += ηv</c> (FedAvgM: Hsu, Qi and Brown 2019, section 4.3), or Nesterov's <c>w += η(βv + Δ)</c>, as slots that train together take it (DiLoCo: Douillard et al. 2023).</summary>
+/// <summary>
+/// <c>v ← βv + Δ; w += ηv</c> (FedAvgM: Hsu, Qi and Brown 2019, section 4.3), or Nesterov's <c>w += η(βv + Δ)</c>, which distributed training
+/// across slots uses (DiLoCo: Douillard et al. 2023).
+/// </summary>
 /// <param name="learningRate">η.</param>
 /// <param name="momentum">β.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
-/// <param name="nesterov">Whether the step looks ahead.</param>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
+/// <param name="nesterov">Whether to use Nesterov momentum.</param>
 public sealed class FedAvgMomentum(
     double learningRate,
     double momentum,
@@ -12,7 +15,7 @@ public sealed class FedAvgMomentum(
     bool nesterov = false
 ) : MeanStrategy(mostExamples)
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedavgm";
 
     /// <inheritdoc/>

@@ -1,13 +1,13 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>
-/// Rounds without a common begin: <c>w += η/K Σ Δₖ/√(1 + τₖ)</c> over the K updates of a buffer, τₖ the versions that came since the
-/// device began (Nguyen et al. 2022, Algorithm 1 with the weight of section 5).
+/// Buffered asynchronous aggregation: <c>w += η/K Σ Δₖ/√(1 + τₖ)</c> over a buffer of K updates, where τₖ is the staleness in versions (Nguyen
+/// et al. 2022, Algorithm 1 with the weight of section 5).
 /// </summary>
 /// <param name="learningRate">η.</param>
 public sealed class FedBuff(double learningRate) : IServerStrategy
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedbuff";
 
     /// <inheritdoc/>

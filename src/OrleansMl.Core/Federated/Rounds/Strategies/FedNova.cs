@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>
-/// Takes each update per step, so that devices that made more of them don't pull the model towards their own optimum:
-/// <c>w += τ Σ pₖ Δₖ/aₖ</c>, with aₖ local steps of plain SGD, pₖ the share of examples and τ = Σ pₖaₖ (Wang et al. 2020, equation 7).
+/// Normalizes each update by its step count, so that devices with more steps do not bias the model towards their own optimum: <c>w += τ Σ pₖ
+/// Δₖ/aₖ</c>, with aₖ local steps of plain SGD, pₖ the fraction of examples and τ = Σ pₖaₖ (Wang et al. 2020, equation 7).
 /// </summary>
 /// <param name="learningRate">Multiplies the step; 1 in the paper.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 public sealed class FedNova(double learningRate, int mostExamples) : MeanStrategy(mostExamples)
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fednova";
 
     /// <inheritdoc/>

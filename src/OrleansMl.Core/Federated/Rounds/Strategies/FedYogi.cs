@@ -1,12 +1,11 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary><c>v −= (1 − β₂)Δ² sign(v − Δ²)</c> (Reddi et al. 2021, Algorithm 2).</summary>
-/// <param name="rates">Its numbers.</param>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 public sealed class FedYogi(AdaptiveRates rates, int mostExamples)
     : AdaptiveStrategy(rates, mostExamples)
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedyogi";
 
     /// <inheritdoc/>

@@ -1,35 +1,35 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>
-/// The server's side of a federated algorithm: how much an update counts, and what their sum does to the weights. Immutable. What
-/// needs a power or a logarithm is computed when an update comes and kept with it; the step itself is made of operations that
-/// every processor rounds alike, so that a round repeated anywhere ends in the same bits.
+/// The server side of a federated algorithm: weights each update and applies their sum to the model. Immutable. Powers and logarithms are
+/// computed on arrival and stored with the update. The step uses only operations that all CPUs round identically, so a replayed round is
+/// bit-identical anywhere.
 /// </summary>
 public interface IServerStrategy
 {
-    /// <summary>Its <c>type</c> in a job's configuration.</summary>
+    /// <summary>The strategy's <c>type</c> in a job's configuration.</summary>
     string Name { get; }
 
-    /// <summary>Sets of tensors in an update: 1, or 2 with changes of SCAFFOLD's control beside those of the weights.</summary>
+    /// <summary>Tensor sets per update: 1, or 2 if it includes SCAFFOLD's control variate deltas.</summary>
     int Sums { get; }
 
-    /// <summary>Numbers for each weight that are kept between rounds.</summary>
+    /// <summary>Per-weight optimizer state kept between rounds.</summary>
     IReadOnlyList<StrategySlot> Slots { get; }
 
-    /// <summary>No update's coefficient is larger: what a round's scale follows from.</summary>
+    /// <summary>The upper bound on update coefficients, which determines a round's fixed-point scale.</summary>
     double MaxCoefficient { get; }
 
-    /// <summary>How much an update counts. Asked once, when it comes; the answer is kept with it.</summary>
-    /// <param name="facts">Examples, steps, loss and norm are read.</param>
-    /// <param name="staleness">Versions since the one that the device began with; 0 but in buffered rounds.</param>
-    /// <exception cref="InvalidDataException">The facts can't be: no examples, or a loss that is no number where it is needed. The message names what was expected and what came.</exception>
+    /// <summary>Computes an update's weights. Called once on arrival; the result is stored with the update.</summary>
+    /// <param name="facts">Supplies the example count, steps, loss and norm.</param>
+    /// <param name="staleness">Versions since the device's base version. 0 except in buffered rounds.</param>
+    /// <exception cref="InvalidDataException">The metadata is invalid: no examples, or a NaN loss where one is required. The message gives the expected and actual values.</exception>
     Contribution Weigh(UpdateFacts facts, int staleness);
 
-    /// <summary>The mean change is this times <c>Σ coefficient · update</c>. A robust rule gives the change itself and doesn't ask.</summary>
-    /// <param name="set">0: the weights. 1: the control.</param>
-    /// <param name="totals">Of the round; at least one update.</param>
+    /// <summary>Returns the factor that turns <c>Σ coefficient · update</c> into the mean delta. Robust rules compute the delta directly and do not use it.</summary>
+    /// <param name="set">0 for the weights, 1 for the control variate.</param>
+    /// <param name="totals">The round's totals, covering at least one update.</param>
     double Factor(int set, RoundTotals totals);
 
-    /// <summary>The server's step on a window of the weights and slots, in place.</summary>
+    /// <summary>Applies the server step in place to a window of the weights and slots.</summary>
     void Apply(in StrategyWindow window);
 }

@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>What strategies that work on the mean by examples have in common.</summary>
-/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <summary>The base class for strategies that use the example-weighted mean.</summary>
+/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
 public abstract class MeanStrategy(int mostExamples) : IServerStrategy
 {
     /// <inheritdoc/>
@@ -33,8 +33,8 @@ public abstract class MeanStrategy(int mostExamples) : IServerStrategy
     /// <inheritdoc/>
     public abstract void Apply(in StrategyWindow window);
 
-    /// <summary>An update's examples, as far as they count.</summary>
-    /// <exception cref="InvalidDataException">There are none.</exception>
+    /// <summary>Returns an update's capped example count.</summary>
+    /// <exception cref="InvalidDataException">The update has no examples.</exception>
     protected double Weight(UpdateFacts facts)
     {
         ArgumentNullException.ThrowIfNull(facts);

@@ -5,12 +5,12 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// <c>Δ'ₖ = Fₖ^q L(w − wₖ)</c> and <c>hₖ = qFₖ^(q−1)‖L(w − wₖ)‖² + LFₖ^q</c>, Fₖ the loss before training and L one over the devices'
 /// learning rate (Li et al. 2020, "Fair Resource Allocation in Federated Learning", Algorithm 2).
 /// </summary>
-/// <param name="q">0: all alike; the larger, the more do high losses count.</param>
+/// <param name="q">The fairness exponent. 0 weights all devices equally; larger values emphasize high losses.</param>
 /// <param name="smoothness">L.</param>
-/// <param name="mostLoss">A higher loss counts as this one: it bounds what one device can weigh.</param>
+/// <param name="mostLoss">The cap on the loss, which bounds one device's weight.</param>
 public sealed class QFedAvg(double q, double smoothness, double mostLoss) : IServerStrategy
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "qfedavg";
 
     /// <summary>Keeps the power of a loss of 0 finite, as the authors' own code does.</summary>

@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>A round's updates in numbers.</summary>
-/// <param name="Round">From 1.</param>
-/// <param name="Updates">That count, at least 1.</param>
-/// <param name="Population">Devices that could have been chosen; SCAFFOLD's N.</param>
+/// <summary>Aggregate statistics of a round's updates.</summary>
+/// <param name="Round">The round number, starting at 1.</param>
+/// <param name="Updates">The number of accepted updates, at least 1.</param>
+/// <param name="Population">The number of eligible devices; SCAFFOLD's N.</param>
 /// <param name="A">The sum of <see cref="Contribution.A"/>.</param>
 /// <param name="B">The sum of <see cref="Contribution.B"/>.</param>
 public sealed record RoundTotals(int Round, int Updates, long Population, double A, double B);

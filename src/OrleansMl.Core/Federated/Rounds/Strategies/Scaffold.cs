@@ -1,13 +1,13 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>
-/// Corrects the devices' drift by control variates: <c>x += η · mean(yᵢ − x); c += |S|/N · mean(cᵢ⁺ − cᵢ)</c> (Karimireddy et al. 2020,
-/// Algorithm 1). All updates count alike. Devices get c with the weights, and send the change of their own beside that of the weights.
+/// Corrects client drift with control variates: <c>x += η · mean(yᵢ − x); c += |S|/N · mean(cᵢ⁺ − cᵢ)</c> (Karimireddy et al. 2020, Algorithm
+/// 1). All updates have equal weight. Devices receive c with the weights and send their control variate delta with the weight delta.
 /// </summary>
-/// <param name="learningRate">η, the global one.</param>
+/// <param name="learningRate">η, the global learning rate.</param>
 public sealed class Scaffold(double learningRate) : IServerStrategy
 {
-    /// <summary>Its name in a configuration.</summary>
+    /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "scaffold";
 
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ public sealed class Scaffold(double learningRate) : IServerStrategy
     public double Factor(int set, RoundTotals totals)
     {
         ArgumentNullException.ThrowIfNull(totals);
-        // A device may have left since: no mean is over fewer than those that answered.
+        // Devices may have left since, so never divide by fewer than responded.
         return set == 0 ? 1 / totals.A : 1 / Math.Max(totals.Population, totals.A);
     }
 

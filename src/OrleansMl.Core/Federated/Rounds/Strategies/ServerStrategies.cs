@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>The server strategies by their names in a job's configuration.</summary>
+/// <summary>Creates server strategies from their configured names.</summary>
 public static class ServerStrategies
 {
     private const string LearningRate = "learning_rate";
@@ -15,16 +15,13 @@ public static class ServerStrategies
     private const string Fairness = "q";
     private const string MostLoss = "max_loss";
 
-    /// <summary>FedBuff's key: an update whose base is more versions old is refused when it comes.</summary>
+    /// <summary>FedBuff's key: updates whose base is more than this many versions old are rejected on arrival.</summary>
     internal const string MaxStaleness = "max_staleness";
 
-    /// <summary>The types' names.</summary>
     internal static IReadOnlyList<string> Types =>
         Declarations.Of(typeof(StrategyParameters)).Words;
 
-    /// <summary>A job's strategy.</summary>
-    /// <param name="spec">Its type and parameters; one that is missing has its default.</param>
-    /// <param name="work">What its devices do.</param>
+    /// <param name="spec">The strategy's type and parameters. Missing parameters take their defaults.</param>
     /// <exception cref="ArgumentException">The type is unknown.</exception>
     public static IServerStrategy Create(StrategySpec spec, LocalWork work)
     {

@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
-/// <summary>The keys of a job's <c>strategy</c>. A flag stands among a strategy's parameters as 1 or 0.</summary>
+/// <summary>The keys of a job's <c>strategy</c>. Booleans are stored in the strategy's parameters as 1 or 0.</summary>
 internal sealed record StrategyParameters
 {
     private const string Step = "The server's step size.";
