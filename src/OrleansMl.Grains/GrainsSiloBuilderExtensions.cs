@@ -36,6 +36,7 @@ using OrleansMl.Services;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Datasets.Sources;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Aggregation;
@@ -205,6 +206,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<SourceOptions>(SourceOptions.Section);
         services.AddSingleton<IConnections, ConfiguredConnections>();
         services.AddSingleton<ScoreDelivery>();
+services.AddSingleton<SourceImport>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

@@ -134,7 +134,7 @@ internal static class House
             ["Confluent.Kafka"] = ["OrleansMl.Bridges"],
             ["NATS"] = ["OrleansMl.Bridges"],
             ["Microsoft.AspNetCore.Components"] = ["OrleansMl.Console"],
-            ["AWSSDK"] = ["OrleansMl.Storage", "OrleansMl.Connectors"],
+            ["AWSSDK"] = ["OrleansMl.Storage"],
             ["SkiaSharp"] = ["OrleansMl.Core"],
             ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Updates"],
             ["YamlDotNet"] = ["OrleansMl.Core"],

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -33,32 +32,11 @@ internal sealed class DatasetUpload
         _total = _files.Sum(f => f.Length);
         _options = JsonSerializer.SerializeToUtf8Bytes(options, ContractsJson.Options);
         _progress = progress;
-        _call = call with { Content = Body, Transfer = true };
+        _call = call with { Content = Body };
     }
 
     public async Task<DatasetManifest> RunAsync(CancellationToken cancellationToken)
-    {
-        var events = EventStream.FollowAsync(
-            _transport,
-            _call,
-            resumes: false,
-            error =>
-                error.Code is not (OrleansMlErrorCodes.Unavailable or OrleansMlErrorCodes.Timeout),
-            cancellationToken
-        );
-        await foreach (var (stream, item) in events)
-        {
-            if (item.EventType == "done")
-                return stream.Parse<Done>(item).Manifest;
-            if (item.EventType != "progress")
-                continue;
-            var read = stream.Parse<Progress>(item);
-            _progress?.Report(
-                new(DatasetImportStage.Importing, read.BytesRead, read.BytesTotal, read.Rows)
-            );
-        }
-        throw new UnreachableException("The event stream ended before its final event.");
-    }
+    => (await ImportEvents.FollowAsync(_transport, _call, _progress, cancellationToken)).Manifest;
 
     private MultipartFormDataContent Body()
     {
@@ -90,7 +68,5 @@ internal sealed class DatasetUpload
         return body;
     }
 
-    private sealed record Progress(long Rows, long BytesRead, long BytesTotal);
-
-    private sealed record Done(DatasetManifest Manifest);
+    
 }

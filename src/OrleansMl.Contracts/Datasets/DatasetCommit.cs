@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Contracts.Datasets.Sources;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -107,4 +108,12 @@ public sealed record DatasetCommit
     /// <summary>The <see cref="DatasetManifest.ErasedAt"/> that the version <see cref="AppendTo"/> had when it was read.</summary>
     [Id(80)]
     public DateTimeOffset? ParentErasedAt { get; init; }
+
+/// <summary>The sync position after these rows. If null, an append or a revision keeps the dataset's position.</summary>
+[Id(100)]
+public DatasetSync? Sync { get; init; }
+
+/// <summary>The version, blocked or not, whose position the rows follow. The commit fails unless it is still the last one.</summary>
+[Id(101)]
+public int? SyncedAfter { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Contracts.Datasets.Sources;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -114,4 +115,9 @@ public sealed record DatasetManifest
     [Id(81)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ErasedBy { get; init; }
+
+/// <summary>How far the dataset had read its database or bucket at this version; null if the dataset is not synced.</summary>
+[Id(100)]
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+public DatasetSync? Sync { get; init; }
 }

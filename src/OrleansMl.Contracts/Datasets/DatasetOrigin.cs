@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets.Sources;
 
 namespace OrleansMl.Contracts.Datasets;
 
@@ -44,4 +45,9 @@ public sealed record DatasetOrigin
     [Id(36)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetVersionId? ScreenedFrom { get; init; }
+
+/// <summary>The query or prefix that the version's new rows came from; null if they did not come through a connection.</summary>
+[Id(100)]
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+public DatasetSource? Source { get; init; }
 }

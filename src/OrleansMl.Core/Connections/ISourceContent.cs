@@ -10,7 +10,7 @@ public interface ISourceContent : IAsyncDisposable
 
     IQueryRows? Rows => null;
 
-    /// <summary>Read after the import, and shown even if nothing was new. Warnings begin with <c>warning: </c>.</summary>
+    /// <summary>Read after the import. Warnings begin with <c>warning: </c>, and are shown even if nothing was new.</summary>
     IReadOnlyList<string> Notes { get; }
 
     /// <summary>Returns the position after all content has been imported; null if the source cannot be synced.</summary>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Datasets.Queries;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -39,4 +40,10 @@ public sealed record DatasetImportRequest
 
     /// <summary>Creates the filter that keeps erased values out of rows with some columns; null if nothing was erased.</summary>
     public Func<IReadOnlyList<DatasetColumn>, IRowFilter>? CreateFilter { get; init; }
+
+/// <summary>Replaces the files.</summary>
+public IQueryRows? Rows { get; init; }
+
+/// <summary>Whether finding no rows returns a result without shards instead of an error.</summary>
+public bool AllowsEmpty { get; init; }
 }

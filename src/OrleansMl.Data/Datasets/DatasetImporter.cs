@@ -38,7 +38,7 @@ internal sealed class DatasetImporter(
         var result = await ImportAsync(run, request, cancellationToken);
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
-        if (!SplitColumns.DecideSplits(result.Splits))
+        if (result.Shards.Count == 0 || !SplitColumns.DecideSplits(result.Splits))
             return result;
 
         var split = await resplitter.ResplitAsync(
@@ -172,7 +172,7 @@ internal sealed class DatasetImporter(
     private static void Check(DatasetImportRequest request, DataOptions limits)
     {
         SplitAssigner.Check(request.Splits);
-        if (request.Files.Count == 0)
+        if (request is { Files.Count: 0, Rows: null })
             throw new InvalidInputException(
                 $"Dataset '{request.Name}': expected at least one file to import, got none."
             );

@@ -173,7 +173,7 @@ internal sealed class ImportRun : IDisposable
         }
         HandOver(cancellationToken);
         ImageNotes = [.. images.Complete(_request.SkipBadImages), .. duplicates.Notes()];
-        if (_rows == 0)
+        if (_rows == 0 && !_request.AllowsEmpty)
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at least one row, got none in {string.Join(", ", _request.Files.Select(f => f.Name))}."
             );

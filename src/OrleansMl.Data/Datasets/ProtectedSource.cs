@@ -23,7 +23,7 @@ internal sealed class ProtectedSource : IRowSource
     {
         PersonalDataChecks.Check(request, source.Schema);
         (_source, _plan) = (source, request.PersonalData);
-        _rows = new(source, request.CreateFilter?.Invoke(source.Schema));
+        _rows = new(source, request.CreateFilter?.Invoke(source.Schema), request.AllowsEmpty);
 
         _kept =
         [

@@ -6,7 +6,7 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>Skips the rows of erased entities before any column is dropped or pseudonymized.</summary>
-internal sealed class SuppressedSource(IRowSource source, IRowFilter? filter)
+internal sealed class SuppressedSource(IRowSource source, IRowFilter? filter, bool allowsEmpty)
 {
     public IEnumerable<string> Notes()
     {
@@ -42,7 +42,7 @@ internal sealed class SuppressedSource(IRowSource source, IRowFilter? filter)
                 };
         }
 
-        if (rows == 0 && eraser.RemovedRows > 0)
+        if (rows == 0 && eraser.RemovedRows > 0 && !allowsEmpty)
             throw new InvalidInputException(
                 "Expected at least one row to import, but every row has an erased value. See 'oml erasure ls'."
             );

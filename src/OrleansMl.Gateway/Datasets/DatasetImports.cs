@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Work;
@@ -20,7 +21,7 @@ internal sealed class DatasetImports(
     /// <param name="by">Who asks.</param>
     /// <param name="tell">Told of progress.</param>
     /// <param name="cancellationToken">The caller went away.</param>
-    public async Task<DatasetManifest> ImportAsync(
+    public async Task<DatasetSyncResult> ImportAsync(
         ImportSpec ask,
         string by,
         Action<DatasetImportProgress>? tell,
@@ -41,7 +42,7 @@ internal sealed class DatasetImports(
                     tell?.Invoke(
                         new DatasetImportProgress(
                             progress.Counts.GetValueOrDefault(ImportWork.Rows),
-                            progress.Done,
+                            progress.Unit == ImportWork.Rows ? 0 : progress.Done,
                             progress.Total ?? 0
                         )
                     );

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -25,7 +26,14 @@ internal sealed partial class ImportResponder(
         var by = Caller.Name(context);
         if (!WantsEvents(context.Request))
         {
-            var manifest = await imports.ImportAsync(ask, by, tell: null, context.RequestAborted);
+            var result = await imports.ImportAsync(ask, by, tell: null, context.RequestAborted);
+if (ask.Sync is not null)
+{
+await JsonResults.Of(result, StatusCodes.Status200OK).ExecuteAsync(context);
+return;
+}
+
+var manifest = result.Manifest;
             context.Response.Headers.Location =
                 $"/api/v1/datasets/{name}/versions/{manifest.Id.Version}";
             await JsonResults.Of(manifest, StatusCodes.Status201Created).ExecuteAsync(context);
@@ -56,8 +64,9 @@ internal sealed partial class ImportResponder(
         }
         try
         {
-            var manifest = await import;
-            await stream.WriteEventAsync("done", new { manifest }, context.RequestAborted);
+            var result = await import;
+object done = ask.Sync is null ? new { result.Manifest } : result;
+await stream.WriteEventAsync("done", done, context.RequestAborted);
         }
         catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
         {
@@ -78,7 +87,7 @@ internal sealed partial class ImportResponder(
         }
     }
 
-    private async Task<Contracts.Datasets.DatasetManifest> RunAsync(
+    private async Task<DatasetSyncResult> RunAsync(
         ImportSpec ask,
         string by,
         ChannelWriter<DatasetImportProgress> progress,

@@ -54,9 +54,9 @@ internal static class LineageEndpoints
             "feature" => LineageNodeIds.OfView(await FindViewAsync(name, context)),
             "labeling" => LineageNodeIds.OfLabeling(await FindLabelingAsync(name, context)),
             "function" => LineageNodeIds.OfFunction(await FindFunctionAsync(name, context)),
-            "work" or "file" => $"{kind}/{QueryReading.Name(name, kind)}",
+            "work" or "file" or "connection" => $"{kind}/{QueryReading.Name(name, kind)}",
             _ => throw RequestException.Invalid(
-                $"'{kind}' is not a valid resource type: expected data, feature, labeling, function, model, work or file."
+                $"'{kind}' is not a valid resource type: expected data, feature, labeling, function, model, work, file or connection."
             ),
         };
         return await derivations.FollowAsync(

@@ -2,9 +2,12 @@ using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -26,8 +29,8 @@ internal sealed class DatasetImportGrain(
     ProjectStorage storage,
     IClusterUpgrade upgrade,
     IOptions<DatasetOptions> limits,
-    TimeProvider time
-) : Grain, IDatasetImportGrain
+    IConnections connections, IProjects projects, TimeProvider time
+) : Grain, IDatasetImportGrain, IDatasetSourceGrain
 {
     private const int MaxFileNameLength = 255;
 
@@ -90,7 +93,16 @@ internal sealed class DatasetImportGrain(
         return await DescribeAsync(task, cancellationToken);
     }
 
-    public async Task<DatasetImportStatus> WaitAsync(
+    public Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(CancellationToken cancellationToken) =>
+Task.FromResult<IReadOnlyList<ConnectionSummary>>(connections.List().Where(each => each.Project == projects.OwnerOf(Dataset)).ToList());
+
+public Task<DatasetImportStatus> SubmitImportAsync(DatasetSource source, DatasetImportOptions options, CancellationToken cancellationToken) =>
+SubmitSourceAsync(ImportSpec.ForSource(Dataset, source, options), cancellationToken);
+
+public Task<DatasetImportStatus> SubmitSyncAsync(DatasetSyncRequest request, CancellationToken cancellationToken) =>
+SubmitSourceAsync(ImportSpec.ForSync(Dataset, request ?? new()), cancellationToken);
+
+public async Task<DatasetImportStatus> WaitAsync(
         string taskId,
         long seen,
         CancellationToken cancellationToken
@@ -112,19 +124,22 @@ internal sealed class DatasetImportGrain(
         NotFoundException Missing() => new($"Dataset '{Dataset}' has no import task '{taskId}'.");
     }
 
-    private async Task<DatasetImportStatus> DescribeAsync(
-        WorkSnapshot task,
-        CancellationToken cancellationToken
-    ) =>
-        new()
-        {
-            TaskId = task.Id,
-            Revision = task.Revision,
-            Progress = task.Progress,
-            Manifest = WorkStateMachine.HasEnded(task.Phase)
-                ? await imports.GetResultAsync(task, cancellationToken)
-                : null,
-        };
+    private async Task<DatasetImportStatus> SubmitSourceAsync(ImportSpec import, CancellationToken cancellationToken)
+{
+await RequireImportableAsync(cancellationToken);
+Check(import.Options);
+await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
+
+var task = await imports.SubmitAsync(import, ChangeNotes.CallerOr(""), cancellationToken);
+ChangeNotes.Add($"task {task.Id}");
+return await DescribeAsync(task, cancellationToken);
+}
+
+private async Task<DatasetImportStatus> DescribeAsync(WorkSnapshot task, CancellationToken cancellationToken)
+{
+var result = WorkStateMachine.HasEnded(task.Phase) ? await imports.GetResultAsync(task, cancellationToken) : null;
+return new DatasetImportStatus { TaskId = task.Id, Revision = task.Revision, Progress = task.Progress, Manifest = result?.Manifest, NewRows = result?.NewRows ?? 0, Notes = result?.Notes };
+}
 
     private async Task RequireImportableAsync(CancellationToken cancellationToken)
     {

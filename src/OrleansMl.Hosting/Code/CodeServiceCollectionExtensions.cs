@@ -2,6 +2,7 @@ using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Security;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Security;
@@ -9,6 +10,7 @@ using OrleansMl.Services.Code;
 using OrleansMl.Services.Code.Groups;
 using OrleansMl.Services.Code.Notebooks;
 using OrleansMl.Services.Code.Search;
+using OrleansMl.Services.Connections;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Hosting.Code;
@@ -81,7 +83,7 @@ internal static class CodeServiceCollectionExtensions
             configuration.Gateway.SpoolDirectory,
             configuration.ConfigFile,
             configuration.Security.Tls.Key,
-            configuration.Security.ClusterTls.Key,
+            configuration.Security.ClusterTls.Key, .. ConnectionsFile.ListPrivateFiles(configuration.Fill(SourceOptions.Section, new SourceOptions())),
         ];
         return new CodeSilo
         {

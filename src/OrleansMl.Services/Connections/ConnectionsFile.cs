@@ -1,13 +1,14 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Connections;
 
 namespace OrleansMl.Services.Connections;
 
 /// <summary>The connections that an administrator can change while the silo runs. A faulty edit leaves the earlier ones in effect.</summary>
-internal sealed partial class ConnectionsFile(string? path, ILogger logger)
+public sealed partial class ConnectionsFile(string? path, ILogger logger)
 {
     private static readonly JsonSerializerOptions Json = new(ContractsJson.Options)
     {
@@ -23,7 +24,12 @@ internal sealed partial class ConnectionsFile(string? path, ILogger logger)
 
     public bool IsFaulty => _problem is not null;
 
-    public SourceOptions Read()
+    /// <summary>Lists the files that sandboxes must hide from users' code.</summary>
+public static IEnumerable<string> ListPrivateFiles(SourceOptions options) =>
+new ConnectionsFile(options.File, NullLogger.Instance).Read().ListConnections().Concat(options.ListConnections())
+.Select(each => each.Options.Secret?.Split(':', 2) is ["file", var file] ? file : null).Append(options.File).OfType<string>();
+
+public SourceOptions Read()
     {
         if (path is null)
             return _current;

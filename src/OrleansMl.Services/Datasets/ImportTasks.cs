@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
@@ -53,6 +54,7 @@ public sealed class ImportTasks(
                 Inputs = [],
             },
             Progress = null,
+Result = task.Result is null ? null : JsonSerializer.Serialize(ResultOf(task) with { Notes = null }, ContractsJson.Options),
         };
     }
 
@@ -84,7 +86,10 @@ public sealed class ImportTasks(
                 cancellationToken
             );
 
-        var silo = SiloOf(import);
+        if (import.ReadsSource())
+await upgrade.RequireAsync(IClusterUpgrade.Since030, "Connections", cancellationToken);
+
+var silo = SiloOf(import);
         var spec = new WorkSpec
         {
             Kind = ImportWork.Kind,
@@ -119,7 +124,7 @@ public sealed class ImportTasks(
     }
 
     /// <summary>Returns the version that an ended task created, or throws the task's error.</summary>
-    public async Task<DatasetManifest> GetResultAsync(
+    public async Task<DatasetSyncResult> GetResultAsync(
         WorkSnapshot task,
         CancellationToken cancellationToken
     )
@@ -128,19 +133,25 @@ public sealed class ImportTasks(
         if (task.Phase is not WorkPhase.Succeeded)
             throw WorkError.Of(task);
 
-        var version = JsonSerializer
-            .Deserialize<ImportedDataset>(task.Result!, ContractsJson.Options)!
-            .Dataset;
+        var result = ResultOf(task);
+var version = result.Dataset;
         var dataset = grains.GetGrain<IDatasetGrain>(version.Name);
-        return await GrainRetry.CallAsync(
-                () => dataset.DescribeVersionAsync(version.Version, cancellationToken),
+        var manifest = await GrainRetry.CallAsync(() => dataset.DescribeVersionAsync(version.Version, cancellationToken),
                 time,
                 CancellationToken.None
             )
             ?? throw new NotFoundException(
-                $"Dataset {version} was imported but has since been deleted."
-            );
-    }
+                $"Dataset {version} was imported but has since been deleted.");
+
+return new DatasetSyncResult
+{
+Manifest = manifest,
+NewRows = result.Notes is null ? manifest.Shards.Where(shard => shard.SinceVersion == version.Version).Sum(shard => shard.Rows) : 0,
+Notes = result.Notes ?? manifest.Reading,
+};
+}
+
+private static ImportedDataset ResultOf(WorkSnapshot task) => JsonSerializer.Deserialize<ImportedDataset>(task.Result!, ContractsJson.Options)!;
 
     // A path names a file on this silo only.
     private string? SiloOf(ImportSpec import) =>

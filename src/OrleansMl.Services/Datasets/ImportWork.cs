@@ -10,6 +10,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets.Sources;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
@@ -31,7 +32,7 @@ public sealed class ImportWork(
     IProjects projects,
     PrivateDatasets privateDatasets,
     TimeProvider time,
-    ImportSuppression? suppression = null
+    ImportSuppression? suppression = null, SourceImport? sources = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     /// <summary>Its kind.</summary>
@@ -40,7 +41,9 @@ public sealed class ImportWork(
     /// <summary>What progress counts beside bytes.</summary>
     public const string Rows = "rows";
 
-    private static readonly TimeSpan ReportPeriod = TimeSpan.FromMilliseconds(250);
+private readonly ImportStages _stages = new(grains, importer, upgrade, validation, suppression, time);
+
+
 
     /// <inheritdoc/>
     public async Task<ImportedDataset> RunAsync(
@@ -49,6 +52,9 @@ public sealed class ImportWork(
     )
     {
         ArgumentNullException.ThrowIfNull(work);
+if (work.Document.ReadsSource())
+return await sources!.RunAsync(work, _stages, stop);
+
         var chunks = new UploadedChunks(work.Document.Dataset, store, time);
         var import = work.Document with
         {
@@ -108,7 +114,7 @@ public sealed class ImportWork(
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var personalData = await protection.PlanAsync(import, parent, stop);
         var origin = OriginOf(import, personalData);
-        var erased = await FindErasedAsync(import, stop);
+        var erased = await _stages.FindErasedAsync(import, stop);
         if (
             origin is not null
             && options.Reuse
@@ -145,7 +151,7 @@ public sealed class ImportWork(
                         ),
                     ],
                 };
-            result = await ImportAsync(
+            result = await _stages.ReadAsync(
                 ImportRequests.Create(import, files, parent, personalData, erased),
                 work,
                 stop
@@ -155,26 +161,9 @@ public sealed class ImportWork(
         {
             leases.ForEach(lease => lease.Dispose());
         }
-        if (result.Schema.FirstOrDefault(column => column.Kind is ColumnKind.Date) is { } dates)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since010,
-                $"Date columns such as '{dates.Name}'",
-                stop
-            );
-        if (result.ImagePacks is not null)
-            await upgrade.RequireAsync(IClusterUpgrade.Since030, "Datasets of image files", stop);
-
-        // An erasure that was requested in the meantime cannot see these rows yet.
-        if (await FindErasedAsync(import, stop) != erased)
-            return await RunAsync(work, import, parent, stop);
-        if (erased is not null)
-            result = await suppression!.CleanAsync(result, parent, erased, stop);
-
-        return await CommitAsync(work, parent, result, origin, stop);
+        
+return await _stages.CleanAsync(import, result, parent, erased, stop) is { } clean ? await CommitAsync(work, parent, clean, origin, stop) : await RunAsync(work, import, parent, stop);
     }
-
-    private async Task<ErasedValues?> FindErasedAsync(ImportSpec import, CancellationToken stop) =>
-        suppression is null ? null : await suppression.FindAsync(import.Dataset, stop);
 
     private static ImportedFile Describe(
         DatasetSourceFile file,
@@ -265,112 +254,6 @@ public sealed class ImportWork(
         }
     }
 
-    private async Task<ImportedDataset> CommitAsync(
-        WorkContext<ImportSpec, ImportedDataset> work,
-        DatasetManifest? parent,
-        DatasetImportResult result,
-        DatasetOrigin? origin,
-        CancellationToken stop
-    )
-    {
-        var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
-        var dataset = await grain.GetAsync(stop);
-        var verdict = await validation.JudgeAsync(
-            dataset,
-            result.Schema,
-            result.Shards,
-            areAppended: parent is not null,
-            stop
-        );
-        verdict = await RewrittenFiles.CheckAsync(
-            validation,
-            work.Document.Files,
-            parent,
-            result,
-            verdict,
-            stop
-        );
-        var commit = new DatasetCommit
-        {
-            CommandId = work.Document.Options.CommandId ?? work.Id,
-            IsImport = true,
-            Origin = origin,
-            AppendTo = parent?.Id.Version,
-            ParentErasedAt = parent?.ErasedAt,
-            Schema = result.Schema,
-            NewShards = result.Shards,
-            ImagePacks = result.ImagePacks,
-            ParentShards = result.ParentShards,
-            Splits = result.Splits,
-            Statistics = result.Statistics,
-            Source = result.Source,
-            Reading =
-            [
-                .. result.Reading.Where(note => !IsAnomaly(note)),
-                .. ImportProtection.DescribeEarlierVersions(dataset, result.PersonalData),
-                .. (verdict?.Anomalies ?? []).Select(anomaly =>
-                    $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
-                ),
-                .. verdict?.Note is { } skipped ? [skipped] : Array.Empty<string>(),
-            ],
-            Form = result.Form ?? parent?.Form,
-            PersonalData = result.PersonalData,
-            Verdict = verdict,
-        };
-        var manifest = await GrainRetry.CallAsync(
-            () => grain.CommitAsync(commit, stop),
-            time,
-            stop
-        );
-        return new ImportedDataset(manifest.Id);
-
-        // Both the reader and validation report a changed unit.
-        bool IsAnomaly(string note) =>
-            verdict?.Anomalies.Any(anomaly => note == $"warning: {anomaly.Text}") is true;
-    }
-
-    private async Task<DatasetImportResult> ImportAsync(
-        DatasetImportRequest request,
-        WorkContext<ImportSpec, ImportedDataset> work,
-        CancellationToken stop
-    )
-    {
-        using var refused = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var progress = new Newest();
-        var import = importer.ImportAsync(request, progress, refused.Token);
-        try
-        {
-            DatasetImportProgress? told = null;
-            bool hasEnded;
-            do
-            {
-                // Looked at first, so that what was read last is told too.
-                hasEnded = import.IsCompleted;
-                if (progress.Value != told && progress.Value is { } newest)
-                {
-                    told = newest;
-                    await work.ReportAsync(
-                        new WorkProgress
-                        {
-                            Done = newest.BytesRead,
-                            Total = newest.BytesTotal,
-                            Unit = "bytes",
-                            Counts = new Dictionary<string, long> { [Rows] = newest.Rows },
-                        }
-                    );
-                }
-                await TimedWait.ForAsync(import, ReportPeriod, time, stop);
-            } while (!hasEnded);
-        }
-        finally
-        {
-            // Whatever ended the reports, nothing may read the files after this returns.
-            if (!import.IsCompleted)
-                await refused.CancelAsync();
-            await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        return await import;
-    }
 
     // A store may keep the bytes on the silo that took them, which comes back sooner or later.
     private Task<IArtifactLease> AcquireAsync(ImportFile file, CancellationToken stop) =>
@@ -393,24 +276,10 @@ public sealed class ImportWork(
             stop
         );
 
-    private sealed class Newest : IProgress<DatasetImportProgress>
-    {
-        private readonly Lock _lock = new();
-        private DatasetImportProgress? _value;
 
-        public DatasetImportProgress? Value
-        {
-            get
-            {
-                lock (_lock)
-                    return _value;
-            }
-        }
-
-        public void Report(DatasetImportProgress value)
-        {
-            lock (_lock)
-                _value = value;
-        }
-    }
+private async Task<ImportedDataset> CommitAsync(WorkContext<ImportSpec, ImportedDataset> work, DatasetManifest? parent, DatasetImportResult result, DatasetOrigin? origin, CancellationToken stop)
+{
+var commit = await _stages.ValidateAsync(work, parent, result, origin, stop);
+return await _stages.CommitAsync(work.Document.Dataset, commit, stop);
+}
 }

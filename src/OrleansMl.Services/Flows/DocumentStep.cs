@@ -9,7 +9,7 @@ public abstract class DocumentStep<TDocument> : StepKind
     where TDocument : class
 {
     /// <inheritdoc/>
-    public sealed override void Check(string document) => Read(document);
+    public sealed override void Check(string document) => Check(Read(document));
 
     /// <inheritdoc/>
     public sealed override IEnumerable<ResourceUse> GetUses(string document) =>
@@ -29,7 +29,10 @@ public abstract class DocumentStep<TDocument> : StepKind
         CancellationToken stop
     );
 
-    private TDocument Read(string text) =>
+    /// <summary>Checks the rules that involve several keys, when the flow is saved.</summary>
+protected virtual void Check(TDocument document) { }
+
+private TDocument Read(string text) =>
         Document.TryRead(
             text,
             new DocumentLimits(),

@@ -60,7 +60,9 @@ public static class LineageNodeIds
                 .Distinct()
                 .Select(OfView),
         ];
-        if (manifest.Parent is { } parent)
+        if (manifest.Origin?.Source is { } source)
+inputs.Add($"connection/{source.Connection}");
+if (manifest.Parent is { } parent)
             inputs.Add(Of(new DatasetVersionId(manifest.Id.Name, parent)));
         inputs.AddRange(
             manifest

@@ -36,6 +36,7 @@ from .report import Report
 from .run import Run
 from .screening import Screening
 from .search import Search
+from .sources import S3Prefix, SqlQuery, SyncResult
 from .task import Task
 from .trainability import Trainability
 from .weights import LoadedWeights
@@ -46,6 +47,9 @@ _default = Client()
 
 import_dataset = _default.import_dataset
 append_dataset = _default.append_dataset
+sync_dataset = _default.sync_dataset
+list_connections = _default.list_connections
+check_connection = _default.check_connection
 get_dataset = _default.get_dataset
 export_dataset = _default.export_dataset
 list_datasets = _default.list_datasets
@@ -134,8 +138,11 @@ __all__ = [
     "RateLimitError",
     "Report",
     "Run",
+    "S3Prefix",
     "Screening",
     "Search",
+    "SqlQuery",
+    "SyncResult",
     "Task",
     "TaskFailedError",
     "Trainability",
@@ -147,6 +154,7 @@ __all__ = [
     "apply_labeling",
     "apply_retention",
     "auto",
+    "check_connection",
     "compare_runs",
     "copy_model",
     "delete",
@@ -169,6 +177,7 @@ __all__ = [
     "import_dataset",
     "import_model",
     "lift_dataset_privacy",
+    "list_connections",
     "list_datasets",
     "list_erasures",
     "list_models",
@@ -196,6 +205,7 @@ __all__ = [
     "set_dataset_privacy",
     "set_retention",
     "submit",
+    "sync_dataset",
     "train",
     "training_set",
     "unpin",

@@ -19,7 +19,10 @@ internal sealed class ImportSources(DataOptions options, string directory, Image
         CancellationToken cancellationToken
     )
     {
-        _tables ??= FindTables(request);
+        if (request.Rows is { } query)
+return new QuerySource(query, request, options) { IsRepeated = isWhole };
+
+_tables ??= FindTables(request);
         images.Restart();
         if (_tables.Count == 0)
             return new ImageFolderSource(request, _archives, images, options);

@@ -13,6 +13,7 @@ from .._warnings import warn
 from ..dataset import Dataset
 from ..errors import DataWarning, InvalidInputError
 from ..privacy_budget import PrivacyBudget
+from ..sources import Source, SyncResult, source_json
 from .tasks import TaskCalls
 
 Table = pd.DataFrame | str | os.PathLike[str]
@@ -25,7 +26,7 @@ class DatasetCalls(TaskCalls):
     def import_dataset(
         self,
         name: str,
-        data: Table,
+        data: Table | Source,
         *,
         time: str | None = None,
         group: str | None = None,
@@ -50,6 +51,8 @@ class DatasetCalls(TaskCalls):
         `image` holds paths, relative to the table's file, or to the folder or ZIP file `images`. `skip_bad_images`
         turns the error about unreadable or missing images into a warning.
 
+        With a `SqlQuery` or an `S3Prefix`, the cluster reads the data directly from a database or bucket.
+
         Columns that look like personal data cause a `DataWarning`, unless `personal_data` says what to do with them.
         `personal_columns` sets the action of single columns. The dataset applies the same actions to later imports.
         """
@@ -66,11 +69,59 @@ class DatasetCalls(TaskCalls):
         return self._upload(name, data, images, options, kinds or {})
 
     def append_dataset(
-        self, name: str, data: Table, *, images: Folder | None = None, skip_bad_images: bool = False
+        self, name: str, data: Table | Source, *, images: Folder | None = None, skip_bad_images: bool = False
     ) -> Dataset:
         """Creates the dataset's next version from its rows and these, which must have the same columns."""
         kinds = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
         return self._upload(name, data, images, given(append=True, skipBadImages=skip_bad_images or None), kinds)
+
+    def sync_dataset(
+        self,
+        name: str,
+        source: Source | None = None,
+        *,
+        full: bool = False,
+        time: str | None = None,
+        group: str | None = None,
+        kinds: Mapping[str, ColumnKind] | None = None,
+        personal_data: Literal["drop", "pseudonymize", "keep"] | None = None,
+        personal_columns: Mapping[str, PersonalDataAction] | None = None,
+        skip_bad_images: bool = False,
+    ) -> SyncResult:
+        """Appends the rows that a source has gained. The dataset remembers the source and options of its last sync.
+
+        `full` reads everything and replaces the rows, which is required to change the source. The other options are
+        those of `import_dataset`. Rows that changed or arrived too late cause a `DataWarning`.
+        """
+        if not isinstance(source, Source | None):
+            raise InvalidInputError(f"Expected a SqlQuery or an S3Prefix, got {type(source).__name__}.")
+
+        options = given(
+            commandId=new_id(),
+            splits=given(time=time, group=group) or None,
+            columnKinds=kinds,
+            personalData=personal_data,
+            personalColumns=personal_columns,
+            skipBadImages=skip_bad_images or None,
+        )
+        request = given(source=source and source_json(source), options=options, full=full)
+        response = self._transport.send("POST", api("datasets", name, "sync"), json_body(request))
+
+        result = SyncResult(Dataset(self._transport, response["manifest"]), response["newRows"], response["notes"])
+        _warn_of(result.dataset, result.notes)
+        return result
+
+    def list_connections(self) -> pd.DataFrame:
+        """Returns a row per database or bucket that your projects may use."""
+        rows = [
+            (found["name"], found["type"], found["allowWrites"], found["description"])
+            for found in self._transport.get(api("connections"))
+        ]
+        return pd.DataFrame(rows, columns=["name", "type", "allow_writes", "description"]).set_index("name")
+
+    def check_connection(self, name: str) -> None:
+        """Raises a `ConflictError` unless a silo can connect and authenticate."""
+        self._transport.send("POST", api("connections", name, "test"))
 
     def get_dataset(self, dataset: str) -> Dataset:
         """Returns `name@version`, or the newest version of `name`."""
@@ -116,19 +167,30 @@ class DatasetCalls(TaskCalls):
         return PrivacyBudget(name, self._transport.send("DELETE", api("datasets", name, "privacy")))
 
     def _upload(
-        self, name: str, data: Table, images: Folder | None, options: Json, kinds: Mapping[str, str]
+        self, name: str, data: Table | Source, images: Folder | None, options: Json, kinds: Mapping[str, str]
     ) -> Dataset:
-        with tempfile.TemporaryDirectory(prefix="oml-upload-") as temporary:
-            files = _prepare_files(data, images, kinds, Path(temporary))
-            body = multipart({"options": options | {"commandId": new_id()}}, files)
-            dataset = Dataset(self._transport, self._transport.send("POST", api("datasets", name, "import"), body))
+        options = options | {"commandId": new_id()}
+        if isinstance(data, Source):
+            if images is not None:
+                raise InvalidInputError("`images` does not apply to data that is read through a connection.")
+            body = json_body({"source": source_json(data), "options": options})
+            manifest = self._transport.send("POST", api("datasets", name, "import-source"), body)
+        else:
+            with tempfile.TemporaryDirectory(prefix="oml-upload-") as temporary:
+                body = multipart({"options": options}, _prepare_files(data, images, kinds, Path(temporary)))
+                manifest = self._transport.send("POST", api("datasets", name, "import"), body)
 
-        for note in dataset.notes:
-            if note.startswith("blocked: "):
-                warn(f"{dataset.id} is {note}", DataWarning)
-            elif note.startswith("warning: "):
-                warn(note.removeprefix("warning: "), DataWarning)
+        dataset = Dataset(self._transport, manifest)
+        _warn_of(dataset, dataset.notes)
         return dataset
+
+
+def _warn_of(dataset: Dataset, notes: list[str]) -> None:
+    for note in notes:
+        if note.startswith("blocked: "):
+            warn(f"{dataset.id} is {note}", DataWarning)
+        elif note.startswith("warning: "):
+            warn(note.removeprefix("warning: "), DataWarning)
 
 
 def _prepare_files(

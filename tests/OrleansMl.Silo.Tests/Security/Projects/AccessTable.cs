@@ -159,6 +159,8 @@ internal static class AccessTable
 
         reader trainer operator admin | own
         IDatasetImportGrain.WaitAsync
+        IDatasetSourceGrain.WaitAsync
+        IDatasetSourceGrain.ListConnectionsAsync
         GET /api/v1/labelings/{labeling}/next
         GET /api/v1/labelings/{labeling}/review
         GET /api/v1/labelings/{labeling}/progress
@@ -243,6 +245,11 @@ internal static class AccessTable
         POST /api/v1/datasets/{name}/import-path
         IDatasetImportGrain.UploadAsync
         IDatasetImportGrain.SubmitAsync
+        POST /api/v1/datasets/{name}/import-source
+        POST /api/v1/datasets/{name}/sync <- {"options":{"reuse":true}}
+        POST /api/v1/connections/{name}/test
+        IDatasetSourceGrain.SubmitImportAsync
+        IDatasetSourceGrain.SubmitSyncAsync
         PUT /api/v1/features/{view}
         IFeatureViewGrain.SaveAsync
         PUT /api/v1/labelings/{labeling} <- {dataset: $, classes: [a, b]}
@@ -423,6 +430,7 @@ internal static class AccessTable
         GET /api/v1/trash
         GET /api/v1/retention
         GET /api/v1/datasets
+        GET /api/v1/connections
         ICatalogGrain.ListAsync
         GET /api/v1/labelings
 

@@ -1,0 +1,7 @@
+namespace OrleansMl.Core.Datasets.Queries;
+
+public enum SyncMode
+{
+    Incremental,
+    Full,
+}
