@@ -92,7 +92,8 @@ internal sealed class OmlProgram(CliEnvironment environment)
             new(
                 "Data and features",
                 [
-                    new("dataset", DatasetCommand.Build), new("connection", ConnectionCommand.Build),
+                    new("dataset", DatasetCommand.Build),
+                    new("connection", ConnectionCommand.Build),
                     new("feature", FeatureCommand.Build),
                     new("label", LabelCommand.Build),
                     new("lineage", LineageCommand.Build),

@@ -96,8 +96,8 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<ImportTasks>();
         services.AddSingleton<DatasetImports>();
         services.AddFlowStep<ImportStep>();
-services.AddFlowStep<SyncStep>();
-services.TryAddSingleton<IConnections, ConfiguredConnections>();
+        services.AddFlowStep<SyncStep>();
+        services.TryAddSingleton<IConnections, ConfiguredConnections>();
         services.AddSingleton<ImportResponder>();
         services.AddSingleton<ModelImports>();
         services.AddSingleton<ModelReviews>();

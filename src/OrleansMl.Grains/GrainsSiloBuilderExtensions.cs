@@ -206,7 +206,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<SourceOptions>(SourceOptions.Section);
         services.AddSingleton<IConnections, ConfiguredConnections>();
         services.AddSingleton<ScoreDelivery>();
-services.AddSingleton<SourceImport>();
+        services.AddSingleton<SourceImport>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

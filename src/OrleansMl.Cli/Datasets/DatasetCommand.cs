@@ -11,7 +11,8 @@ internal static class DatasetCommand
         new Command("dataset", "Import, validate, export and delete datasets.")
         {
             DatasetImportCommand.Build(append: false),
-            DatasetImportCommand.Build(append: true), DatasetSyncCommand.Build(),
+            DatasetImportCommand.Build(append: true),
+            DatasetSyncCommand.Build(),
             List(),
             Show(),
             Rows(),

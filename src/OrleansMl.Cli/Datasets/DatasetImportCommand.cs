@@ -19,7 +19,8 @@ internal static class DatasetImportCommand
             : new Command("import", "Import files or a query as a new version.").Examples(
                 "oml dataset import fashion /usr/share/datasets/fashion-mnist/*.gz",
                 "oml dataset import churn customers.csv --column zip=text --stratify churned",
-                "oml dataset import flowers flower_photos", "oml dataset import orders --connection warehouse --query \"SELECT * FROM orders\"",
+                "oml dataset import flowers flower_photos",
+                "oml dataset import orders --connection warehouse --query \"SELECT * FROM orders\"",
                 "oml dataset import sales sales.csv --time day",
                 "oml dataset import tanks tanks.csv --decimal-mark , --date-order dmy",
                 "oml dataset import iris iris.parquet --test 0.2 --validation 0 --seed 7"
@@ -31,23 +32,43 @@ internal static class DatasetImportCommand
         var files = command.Argument<string[]>(
             "FILES",
             "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split. For images, pass a folder or ZIP file with one subfolder per class, alone or together with a table of image paths.",
-            ArgumentArity.ZeroOrMore);
-var source = new SourceFlags(command, hasCursor: !append);
-var options = AddOptions(command, hasSplits: !append);
-var reuse = append ? null : command.Option<bool>("--reuse", "If the same files were imported before, reuse the result of that import instead of reading the files again.");
-command.Validates(result =>
-{
-var hasFiles = result.GetResult(files)?.Tokens.Count > 0;
-if (hasFiles == result.GetResult(source.Connection) is { Implicit: false })
-result.AddError($"Expected FILES or --connection, got {(hasFiles ? "both" : "neither")}.");
-});
+            ArgumentArity.ZeroOrMore
+        );
+        var source = new SourceFlags(command, hasCursor: !append);
+        var options = AddOptions(command, hasSplits: !append);
+        var reuse = append
+            ? null
+            : command.Option<bool>(
+                "--reuse",
+                "If the same files were imported before, reuse the result of that import instead of reading the files again."
+            );
+        command.Validates(result =>
+        {
+            var hasFiles = result.GetResult(files)?.Tokens.Count > 0;
+            if (hasFiles == result.GetResult(source.Connection) is { Implicit: false })
+                result.AddError(
+                    $"Expected FILES or --connection, got {(hasFiles ? "both" : "neither")}."
+                );
+        });
 
-return command.Runs(async session => await RunAsync(session, session.Get(name), session.Get(files), await source.ReadAsync(session), options(session) with { Append = append, Reuse = reuse is not null && session.Get(reuse) }));
-}
+        return command.Runs(async session =>
+            await RunAsync(
+                session,
+                session.Get(name),
+                session.Get(files),
+                await source.ReadAsync(session),
+                options(session) with
+                {
+                    Append = append,
+                    Reuse = reuse is not null && session.Get(reuse),
+                }
+            )
+        );
+    }
 
-/// <summary>Adds the options that imports and syncs share, and returns the function that reads them.</summary>
-public static Func<CliSession, DatasetImportOptions> AddOptions(Command command, bool hasSplits)
-{
+    /// <summary>Adds the options that imports and syncs share, and returns the function that reads them.</summary>
+    public static Func<CliSession, DatasetImportOptions> AddOptions(Command command, bool hasSplits)
+    {
         var format = command.Option<string?>(
             "--format",
             "File format. Default: detected from the file names and first bytes."
@@ -73,24 +94,26 @@ public static Func<CliSession, DatasetImportOptions> AddOptions(Command command,
             "Idempotency key. If you repeat the command with the same ID, the original response is returned. Default: a new ID."
         );
         return session =>
-                personalData(
-                    session,
-                    new DatasetImportOptions
-                    {
-                        Format = session.Get(format),
-                        ColumnKinds = Kinds(session.Get(columns) ?? []),
-                        Table = table(session),
-                        ClassNames = session
-                            .Get(classes)
-                            ?.Split(',', StringSplitOptions.TrimEntries),
-                        Splits = splits?.Invoke(session),
-                        SkipBadImages = session.Get(skip), CommandId = session.Get(id), });
+            personalData(
+                session,
+                new DatasetImportOptions
+                {
+                    Format = session.Get(format),
+                    ColumnKinds = Kinds(session.Get(columns) ?? []),
+                    Table = table(session),
+                    ClassNames = session.Get(classes)?.Split(',', StringSplitOptions.TrimEntries),
+                    Splits = splits?.Invoke(session),
+                    SkipBadImages = session.Get(skip),
+                    CommandId = session.Get(id),
+                }
+            );
     }
 
     private static async Task<int> RunAsync(
         CliSession session,
         string name,
-        IReadOnlyList<string> files, DatasetSource? source,
+        IReadOnlyList<string> files,
+        DatasetSource? source,
         DatasetImportOptions options
     )
     {
@@ -98,17 +121,29 @@ public static Func<CliSession, DatasetImportOptions> AddOptions(Command command,
             throw new InvalidInputException(
                 $"'{name}' is not a dataset name: expected lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
-        var manifest = source is not null ? await ImportDisplay.CountRowsAsync(session, progress => session.Client.Datasets.ImportSourceAsync(name, source, options, progress, session.Stopping)) : await ImportDisplay.RunAsync(
-            session,
-            progress =>
-                session.Client.Datasets.ImportAsync(
-                    name,
-                    files,
-                    options,
-                    progress,
-                    session.Stopping
-                )
-        );
+        var manifest = source is not null
+            ? await ImportDisplay.CountRowsAsync(
+                session,
+                progress =>
+                    session.Client.Datasets.ImportSourceAsync(
+                        name,
+                        source,
+                        options,
+                        progress,
+                        session.Stopping
+                    )
+            )
+            : await ImportDisplay.RunAsync(
+                session,
+                progress =>
+                    session.Client.Datasets.ImportAsync(
+                        name,
+                        files,
+                        options,
+                        progress,
+                        session.Stopping
+                    )
+            );
         session.Result(
             manifest,
             () =>
@@ -123,12 +158,12 @@ public static Func<CliSession, DatasetImportOptions> AddOptions(Command command,
             }
         );
         return ReportBlocked(session, manifest);
-}
+    }
 
-/// <summary>Returns the exit code for a new version.</summary>
-public static int ReportBlocked(CliSession session, DatasetManifest manifest)
-{
-if (!manifest.Anomalies.Any(anomaly => anomaly.Blocks))
+    /// <summary>Returns the exit code for a new version.</summary>
+    public static int ReportBlocked(CliSession session, DatasetManifest manifest)
+    {
+        if (!manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             return ExitCodes.Done;
         session.Note(
             $"{manifest.Id} is blocked: it is stored, but its rows are not used. If the rows are correct, run: oml dataset unblock {manifest.Id} --reason WHY"

@@ -25,8 +25,8 @@ internal static class DatasetText
         if (manifest.Parent is { } parent)
             session.Line($"appended to {manifest.Id.Name}@{parent}");
         session.Line($"created {TextFormat.Time(manifest.CreatedAt)} from {manifest.Source}");
-if (manifest.Sync is { } sync)
-session.Line($"synced with {sync.From.Connection}: {sync.Description}");
+        if (manifest.Sync is { } sync)
+            session.Line($"synced with {sync.From.Connection}: {sync.Description}");
         session.Line(
             $"splits: {string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))} ({SplitColumns.Describe(manifest.Splits)})"
         );

@@ -31,10 +31,25 @@ internal static class ImportDisplay
     }
 
     /// <summary>For imports without an upload, whose size is not known in advance.</summary>
-public static Task<T> CountRowsAsync<T>(CliSession session, Func<IProgress<DatasetImportProgress>?, Task<T>> import) =>
-session.Live ? session.Console.Status().StartAsync("reading", status => import(new Progress<DatasetImportProgress>(read => status.Status = $"read {TextFormat.Count(read.Rows)} rows"))) : import(null);
+    public static Task<T> CountRowsAsync<T>(
+        CliSession session,
+        Func<IProgress<DatasetImportProgress>?, Task<T>> import
+    ) =>
+        session.Live
+            ? session
+                .Console.Status()
+                .StartAsync(
+                    "reading",
+                    status =>
+                        import(
+                            new Progress<DatasetImportProgress>(read =>
+                                status.Status = $"read {TextFormat.Count(read.Rows)} rows"
+                            )
+                        )
+                )
+            : import(null);
 
-// Reports come from the sending thread, one after the other; Spectre's tasks are safe for threads.
+    // Reports come from the sending thread, one after the other; Spectre's tasks are safe for threads.
     private sealed class Display(ProgressTask upload, ProgressTask read)
         : IProgress<DatasetImportProgress>
     {

@@ -35,8 +35,8 @@ internal sealed class DatasetUpload
         _call = call with { Content = Body };
     }
 
-    public async Task<DatasetManifest> RunAsync(CancellationToken cancellationToken)
-    => (await ImportEvents.FollowAsync(_transport, _call, _progress, cancellationToken)).Manifest;
+    public async Task<DatasetManifest> RunAsync(CancellationToken cancellationToken) =>
+        (await ImportEvents.FollowAsync(_transport, _call, _progress, cancellationToken)).Manifest;
 
     private MultipartFormDataContent Body()
     {
@@ -67,6 +67,4 @@ internal sealed class DatasetUpload
         }
         return body;
     }
-
-    
 }

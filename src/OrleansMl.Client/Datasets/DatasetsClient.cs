@@ -65,37 +65,72 @@ public sealed class DatasetsClient : IDatasetsClient
     }
 
     /// <summary>Imports a SQL query or an S3 prefix as a new version. The cluster reads the source directly.</summary>
-/// <exception cref="OrleansMlException">The query is invalid (<c>invalid_input</c>), or the connection is unknown (<c>not_found</c>) or failed (<c>conflict</c>).</exception>
-public async Task<DatasetManifest> ImportSourceAsync(string name, DatasetSource source, DatasetImportOptions? options = null, IProgress<DatasetImportProgress>? progress = null, CancellationToken cancellationToken = default)
-{
-var request = new SourceImportRequest { Source = source, Options = WithCommandId(options) };
-var call = Path(name).Add("import-source").Call(HttpMethod.Post) with { Content = GatewayContent.Json(request) };
-return (await ImportEvents.FollowAsync(_transport, call, progress, cancellationToken)).Manifest;
-}
+    /// <exception cref="OrleansMlException">The query is invalid (<c>invalid_input</c>), or the connection is unknown (<c>not_found</c>) or failed (<c>conflict</c>).</exception>
+    public async Task<DatasetManifest> ImportSourceAsync(
+        string name,
+        DatasetSource source,
+        DatasetImportOptions? options = null,
+        IProgress<DatasetImportProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var request = new SourceImportRequest { Source = source, Options = WithCommandId(options) };
+        var call = Path(name).Add("import-source").Call(HttpMethod.Post) with
+        {
+            Content = GatewayContent.Json(request),
+        };
+        return (
+            await ImportEvents.FollowAsync(_transport, call, progress, cancellationToken)
+        ).Manifest;
+    }
 
-/// <summary>Appends the rows that a source has gained since the last sync. Only the first sync needs a request.</summary>
-/// <exception cref="OrleansMlException">As for <see cref="ImportSourceAsync"/>, or the source differs from that of the last sync (<c>conflict</c>).</exception>
-public Task<DatasetSyncResult> SyncAsync(string name, DatasetSyncRequest? request = null, IProgress<DatasetImportProgress>? progress = null, CancellationToken cancellationToken = default)
-{
-request = (request ?? new()) with { Options = WithCommandId(request?.Options) };
-var call = Path(name).Add("sync").Call(HttpMethod.Post) with { Content = GatewayContent.Json(request) };
-return ImportEvents.FollowAsync(_transport, call, progress, cancellationToken);
-}
+    /// <summary>Appends the rows that a source has gained since the last sync. Only the first sync needs a request.</summary>
+    /// <exception cref="OrleansMlException">As for <see cref="ImportSourceAsync"/>, or the source differs from that of the last sync (<c>conflict</c>).</exception>
+    public Task<DatasetSyncResult> SyncAsync(
+        string name,
+        DatasetSyncRequest? request = null,
+        IProgress<DatasetImportProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        request = (request ?? new()) with { Options = WithCommandId(request?.Options) };
+        var call = Path(name).Add("sync").Call(HttpMethod.Post) with
+        {
+            Content = GatewayContent.Json(request),
+        };
+        return ImportEvents.FollowAsync(_transport, call, progress, cancellationToken);
+    }
 
-/// <summary>Lists the databases and buckets that your projects may use.</summary>
-/// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-public Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(CancellationToken cancellationToken = default) =>
-_transport.At("api/v1/connections").GetAsync<IReadOnlyList<ConnectionSummary>>(cancellationToken);
+    /// <summary>Lists the databases and buckets that your projects may use.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(
+        CancellationToken cancellationToken = default
+    ) =>
+        _transport
+            .At("api/v1/connections")
+            .GetAsync<IReadOnlyList<ConnectionSummary>>(cancellationToken);
 
-/// <summary>Checks that a silo can connect and authenticate.</summary>
-/// <exception cref="OrleansMlException">The connection is unknown (<c>not_found</c>) or failed (<c>conflict</c>).</exception>
-public Task<ConnectionSummary> TestConnectionAsync(string connection, CancellationToken cancellationToken = default)
-{
-var call = _transport.At("api/v1/connections").Add(connection, "test").Call(HttpMethod.Post);
-return _transport.SendAsync<ConnectionSummary>(call with { Transfer = true }, cancellationToken);
-}
+    /// <summary>Checks that a silo can connect and authenticate.</summary>
+    /// <exception cref="OrleansMlException">The connection is unknown (<c>not_found</c>) or failed (<c>conflict</c>).</exception>
+    public Task<ConnectionSummary> TestConnectionAsync(
+        string connection,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var call = _transport
+            .At("api/v1/connections")
+            .Add(connection, "test")
+            .Call(HttpMethod.Post);
+        return _transport.SendAsync<ConnectionSummary>(
+            call with
+            {
+                Transfer = true,
+            },
+            cancellationToken
+        );
+    }
 
-/// <summary>Lists datasets, newest first.</summary>
+    /// <summary>Lists datasets, newest first.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<DatasetSummary> ListAsync(
         int limit = int.MaxValue,
@@ -354,9 +389,12 @@ return _transport.SendAsync<ConnectionSummary>(call with { Transfer = true }, ca
     }
 
     private DatasetImportOptions WithCommandId(DatasetImportOptions? options) =>
-(options ?? new()) with { CommandId = options?.CommandId ?? CommandId.New(_transport.Options.TimeProvider) };
+        (options ?? new()) with
+        {
+            CommandId = options?.CommandId ?? CommandId.New(_transport.Options.TimeProvider),
+        };
 
-private GatewayPath Path(string name) => _transport.At("api/v1/datasets").Add(name);
+    private GatewayPath Path(string name) => _transport.At("api/v1/datasets").Add(name);
 
     private GatewayPath Version(string name, int? version) =>
         Path(name).Add("versions", version?.ToString() ?? "latest");

@@ -118,15 +118,31 @@ public interface IDatasetsClient
         CancellationToken cancellationToken = default
     );
 
-/// <inheritdoc cref="DatasetsClient.ImportSourceAsync"/>
-Task<DatasetManifest> ImportSourceAsync(string name, DatasetSource source, DatasetImportOptions? options = null, IProgress<DatasetImportProgress>? progress = null, CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    /// <inheritdoc cref="DatasetsClient.ImportSourceAsync"/>
+    Task<DatasetManifest> ImportSourceAsync(
+        string name,
+        DatasetSource source,
+        DatasetImportOptions? options = null,
+        IProgress<DatasetImportProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
 
-/// <inheritdoc cref="DatasetsClient.SyncAsync"/>
-Task<DatasetSyncResult> SyncAsync(string name, DatasetSyncRequest? request = null, IProgress<DatasetImportProgress>? progress = null, CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    /// <inheritdoc cref="DatasetsClient.SyncAsync"/>
+    Task<DatasetSyncResult> SyncAsync(
+        string name,
+        DatasetSyncRequest? request = null,
+        IProgress<DatasetImportProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
 
-/// <inheritdoc cref="DatasetsClient.ListConnectionsAsync"/>
-Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    /// <inheritdoc cref="DatasetsClient.ListConnectionsAsync"/>
+    Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
 
-/// <inheritdoc cref="DatasetsClient.TestConnectionAsync"/>
-Task<ConnectionSummary> TestConnectionAsync(string connection, CancellationToken cancellationToken = default) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
+    /// <inheritdoc cref="DatasetsClient.TestConnectionAsync"/>
+    Task<ConnectionSummary> TestConnectionAsync(
+        string connection,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support connections.");
 }

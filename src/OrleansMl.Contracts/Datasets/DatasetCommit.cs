@@ -109,11 +109,11 @@ public sealed record DatasetCommit
     [Id(80)]
     public DateTimeOffset? ParentErasedAt { get; init; }
 
-/// <summary>The sync position after these rows. If null, an append or a revision keeps the dataset's position.</summary>
-[Id(100)]
-public DatasetSync? Sync { get; init; }
+    /// <summary>The sync position after these rows. If null, an append or a revision keeps the dataset's position.</summary>
+    [Id(100)]
+    public DatasetSync? Sync { get; init; }
 
-/// <summary>The version, blocked or not, whose position the rows follow. The commit fails unless it is still the last one.</summary>
-[Id(101)]
-public int? SyncedAfter { get; init; }
+    /// <summary>The version, blocked or not, whose position the rows follow. The commit fails unless it is still the last one.</summary>
+    [Id(101)]
+    public int? SyncedAfter { get; init; }
 }

@@ -23,11 +23,11 @@ public sealed record DatasetImportStatus
     [Id(3)]
     public DatasetManifest? Manifest { get; init; }
 
-/// <summary>For a sync that has succeeded, the number of rows that it stored.</summary>
-[Id(4)]
-public long NewRows { get; init; }
+    /// <summary>For a sync that has succeeded, the number of rows that it stored.</summary>
+    [Id(4)]
+    public long NewRows { get; init; }
 
-/// <summary>The notes and warnings; null until the import has succeeded.</summary>
-[Id(5)]
-public IReadOnlyList<string>? Notes { get; init; }
+    /// <summary>The notes and warnings; null until the import has succeeded.</summary>
+    [Id(5)]
+    public IReadOnlyList<string>? Notes { get; init; }
 }

@@ -116,8 +116,8 @@ public sealed record DatasetManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ErasedBy { get; init; }
 
-/// <summary>How far the dataset had read its database or bucket at this version; null if the dataset is not synced.</summary>
-[Id(100)]
-[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-public DatasetSync? Sync { get; init; }
+    /// <summary>How far the dataset had read its database or bucket at this version; null if the dataset is not synced.</summary>
+    [Id(100)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DatasetSync? Sync { get; init; }
 }

@@ -46,8 +46,8 @@ public sealed record DatasetOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetVersionId? ScreenedFrom { get; init; }
 
-/// <summary>The query or prefix that the version's new rows came from; null if they did not come through a connection.</summary>
-[Id(100)]
-[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-public DatasetSource? Source { get; init; }
+    /// <summary>The query or prefix that the version's new rows came from; null if they did not come through a connection.</summary>
+    [Id(100)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DatasetSource? Source { get; init; }
 }

@@ -41,9 +41,9 @@ public sealed record DatasetImportRequest
     /// <summary>Creates the filter that keeps erased values out of rows with some columns; null if nothing was erased.</summary>
     public Func<IReadOnlyList<DatasetColumn>, IRowFilter>? CreateFilter { get; init; }
 
-/// <summary>Replaces the files.</summary>
-public IQueryRows? Rows { get; init; }
+    /// <summary>Replaces the files.</summary>
+    public IQueryRows? Rows { get; init; }
 
-/// <summary>Whether finding no rows returns a result without shards instead of an error.</summary>
-public bool AllowsEmpty { get; init; }
+    /// <summary>Whether finding no rows returns a result without shards instead of an error.</summary>
+    public bool AllowsEmpty { get; init; }
 }

@@ -18,20 +18,41 @@ public sealed record ImportSpec : IUsesResources
     /// <summary>How.</summary>
     public required DatasetImportOptions Options { get; init; }
 
-/// <summary>Replaces the files. A sync without it reads the dataset's last source.</summary>
-public DatasetSource? Source { get; init; }
+    /// <summary>Replaces the files. A sync without it reads the dataset's last source.</summary>
+    public DatasetSource? Source { get; init; }
 
-public SyncMode? Sync { get; init; }
+    public SyncMode? Sync { get; init; }
 
-/// <exception cref="Contracts.InvalidInputException">The request is malformed.</exception>
-public static ImportSpec ForSource(string dataset, DatasetSource source, DatasetImportOptions? options) =>
-    SourceChecks.Check(new() { Dataset = dataset, Files = [], Source = source, Options = options ?? new() });
+    /// <exception cref="Contracts.InvalidInputException">The request is malformed.</exception>
+    public static ImportSpec ForSource(
+        string dataset,
+        DatasetSource source,
+        DatasetImportOptions? options
+    ) =>
+        SourceChecks.Check(
+            new()
+            {
+                Dataset = dataset,
+                Files = [],
+                Source = source,
+                Options = options ?? new(),
+            }
+        );
 
-/// <exception cref="Contracts.InvalidInputException">The request is malformed.</exception>
-public static ImportSpec ForSync(string dataset, DatasetSyncRequest request) =>
-    SourceChecks.Check(new() { Dataset = dataset, Files = [], Source = request.Source, Options = request.Options ?? new(), Sync = request.Full ? SyncMode.Full : SyncMode.Incremental });
+    /// <exception cref="Contracts.InvalidInputException">The request is malformed.</exception>
+    public static ImportSpec ForSync(string dataset, DatasetSyncRequest request) =>
+        SourceChecks.Check(
+            new()
+            {
+                Dataset = dataset,
+                Files = [],
+                Source = request.Source,
+                Options = request.Options ?? new(),
+                Sync = request.Full ? SyncMode.Full : SyncMode.Incremental,
+            }
+        );
 
-public bool ReadsSource() => Source is not null || Sync is not null;
+    public bool ReadsSource() => Source is not null || Sync is not null;
 
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses() => [ResourceUse.Store(ResourceKind.Dataset, Dataset)];

@@ -6,6 +6,6 @@ namespace OrleansMl.Core.Datasets;
 /// <param name="Dataset">The version that it made.</param>
 public sealed record ImportedDataset(DatasetVersionId Dataset)
 {
-/// <summary>Set only if a sync found nothing new, in which case the version existed before.</summary>
-public IReadOnlyList<string>? Notes { get; init; }
+    /// <summary>Set only if a sync found nothing new, in which case the version existed before.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 }

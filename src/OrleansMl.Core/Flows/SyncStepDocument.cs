@@ -47,34 +47,64 @@ public sealed record SyncStepDocument : IUsesResources
 
     [Key("Column types to use instead of the source's types.", Unset = "those of the last sync")]
     [Count(1, 2_000, Keys = "column names")]
-    public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } = new Dictionary<string, ColumnKind>();
+    public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =
+        new Dictionary<string, ColumnKind>();
 
     [Key("The column for a split by time.", Unset = "that of the last sync")]
     [Text("a column name", 200)]
     public string? Time { get; init; }
 
-    [Key("A column whose rows with the same value stay in one split.", Unset = "that of the last sync")]
+    [Key(
+        "A column whose rows with the same value stay in one split.",
+        Unset = "that of the last sync"
+    )]
     [Text("a column name", 200)]
     public string? Group { get; init; }
 
     [Key("What to do with each column that holds personal data.", Unset = "the dataset's setting")]
     [Count(1, 2_000, Keys = "column names")]
-    public IReadOnlyDictionary<string, PersonalDataAction> PersonalColumns { get; init; } = new Dictionary<string, PersonalDataAction>();
+    public IReadOnlyDictionary<string, PersonalDataAction> PersonalColumns { get; init; } =
+        new Dictionary<string, PersonalDataAction>();
 
     public IEnumerable<ResourceUse> GetUses() => [ResourceUse.Store(ResourceKind.Dataset, Dataset)];
 
     public ImportSpec ToImport()
     {
-        if (Connection is null && this is not { Query: null, Prefix: null, Cursor: null, Key: [], Lookback: null })
-            throw new InvalidInputException("query, prefix, cursor, key and lookback require a connection.");
+        if (
+            Connection is null
+            && this is not { Query: null, Prefix: null, Cursor: null, Key: [], Lookback: null }
+        )
+            throw new InvalidInputException(
+                "query, prefix, cursor, key and lookback require a connection."
+            );
 
-        var source = Connection is null ? null : new DatasetSource { Connection = Connection, Query = Query, Prefix = Prefix, Cursor = Cursor, Key = Key.Count > 0 ? Key : null, Lookback = Lookback };
+        var source = Connection is null
+            ? null
+            : new DatasetSource
+            {
+                Connection = Connection,
+                Query = Query,
+                Prefix = Prefix,
+                Cursor = Cursor,
+                Key = Key.Count > 0 ? Key : null,
+                Lookback = Lookback,
+            };
         var options = new DatasetImportOptions
         {
             ColumnKinds = Columns.Count > 0 ? Columns : null,
             PersonalColumns = PersonalColumns.Count > 0 ? PersonalColumns : null,
-            Splits = (Time ?? Group) is null ? null : new SplitPolicy { Time = Time, Group = Group },
+            Splits = (Time ?? Group) is null
+                ? null
+                : new SplitPolicy { Time = Time, Group = Group },
         };
-        return ImportSpec.ForSync(Dataset, new() { Source = source, Options = options, Full = Full });
+        return ImportSpec.ForSync(
+            Dataset,
+            new()
+            {
+                Source = source,
+                Options = options,
+                Full = Full,
+            }
+        );
     }
 }

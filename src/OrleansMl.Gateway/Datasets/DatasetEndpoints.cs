@@ -106,7 +106,7 @@ internal static class DatasetEndpoints
             .WithSummary("Delete an unused dataset version");
         ExpectationEndpoints.Map(datasets);
         PrivacyEndpoints.Map(datasets);
-SourceEndpoints.Map(routes, datasets);
+        SourceEndpoints.Map(routes, datasets);
     }
 
     internal static async Task ImportAsync(

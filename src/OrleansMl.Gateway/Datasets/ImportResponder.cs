@@ -27,13 +27,13 @@ internal sealed partial class ImportResponder(
         if (!WantsEvents(context.Request))
         {
             var result = await imports.ImportAsync(ask, by, tell: null, context.RequestAborted);
-if (ask.Sync is not null)
-{
-await JsonResults.Of(result, StatusCodes.Status200OK).ExecuteAsync(context);
-return;
-}
+            if (ask.Sync is not null)
+            {
+                await JsonResults.Of(result, StatusCodes.Status200OK).ExecuteAsync(context);
+                return;
+            }
 
-var manifest = result.Manifest;
+            var manifest = result.Manifest;
             context.Response.Headers.Location =
                 $"/api/v1/datasets/{name}/versions/{manifest.Id.Version}";
             await JsonResults.Of(manifest, StatusCodes.Status201Created).ExecuteAsync(context);
@@ -65,8 +65,8 @@ var manifest = result.Manifest;
         try
         {
             var result = await import;
-object done = ask.Sync is null ? new { result.Manifest } : result;
-await stream.WriteEventAsync("done", done, context.RequestAborted);
+            object done = ask.Sync is null ? new { result.Manifest } : result;
+            await stream.WriteEventAsync("done", done, context.RequestAborted);
         }
         catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
         {

@@ -20,14 +20,16 @@ internal static class SourceEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes, RouteGroupBuilder datasets)
     {
-        datasets.MapPost("/{name}/import-source", ImportAsync)
+        datasets
+            .MapPost("/{name}/import-source", ImportAsync)
             .Needs(Permission.Train)
             .Audited("dataset.import-source", "dataset", "name")
             .WithSummary("Import a SQL query or an S3 prefix through a connection")
             .WithName("importDatasetSource")
             .Accepts<SourceImportRequest>("application/json")
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
-        datasets.MapPost("/{name}/sync", SyncAsync)
+        datasets
+            .MapPost("/{name}/sync", SyncAsync)
             .Needs(Permission.Train)
             .Audited("dataset.sync", "dataset", "name")
             .WithSummary("Append the new rows of a SQL query or the new objects of an S3 prefix")
@@ -35,12 +37,17 @@ internal static class SourceEndpoints
             .Accepts<DatasetSyncRequest>("application/json")
             .Produces<DatasetSyncResult>();
 
-        var connections = routes.MapGroup("/api/v1/connections").InArea("Datasets").Needs(Permission.Read);
-        connections.MapGet("/", List)
+        var connections = routes
+            .MapGroup("/api/v1/connections")
+            .InArea("Datasets")
+            .Needs(Permission.Read);
+        connections
+            .MapGet("/", List)
             .FiltersByProject()
             .WithSummary("List the connections of the caller's projects")
             .WithName("listConnections");
-        connections.MapPost("/{name}/test", TestAsync)
+        connections
+            .MapPost("/{name}/test", TestAsync)
             .Needs(Permission.Train)
             .ChecksProject()
             .Audited("connection.test", "connection", "name")
@@ -50,7 +57,14 @@ internal static class SourceEndpoints
     }
 
     public static IReadOnlyList<ConnectionSummary> List(HttpContext context) =>
-        [.. context.RequestServices.GetRequiredService<IConnections>().List().Where(connection => Caller.Of(context).Grant.Has(Permission.Read, connection.Project))];
+        [
+            .. context
+                .RequestServices.GetRequiredService<IConnections>()
+                .List()
+                .Where(connection =>
+                    Caller.Of(context).Grant.Has(Permission.Read, connection.Project)
+                ),
+        ];
 
     private static async Task<ConnectionSummary> TestAsync(string name, HttpContext context)
     {
@@ -59,9 +73,19 @@ internal static class SourceEndpoints
         QueryReading.Name(name, "connection");
 
         var connections = services.GetRequiredService<IConnections>();
-        var connection = await connections.ResolveAsync(name, name, forWriting: false, context.RequestAborted);
-        using var slot = await services.GetRequiredService<ImportSlots>().TakeAsync(context.RequestAborted);
-        await services.GetServices<IConnector>().Single(connector => connector.Supports(connection.Type)).TestAsync(connection, context.RequestAborted);
+        var connection = await connections.ResolveAsync(
+            name,
+            name,
+            forWriting: false,
+            context.RequestAborted
+        );
+        using var slot = await services
+            .GetRequiredService<ImportSlots>()
+            .TakeAsync(context.RequestAborted);
+        await services
+            .GetServices<IConnector>()
+            .Single(connector => connector.Supports(connection.Type))
+            .TestAsync(connection, context.RequestAborted);
         return connections.Require(name, name);
     }
 
@@ -89,8 +113,12 @@ internal static class SourceEndpoints
             services.GetRequiredService<IConnections>().Require(import.Dataset, source.Connection);
         }
 
-        await services.GetRequiredService<ProjectStorage>().RequireFreeSpaceAsync(import.Dataset, context.RequestAborted);
-        using var slot = await services.GetRequiredService<ImportSlots>().TakeAsync(context.RequestAborted);
+        await services
+            .GetRequiredService<ProjectStorage>()
+            .RequireFreeSpaceAsync(import.Dataset, context.RequestAborted);
+        using var slot = await services
+            .GetRequiredService<ImportSlots>()
+            .TakeAsync(context.RequestAborted);
         await services.GetRequiredService<ImportResponder>().WriteAsync(context, import);
     }
 }

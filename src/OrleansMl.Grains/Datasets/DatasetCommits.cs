@@ -19,7 +19,8 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
                     (manifest.ImagePacks ?? []).SelectMany(pack =>
                         new[] { pack.Content, pack.Index }
                     )
-                ), .. manifest.Sync is { } sync ? [sync.Position] : Array.Empty<ArtifactId>(),
+                ),
+            .. manifest.Sync is { } sync ? [sync.Position] : Array.Empty<ArtifactId>(),
         ];
 
     public static PendingCommit Begin(DatasetCommit commit, DatasetManifest manifest)
@@ -113,7 +114,7 @@ internal sealed class DatasetCommits(string name, DatasetOptions options, TimePr
                 ? commit.PersonalData
                 : parent?.PersonalData,
             Events = commit.Events ?? parent?.Events,
-Sync = commit.Sync,
+            Sync = commit.Sync,
             Anomalies = commit.Verdict?.Anomalies ?? [],
         };
     }

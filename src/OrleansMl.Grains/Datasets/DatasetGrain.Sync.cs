@@ -8,7 +8,10 @@ internal sealed partial class DatasetGrain : IDatasetSyncGrain
 {
     private int LastExisting => _state.Current.Versions is [.., var last] ? last.Version : 0;
 
-    public async Task<SyncStart> GetSyncStartAsync(string commandId, CancellationToken cancellationToken)
+    public async Task<SyncStart> GetSyncStartAsync(
+        string commandId,
+        CancellationToken cancellationToken
+    )
     {
         await CompletePendingAsync(cancellationToken);
         var state = _state.Current;
@@ -25,7 +28,10 @@ internal sealed partial class DatasetGrain : IDatasetSyncGrain
     }
 
     /// <summary>Carries the sync position over to every version that keeps the dataset's rows.</summary>
-    private async Task<DatasetCommit> WithSyncAsync(DatasetCommit commit, CancellationToken cancellationToken)
+    private async Task<DatasetCommit> WithSyncAsync(
+        DatasetCommit commit,
+        CancellationToken cancellationToken
+    )
     {
         if (commit.SyncedAfter is { } expected && expected != LastExisting)
             throw new ConflictException($"Dataset '{Name}' changed during the sync; repeat it.");
@@ -33,6 +39,9 @@ internal sealed partial class DatasetGrain : IDatasetSyncGrain
         if (commit is { Sync: not null } or { AppendTo: null, Revision: null })
             return commit;
 
-        return commit with { Sync = (await ReadVersionAsync(LastExisting, cancellationToken))?.Sync };
+        return commit with
+        {
+            Sync = (await ReadVersionAsync(LastExisting, cancellationToken))?.Sync,
+        };
     }
 }

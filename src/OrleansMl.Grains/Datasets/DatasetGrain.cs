@@ -80,7 +80,7 @@ internal sealed partial class DatasetGrain(
 
         PersonalDataChecks.CheckCommit(Name, commit, state.PersonalColumns);
         commit = await WithSyncAsync(commit, cancellationToken);
-var manifest = await BuildManifestAsync(commit, cancellationToken);
+        var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
         var artifacts = DatasetCommits.FilesOf(manifest);

@@ -29,7 +29,9 @@ internal sealed class DatasetImportGrain(
     ProjectStorage storage,
     IClusterUpgrade upgrade,
     IOptions<DatasetOptions> limits,
-    IConnections connections, IProjects projects, TimeProvider time
+    IConnections connections,
+    IProjects projects,
+    TimeProvider time
 ) : Grain, IDatasetImportGrain, IDatasetSourceGrain
 {
     private const int MaxFileNameLength = 255;
@@ -93,16 +95,25 @@ internal sealed class DatasetImportGrain(
         return await DescribeAsync(task, cancellationToken);
     }
 
-    public Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(CancellationToken cancellationToken) =>
-Task.FromResult<IReadOnlyList<ConnectionSummary>>(connections.List().Where(each => each.Project == projects.OwnerOf(Dataset)).ToList());
+    public Task<IReadOnlyList<ConnectionSummary>> ListConnectionsAsync(
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<IReadOnlyList<ConnectionSummary>>(
+            connections.List().Where(each => each.Project == projects.OwnerOf(Dataset)).ToList()
+        );
 
-public Task<DatasetImportStatus> SubmitImportAsync(DatasetSource source, DatasetImportOptions options, CancellationToken cancellationToken) =>
-SubmitSourceAsync(ImportSpec.ForSource(Dataset, source, options), cancellationToken);
+    public Task<DatasetImportStatus> SubmitImportAsync(
+        DatasetSource source,
+        DatasetImportOptions options,
+        CancellationToken cancellationToken
+    ) => SubmitSourceAsync(ImportSpec.ForSource(Dataset, source, options), cancellationToken);
 
-public Task<DatasetImportStatus> SubmitSyncAsync(DatasetSyncRequest request, CancellationToken cancellationToken) =>
-SubmitSourceAsync(ImportSpec.ForSync(Dataset, request ?? new()), cancellationToken);
+    public Task<DatasetImportStatus> SubmitSyncAsync(
+        DatasetSyncRequest request,
+        CancellationToken cancellationToken
+    ) => SubmitSourceAsync(ImportSpec.ForSync(Dataset, request ?? new()), cancellationToken);
 
-public async Task<DatasetImportStatus> WaitAsync(
+    public async Task<DatasetImportStatus> WaitAsync(
         string taskId,
         long seen,
         CancellationToken cancellationToken
@@ -124,22 +135,38 @@ public async Task<DatasetImportStatus> WaitAsync(
         NotFoundException Missing() => new($"Dataset '{Dataset}' has no import task '{taskId}'.");
     }
 
-    private async Task<DatasetImportStatus> SubmitSourceAsync(ImportSpec import, CancellationToken cancellationToken)
-{
-await RequireImportableAsync(cancellationToken);
-Check(import.Options);
-await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
+    private async Task<DatasetImportStatus> SubmitSourceAsync(
+        ImportSpec import,
+        CancellationToken cancellationToken
+    )
+    {
+        await RequireImportableAsync(cancellationToken);
+        Check(import.Options);
+        await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
 
-var task = await imports.SubmitAsync(import, ChangeNotes.CallerOr(""), cancellationToken);
-ChangeNotes.Add($"task {task.Id}");
-return await DescribeAsync(task, cancellationToken);
-}
+        var task = await imports.SubmitAsync(import, ChangeNotes.CallerOr(""), cancellationToken);
+        ChangeNotes.Add($"task {task.Id}");
+        return await DescribeAsync(task, cancellationToken);
+    }
 
-private async Task<DatasetImportStatus> DescribeAsync(WorkSnapshot task, CancellationToken cancellationToken)
-{
-var result = WorkStateMachine.HasEnded(task.Phase) ? await imports.GetResultAsync(task, cancellationToken) : null;
-return new DatasetImportStatus { TaskId = task.Id, Revision = task.Revision, Progress = task.Progress, Manifest = result?.Manifest, NewRows = result?.NewRows ?? 0, Notes = result?.Notes };
-}
+    private async Task<DatasetImportStatus> DescribeAsync(
+        WorkSnapshot task,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = WorkStateMachine.HasEnded(task.Phase)
+            ? await imports.GetResultAsync(task, cancellationToken)
+            : null;
+        return new DatasetImportStatus
+        {
+            TaskId = task.Id,
+            Revision = task.Revision,
+            Progress = task.Progress,
+            Manifest = result?.Manifest,
+            NewRows = result?.NewRows ?? 0,
+            Notes = result?.Notes,
+        };
+    }
 
     private async Task RequireImportableAsync(CancellationToken cancellationToken)
     {

@@ -83,7 +83,10 @@ internal static class CodeServiceCollectionExtensions
             configuration.Gateway.SpoolDirectory,
             configuration.ConfigFile,
             configuration.Security.Tls.Key,
-            configuration.Security.ClusterTls.Key, .. ConnectionsFile.ListPrivateFiles(configuration.Fill(SourceOptions.Section, new SourceOptions())),
+            configuration.Security.ClusterTls.Key,
+            .. ConnectionsFile.ListPrivateFiles(
+                configuration.Fill(SourceOptions.Section, new SourceOptions())
+            ),
         ];
         return new CodeSilo
         {

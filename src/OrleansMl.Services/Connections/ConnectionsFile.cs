@@ -25,11 +25,16 @@ public sealed partial class ConnectionsFile(string? path, ILogger logger)
     public bool IsFaulty => _problem is not null;
 
     /// <summary>Lists the files that sandboxes must hide from users' code.</summary>
-public static IEnumerable<string> ListPrivateFiles(SourceOptions options) =>
-new ConnectionsFile(options.File, NullLogger.Instance).Read().ListConnections().Concat(options.ListConnections())
-.Select(each => each.Options.Secret?.Split(':', 2) is ["file", var file] ? file : null).Append(options.File).OfType<string>();
+    public static IEnumerable<string> ListPrivateFiles(SourceOptions options) =>
+        new ConnectionsFile(options.File, NullLogger.Instance)
+            .Read()
+            .ListConnections()
+            .Concat(options.ListConnections())
+            .Select(each => each.Options.Secret?.Split(':', 2) is ["file", var file] ? file : null)
+            .Append(options.File)
+            .OfType<string>();
 
-public SourceOptions Read()
+    public SourceOptions Read()
     {
         if (path is null)
             return _current;

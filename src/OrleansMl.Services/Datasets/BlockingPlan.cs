@@ -194,10 +194,10 @@ internal sealed class BlockingPlan(
         {
             var files = (await GetAsync(later.Key, cancellationToken))?.Origin;
             // After a sync's version is deleted, the next sync reads its rows again. The version may then be restored from the trash.
-if (files?.Source is not null && files.Hash == version.Origin?.Hash)
-return $"This version's rows were not added, because {Id(later.Key)} read them from the source again.";
+            if (files?.Source is not null && files.Hash == version.Origin?.Hash)
+                return $"This version's rows were not added, because {Id(later.Key)} read them from the source again.";
 
-var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
+            var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
             var sharesName = (files?.Sources ?? [])
                 .IntersectBy(
                     (version.Origin?.Sources ?? []).Select(file => file.Name),

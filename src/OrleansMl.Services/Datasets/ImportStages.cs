@@ -19,7 +19,14 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Datasets;
 
 /// <summary>The stages that imports of files and imports through connections share.</summary>
-internal sealed class ImportStages(IGrainFactory grains, IDatasetImporter importer, IClusterUpgrade upgrade, DataValidation validation, ImportSuppression? suppression, TimeProvider time)
+internal sealed class ImportStages(
+    IGrainFactory grains,
+    IDatasetImporter importer,
+    IClusterUpgrade upgrade,
+    DataValidation validation,
+    ImportSuppression? suppression,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromMilliseconds(250);
 
@@ -52,7 +59,10 @@ internal sealed class ImportStages(IGrainFactory grains, IDatasetImporter import
                             Done = request.Rows is null ? newest.BytesRead : newest.Rows,
                             Total = request.Rows is null ? newest.BytesTotal : null,
                             Unit = request.Rows is null ? "bytes" : ImportWork.Rows,
-                            Counts = new Dictionary<string, long> { [ImportWork.Rows] = newest.Rows },
+                            Counts = new Dictionary<string, long>
+                            {
+                                [ImportWork.Rows] = newest.Rows,
+                            },
                         }
                     );
                 }
@@ -67,7 +77,7 @@ internal sealed class ImportStages(IGrainFactory grains, IDatasetImporter import
             await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-var result = await import;
+        var result = await import;
         if (result.Schema.FirstOrDefault(column => column.Kind is ColumnKind.Date) is { } dates)
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since010,
@@ -77,20 +87,28 @@ var result = await import;
         if (result.ImagePacks is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since030, "Datasets of image files", stop);
 
-return result;
-}
+        return result;
+    }
 
-/// <summary>Returns null if the rows must be read again, because an erasure that was requested in the meantime cannot see them.</summary>
-public async Task<DatasetImportResult?> CleanAsync(ImportSpec import, DatasetImportResult result, DatasetManifest? parent, ErasedValues? erased, CancellationToken stop)
-{
-if (await FindErasedAsync(import, stop) != erased)
-return null;
+    /// <summary>Returns null if the rows must be read again, because an erasure that was requested in the meantime cannot see them.</summary>
+    public async Task<DatasetImportResult?> CleanAsync(
+        ImportSpec import,
+        DatasetImportResult result,
+        DatasetManifest? parent,
+        ErasedValues? erased,
+        CancellationToken stop
+    )
+    {
+        if (await FindErasedAsync(import, stop) != erased)
+            return null;
 
-return erased is null ? result : await suppression!.CleanAsync(result, parent, erased, stop);
-}
+        return erased is null
+            ? result
+            : await suppression!.CleanAsync(result, parent, erased, stop);
+    }
 
     /// <summary>Checks the new rows against the dataset's expectations, and returns the commit with the verdict.</summary>
-public async Task<DatasetCommit> ValidateAsync(
+    public async Task<DatasetCommit> ValidateAsync(
         WorkContext<ImportSpec, ImportedDataset> work,
         DatasetManifest? parent,
         DatasetImportResult result,
@@ -115,8 +133,8 @@ public async Task<DatasetCommit> ValidateAsync(
             verdict,
             stop
         );
-        
-return new DatasetCommit
+
+        return new DatasetCommit
         {
             CommandId = work.Document.Options.CommandId ?? work.Id,
             IsImport = true,
@@ -149,12 +167,20 @@ return new DatasetCommit
             verdict?.Anomalies.Any(anomaly => note == $"warning: {anomaly.Text}") is true;
     }
 
-public async Task<ImportedDataset> CommitAsync(string dataset, DatasetCommit commit, CancellationToken stop)
-{
-var grain = grains.GetGrain<IDatasetGrain>(dataset);
-var manifest = await GrainRetry.CallAsync(() => grain.CommitAsync(commit, stop), time, stop);
-return new ImportedDataset(manifest.Id);
-}
+    public async Task<ImportedDataset> CommitAsync(
+        string dataset,
+        DatasetCommit commit,
+        CancellationToken stop
+    )
+    {
+        var grain = grains.GetGrain<IDatasetGrain>(dataset);
+        var manifest = await GrainRetry.CallAsync(
+            () => grain.CommitAsync(commit, stop),
+            time,
+            stop
+        );
+        return new ImportedDataset(manifest.Id);
+    }
 
     private sealed class Newest : IProgress<DatasetImportProgress>
     {

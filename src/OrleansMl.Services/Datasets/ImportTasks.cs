@@ -54,7 +54,15 @@ public sealed class ImportTasks(
                 Inputs = [],
             },
             Progress = null,
-Result = task.Result is null ? null : JsonSerializer.Serialize(ResultOf(task) with { Notes = null }, ContractsJson.Options),
+            Result = task.Result is null
+                ? null
+                : JsonSerializer.Serialize(
+                    ResultOf(task) with
+                    {
+                        Notes = null,
+                    },
+                    ContractsJson.Options
+                ),
         };
     }
 
@@ -87,9 +95,9 @@ Result = task.Result is null ? null : JsonSerializer.Serialize(ResultOf(task) wi
             );
 
         if (import.ReadsSource())
-await upgrade.RequireAsync(IClusterUpgrade.Since030, "Connections", cancellationToken);
+            await upgrade.RequireAsync(IClusterUpgrade.Since030, "Connections", cancellationToken);
 
-var silo = SiloOf(import);
+        var silo = SiloOf(import);
         var spec = new WorkSpec
         {
             Kind = ImportWork.Kind,
@@ -134,24 +142,32 @@ var silo = SiloOf(import);
             throw WorkError.Of(task);
 
         var result = ResultOf(task);
-var version = result.Dataset;
+        var version = result.Dataset;
         var dataset = grains.GetGrain<IDatasetGrain>(version.Name);
-        var manifest = await GrainRetry.CallAsync(() => dataset.DescribeVersionAsync(version.Version, cancellationToken),
+        var manifest =
+            await GrainRetry.CallAsync(
+                () => dataset.DescribeVersionAsync(version.Version, cancellationToken),
                 time,
                 CancellationToken.None
             )
             ?? throw new NotFoundException(
-                $"Dataset {version} was imported but has since been deleted.");
+                $"Dataset {version} was imported but has since been deleted."
+            );
 
-return new DatasetSyncResult
-{
-Manifest = manifest,
-NewRows = result.Notes is null ? manifest.Shards.Where(shard => shard.SinceVersion == version.Version).Sum(shard => shard.Rows) : 0,
-Notes = result.Notes ?? manifest.Reading,
-};
-}
+        return new DatasetSyncResult
+        {
+            Manifest = manifest,
+            NewRows = result.Notes is null
+                ? manifest
+                    .Shards.Where(shard => shard.SinceVersion == version.Version)
+                    .Sum(shard => shard.Rows)
+                : 0,
+            Notes = result.Notes ?? manifest.Reading,
+        };
+    }
 
-private static ImportedDataset ResultOf(WorkSnapshot task) => JsonSerializer.Deserialize<ImportedDataset>(task.Result!, ContractsJson.Options)!;
+    private static ImportedDataset ResultOf(WorkSnapshot task) =>
+        JsonSerializer.Deserialize<ImportedDataset>(task.Result!, ContractsJson.Options)!;
 
     // A path names a file on this silo only.
     private string? SiloOf(ImportSpec import) =>

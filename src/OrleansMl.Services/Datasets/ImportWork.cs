@@ -32,7 +32,8 @@ public sealed class ImportWork(
     IProjects projects,
     PrivateDatasets privateDatasets,
     TimeProvider time,
-    ImportSuppression? suppression = null, SourceImport? sources = null
+    ImportSuppression? suppression = null,
+    SourceImport? sources = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     /// <summary>Its kind.</summary>
@@ -41,9 +42,14 @@ public sealed class ImportWork(
     /// <summary>What progress counts beside bytes.</summary>
     public const string Rows = "rows";
 
-private readonly ImportStages _stages = new(grains, importer, upgrade, validation, suppression, time);
-
-
+    private readonly ImportStages _stages = new(
+        grains,
+        importer,
+        upgrade,
+        validation,
+        suppression,
+        time
+    );
 
     /// <inheritdoc/>
     public async Task<ImportedDataset> RunAsync(
@@ -52,8 +58,8 @@ private readonly ImportStages _stages = new(grains, importer, upgrade, validatio
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-if (work.Document.ReadsSource())
-return await sources!.RunAsync(work, _stages, stop);
+        if (work.Document.ReadsSource())
+            return await sources!.RunAsync(work, _stages, stop);
 
         var chunks = new UploadedChunks(work.Document.Dataset, store, time);
         var import = work.Document with
@@ -161,8 +167,10 @@ return await sources!.RunAsync(work, _stages, stop);
         {
             leases.ForEach(lease => lease.Dispose());
         }
-        
-return await _stages.CleanAsync(import, result, parent, erased, stop) is { } clean ? await CommitAsync(work, parent, clean, origin, stop) : await RunAsync(work, import, parent, stop);
+
+        return await _stages.CleanAsync(import, result, parent, erased, stop) is { } clean
+            ? await CommitAsync(work, parent, clean, origin, stop)
+            : await RunAsync(work, import, parent, stop);
     }
 
     private static ImportedFile Describe(
@@ -254,7 +262,6 @@ return await _stages.CleanAsync(import, result, parent, erased, stop) is { } cle
         }
     }
 
-
     // A store may keep the bytes on the silo that took them, which comes back sooner or later.
     private Task<IArtifactLease> AcquireAsync(ImportFile file, CancellationToken stop) =>
         GrainRetry.CallAsync(
@@ -276,10 +283,15 @@ return await _stages.CleanAsync(import, result, parent, erased, stop) is { } cle
             stop
         );
 
-
-private async Task<ImportedDataset> CommitAsync(WorkContext<ImportSpec, ImportedDataset> work, DatasetManifest? parent, DatasetImportResult result, DatasetOrigin? origin, CancellationToken stop)
-{
-var commit = await _stages.ValidateAsync(work, parent, result, origin, stop);
-return await _stages.CommitAsync(work.Document.Dataset, commit, stop);
-}
+    private async Task<ImportedDataset> CommitAsync(
+        WorkContext<ImportSpec, ImportedDataset> work,
+        DatasetManifest? parent,
+        DatasetImportResult result,
+        DatasetOrigin? origin,
+        CancellationToken stop
+    )
+    {
+        var commit = await _stages.ValidateAsync(work, parent, result, origin, stop);
+        return await _stages.CommitAsync(work.Document.Dataset, commit, stop);
+    }
 }

@@ -30,9 +30,9 @@ public abstract class DocumentStep<TDocument> : StepKind
     );
 
     /// <summary>Checks the rules that involve several keys, when the flow is saved.</summary>
-protected virtual void Check(TDocument document) { }
+    protected virtual void Check(TDocument document) { }
 
-private TDocument Read(string text) =>
+    private TDocument Read(string text) =>
         Document.TryRead(
             text,
             new DocumentLimits(),

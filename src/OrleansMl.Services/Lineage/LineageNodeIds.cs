@@ -61,8 +61,8 @@ public static class LineageNodeIds
                 .Select(OfView),
         ];
         if (manifest.Origin?.Source is { } source)
-inputs.Add($"connection/{source.Connection}");
-if (manifest.Parent is { } parent)
+            inputs.Add($"connection/{source.Connection}");
+        if (manifest.Parent is { } parent)
             inputs.Add(Of(new DatasetVersionId(manifest.Id.Name, parent)));
         inputs.AddRange(
             manifest

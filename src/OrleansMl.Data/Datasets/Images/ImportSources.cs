@@ -20,9 +20,9 @@ internal sealed class ImportSources(DataOptions options, string directory, Image
     )
     {
         if (request.Rows is { } query)
-return new QuerySource(query, request, options) { IsRepeated = isWhole };
+            return new QuerySource(query, request, options) { IsRepeated = isWhole };
 
-_tables ??= FindTables(request);
+        _tables ??= FindTables(request);
         images.Restart();
         if (_tables.Count == 0)
             return new ImageFolderSource(request, _archives, images, options);

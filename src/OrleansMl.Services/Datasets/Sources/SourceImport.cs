@@ -17,13 +17,25 @@ namespace OrleansMl.Services.Datasets.Sources;
 /// Imports or syncs through a connection. Rows and position are committed together, and only if no other version came first, so neither a
 /// crash nor a concurrent sync can lose or duplicate rows.
 /// </summary>
-public sealed class SourceImport(IGrainFactory grains, IConnections connections, IEnumerable<IConnector> connectors, ImportProtection protection, IProjects projects, IArtifactStore store, TimeProvider time)
+public sealed class SourceImport(
+    IGrainFactory grains,
+    IConnections connections,
+    IEnumerable<IConnector> connectors,
+    ImportProtection protection,
+    IProjects projects,
+    IArtifactStore store,
+    TimeProvider time
+)
 {
     private const int MaxListedVersions = 5;
 
     private readonly SyncPositions _positions = new(grains, projects, store);
 
-    internal async Task<ImportedDataset> RunAsync(WorkContext<ImportSpec, ImportedDataset> work, ImportStages stages, CancellationToken cancellationToken)
+    internal async Task<ImportedDataset> RunAsync(
+        WorkContext<ImportSpec, ImportedDataset> work,
+        ImportStages stages,
+        CancellationToken cancellationToken
+    )
     {
         var dataset = grains.GetGrain<IDatasetSyncGrain>(work.Document.Dataset);
         while (true)
@@ -41,12 +53,20 @@ public sealed class SourceImport(IGrainFactory grains, IConnections connections,
             catch (ConflictException)
             {
                 var now = await GetStartAsync();
-                if ((now.LastVersion, now.Latest?.Id, now.Latest?.ErasedAt) == (start.LastVersion, start.Latest?.Id, start.Latest?.ErasedAt))
+                if (
+                    (now.LastVersion, now.Latest?.Id, now.Latest?.ErasedAt)
+                    == (start.LastVersion, start.Latest?.Id, start.Latest?.ErasedAt)
+                )
                     throw;
             }
         }
 
-        Task<SyncStart> GetStartAsync() => GrainRetry.CallAsync(() => dataset.GetSyncStartAsync(work.Id, cancellationToken), time, cancellationToken);
+        Task<SyncStart> GetStartAsync() =>
+            GrainRetry.CallAsync(
+                () => dataset.GetSyncStartAsync(work.Id, cancellationToken),
+                time,
+                cancellationToken
+            );
     }
 
     private static IEnumerable<string> DescribeBlocked(SourcePlan plan, SyncStart start)
@@ -55,16 +75,29 @@ public sealed class SourceImport(IGrainFactory grains, IConnections connections,
             yield break;
 
         var first = parent.Shards.Min(shard => shard.GetImportVersion());
-        foreach (var version in start.Blocked.Where(version => version > first).TakeLast(MaxListedVersions))
+        foreach (
+            var version in start
+                .Blocked.Where(version => version > first)
+                .TakeLast(MaxListedVersions)
+        )
             yield return $"warning: the rows of the blocked version {parent.Id.Name}@{version} are not read again; unblock it, or correct the source and run a full sync (--full)";
     }
 
     /// <summary>Returns null if a new erasure requires reading the rows again.</summary>
-    private async Task<ImportedDataset?> TryImportAsync(WorkContext<ImportSpec, ImportedDataset> work, ImportStages stages, SyncStart start, CancellationToken cancellationToken)
+    private async Task<ImportedDataset?> TryImportAsync(
+        WorkContext<ImportSpec, ImportedDataset> work,
+        ImportStages stages,
+        SyncStart start,
+        CancellationToken cancellationToken
+    )
     {
         var plan = SourcePlan.Create(work.Document, start);
         var import = work.Document with { Options = plan.OptionsToApply };
-        var personalData = await GrainRetry.CallAsync(() => protection.PlanAsync(import, plan.Parent, cancellationToken), time, cancellationToken);
+        var personalData = await GrainRetry.CallAsync(
+            () => protection.PlanAsync(import, plan.Parent, cancellationToken),
+            time,
+            cancellationToken
+        );
         var erased = await stages.FindErasedAsync(import, cancellationToken);
 
         DatasetImportResult? result = null;
@@ -72,62 +105,145 @@ public sealed class SourceImport(IGrainFactory grains, IConnections connections,
         List<string> notes;
         await using (var content = await OpenAsync(import, plan, cancellationToken))
         {
-            var request = ImportRequests.Create(import, content.Files, plan.Parent, personalData, erased) with { Rows = content.Rows, AllowsEmpty = true };
+            var request = ImportRequests.Create(
+                import,
+                content.Files,
+                plan.Parent,
+                personalData,
+                erased
+            ) with
+            {
+                Rows = content.Rows,
+                AllowsEmpty = true,
+            };
             if (request is not { Files: [], Rows: null })
                 result = await stages.ReadAsync(request, work, cancellationToken);
 
             position = import.Options.Append ? null : content.GetPosition();
-            notes = [.. content.Notes.Select(note => personalData.ProtectsAny ? PersonalText.Redact(note) : note), .. result?.Reading ?? [], .. DescribeBlocked(plan, start)];
+            notes =
+            [
+                .. content.Notes.Select(note =>
+                    personalData.ProtectsAny ? PersonalText.Redact(note) : note
+                ),
+                .. result?.Reading ?? [],
+                .. DescribeBlocked(plan, start),
+            ];
         }
 
         if (result is not { Shards: [_, ..] })
             return ReportNoRows(import, plan, notes, erased);
 
-        result = await stages.CleanAsync(import, result with { Source = plan.Description, Reading = notes }, plan.Parent, erased, cancellationToken);
+        result = await stages.CleanAsync(
+            import,
+            result with
+            {
+                Source = plan.Description,
+                Reading = notes,
+            },
+            plan.Parent,
+            erased,
+            cancellationToken
+        );
         if (result is null)
             return null;
 
         // Two syncs have the same hash if they resumed from the same position, and so read some of the same rows.
-        var origin = new DatasetOrigin { Hash = Derivations.HashOf("source", import.Dataset, plan.Previous?.Position.Hex ?? work.Id), Source = plan.Source };
-        var commit = await GrainRetry.CallAsync(() => stages.ValidateAsync(work, plan.Parent, result, origin, cancellationToken), time, cancellationToken) with
+        var origin = new DatasetOrigin
+        {
+            Hash = Derivations.HashOf(
+                "source",
+                import.Dataset,
+                plan.Previous?.Position.Hex ?? work.Id
+            ),
+            Source = plan.Source,
+        };
+        var commit = await GrainRetry.CallAsync(
+            () => stages.ValidateAsync(work, plan.Parent, result, origin, cancellationToken),
+            time,
+            cancellationToken
+        ) with
         {
             CommandId = work.Id,
-            Sync = position is null ? null : await StoreAsync(import.Dataset, plan, position, result, cancellationToken),
+            Sync = position is null
+                ? null
+                : await StoreAsync(import.Dataset, plan, position, result, cancellationToken),
             SyncedAfter = import.Sync is SyncMode.Incremental ? start.LastVersion : null,
         };
         return await stages.CommitAsync(import.Dataset, commit, cancellationToken);
     }
 
-    private static ImportedDataset ReportNoRows(ImportSpec import, SourcePlan plan, List<string> notes, ErasedValues? erased)
+    private static ImportedDataset ReportNoRows(
+        ImportSpec import,
+        SourcePlan plan,
+        List<string> notes,
+        ErasedValues? erased
+    )
     {
-        List<string> warnings = [.. notes.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal)).Select(note => erased?.Redact(note) ?? note)];
+        List<string> warnings =
+        [
+            .. notes
+                .Where(note => note.StartsWith("warning: ", StringComparison.Ordinal))
+                .Select(note => erased?.Redact(note) ?? note),
+        ];
         if (plan.Previous is null)
-            throw new InvalidInputException($"Dataset '{import.Dataset}': expected at least one row, got none from connection '{plan.Source.Connection}'. {string.Join("; ", warnings)}".TrimEnd());
+            throw new InvalidInputException(
+                $"Dataset '{import.Dataset}': expected at least one row, got none from connection '{plan.Source.Connection}'. {string.Join("; ", warnings)}".TrimEnd()
+            );
 
         return new ImportedDataset(plan.Parent!.Id) { Notes = warnings };
     }
 
-    private async Task<ISourceContent> OpenAsync(ImportSpec import, SourcePlan plan, CancellationToken cancellationToken)
+    private async Task<ISourceContent> OpenAsync(
+        ImportSpec import,
+        SourcePlan plan,
+        CancellationToken cancellationToken
+    )
     {
-        var connection = await connections.ResolveAsync(import.Dataset, plan.Source.Connection, forWriting: false, cancellationToken);
+        var connection = await connections.ResolveAsync(
+            import.Dataset,
+            plan.Source.Connection,
+            forWriting: false,
+            cancellationToken
+        );
         SourceChecks.CheckType(plan.Source, import.Options, connection.Type);
 
         var request = new SourceRequest(connection, plan.Source, import.Options)
         {
             Parent = plan.Parent,
-            Position = plan.Previous is { } previous ? await GrainRetry.CallAsync(() => _positions.ReadAsync(import.Dataset, previous.Position, cancellationToken), time, cancellationToken) : [],
+            Position = plan.Previous is { } previous
+                ? await GrainRetry.CallAsync(
+                    () =>
+                        _positions.ReadAsync(import.Dataset, previous.Position, cancellationToken),
+                    time,
+                    cancellationToken
+                )
+                : [],
         };
-        return await connectors.Single(connector => connector.Supports(connection.Type)).OpenAsync(request, cancellationToken);
+        return await connectors
+            .Single(connector => connector.Supports(connection.Type))
+            .OpenAsync(request, cancellationToken);
     }
 
-    private async Task<DatasetSync> StoreAsync(string dataset, SourcePlan plan, SourcePosition position, DatasetImportResult result, CancellationToken cancellationToken)
+    private async Task<DatasetSync> StoreAsync(
+        string dataset,
+        SourcePlan plan,
+        SourcePosition position,
+        DatasetImportResult result,
+        CancellationToken cancellationToken
+    )
     {
-        var isCursorProtected = result.PersonalData.Any(column => column.Column == plan.Source.Cursor && PersonalDataPlan.Protects(column.Action));
+        var isCursorProtected = result.PersonalData.Any(column =>
+            column.Column == plan.Source.Cursor && PersonalDataPlan.Protects(column.Action)
+        );
         return new DatasetSync
         {
             From = plan.Source,
             Options = plan.OptionsToRemember,
-            Position = await GrainRetry.CallAsync(() => _positions.StoreAsync(dataset, position.State, cancellationToken), time, cancellationToken),
+            Position = await GrainRetry.CallAsync(
+                () => _positions.StoreAsync(dataset, position.State, cancellationToken),
+                time,
+                cancellationToken
+            ),
             Description = isCursorProtected ? $"by {plan.Source.Cursor}" : position.Description,
         };
     }

@@ -11,41 +11,77 @@ namespace OrleansMl.Services.Datasets.Sources;
 /// <param name="Options">The request's options on top of the remembered ones.</param>
 /// <param name="Parent">The version to append to; null to replace the rows.</param>
 /// <param name="Previous">The position to resume from; null to read everything.</param>
-internal sealed record SourcePlan(DatasetSource Source, DatasetImportOptions Options, DatasetManifest? Parent, DatasetSync? Previous)
+internal sealed record SourcePlan(
+    DatasetSource Source,
+    DatasetImportOptions Options,
+    DatasetManifest? Parent,
+    DatasetSync? Previous
+)
 {
     /// <summary>The dataset itself remembers how it treats personal data.</summary>
-    public DatasetImportOptions OptionsToRemember => Options with { CommandId = null, PersonalData = null, PersonalColumns = null };
+    public DatasetImportOptions OptionsToRemember =>
+        Options with
+        {
+            CommandId = null,
+            PersonalData = null,
+            PersonalColumns = null,
+        };
 
     /// <summary>An unchanged split policy is taken from the parent, which also has its boundaries.</summary>
-    public DatasetImportOptions OptionsToApply => Options.Splits == Previous?.Options.Splits ? Options with { Splits = null } : Options;
+    public DatasetImportOptions OptionsToApply =>
+        Options.Splits == Previous?.Options.Splits ? Options with { Splits = null } : Options;
 
-    public string Description => $"{Source.Connection}: {Source.Prefix ?? string.Join(' ', Source.Query!.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))}";
+    public string Description =>
+        $"{Source.Connection}: {Source.Prefix ?? string.Join(' ', Source.Query!.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))}";
 
     public static SourcePlan Create(ImportSpec import, SyncStart start)
     {
         var name = import.Dataset;
         if (start.IsPrivate && (import.Sync is not null || import.Source?.Cursor is not null))
-            throw new InvalidInputException($"Dataset '{name}' is private, so it cannot be synced: a sync reveals whether rows were added. Import the source without a cursor instead.");
+            throw new InvalidInputException(
+                $"Dataset '{name}' is private, so it cannot be synced: a sync reveals whether rows were added. Import the source without a cursor instead."
+            );
 
         if (import.Sync is null)
         {
-            var parent = import.Options.Append ? start.Latest ?? throw new NotFoundException($"Dataset '{name}' has no version to append to: import it first.") : null;
+            var parent = import.Options.Append
+                ? start.Latest
+                    ?? throw new NotFoundException(
+                        $"Dataset '{name}' has no version to append to: import it first."
+                    )
+                : null;
             return new SourcePlan(import.Source!, import.Options, parent, Previous: null);
         }
 
-        var source = import.Source ?? start.Sync?.From
-            ?? throw new InvalidInputException($"Dataset '{name}' has no source to sync with. Specify a connection, and either a query with a cursor or a prefix.");
+        var source =
+            import.Source
+            ?? start.Sync?.From
+            ?? throw new InvalidInputException(
+                $"Dataset '{name}' has no source to sync with. Specify a connection, and either a query with a cursor or a prefix."
+            );
         var options = Merge(import.Options, source, start.Sync);
         if (import.Sync is SyncMode.Full || start.Latest is null)
             return new SourcePlan(source, options, Parent: null, Previous: null);
 
         if (start.Sync is not { } previous)
-            throw new ConflictException($"Dataset version {name}@{start.LastVersion} was not created by a sync, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows.");
+            throw new ConflictException(
+                $"Dataset version {name}@{start.LastVersion} was not created by a sync, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows."
+            );
 
         if (FindChange(previous.From, source) is { } change)
-            throw new ConflictException($"Dataset '{name}' was synced with a different {change}, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows.");
+            throw new ConflictException(
+                $"Dataset '{name}' was synced with a different {change}, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows."
+            );
 
-        return new SourcePlan(source with { Lookback = source.Lookback ?? previous.From.Lookback }, options, start.Latest, previous);
+        return new SourcePlan(
+            source with
+            {
+                Lookback = source.Lookback ?? previous.From.Lookback,
+            },
+            options,
+            start.Latest,
+            previous
+        );
     }
 
     private static string? FindChange(DatasetSource before, DatasetSource now) =>
@@ -59,13 +95,20 @@ internal sealed record SourcePlan(DatasetSource Source, DatasetImportOptions Opt
             _ => null,
         };
 
-    private static DatasetImportOptions Merge(DatasetImportOptions given, DatasetSource source, DatasetSync? last)
+    private static DatasetImportOptions Merge(
+        DatasetImportOptions given,
+        DatasetSource source,
+        DatasetSync? last
+    )
     {
         if (last is not { Options: var remembered })
             return given;
 
         // Other rows may have other columns, but losing a split by time or group would leak data into the test split.
-        given = given with { Splits = given.Splits ?? remembered.Splits };
+        given = given with
+        {
+            Splits = given.Splits ?? remembered.Splits,
+        };
         if ((source.Query?.Trim(), source.Prefix) != (last.From.Query?.Trim(), last.From.Prefix))
             return given;
 
@@ -75,7 +118,14 @@ internal sealed record SourcePlan(DatasetSource Source, DatasetImportOptions Opt
             Table = given.Table ?? remembered.Table,
             ClassNames = given.ClassNames ?? remembered.ClassNames,
             SkipBadImages = given.SkipBadImages || remembered.SkipBadImages,
-            ColumnKinds = given.ColumnKinds?.UnionBy(remembered.ColumnKinds ?? given.ColumnKinds, kind => kind.Key).ToDictionary() ?? remembered.ColumnKinds,
+            ColumnKinds =
+                given
+                    .ColumnKinds?.UnionBy(
+                        remembered.ColumnKinds ?? given.ColumnKinds,
+                        kind => kind.Key
+                    )
+                    .ToDictionary()
+                ?? remembered.ColumnKinds,
         };
     }
 }

@@ -16,18 +16,31 @@ internal sealed class SyncPositions(IGrainFactory grains, IProjects projects, IA
     private const int TagBytes = 16;
     private const int HeaderBytes = NonceBytes + TagBytes;
 
-    public async Task<ArtifactId> StoreAsync(string dataset, ReadOnlyMemory<byte> state, CancellationToken cancellationToken)
+    public async Task<ArtifactId> StoreAsync(
+        string dataset,
+        ReadOnlyMemory<byte> state,
+        CancellationToken cancellationToken
+    )
     {
         using var cipher = await CreateCipherAsync(dataset, cancellationToken);
         var file = new byte[HeaderBytes + state.Length];
         RandomNumberGenerator.Fill(file.AsSpan(0, NonceBytes));
-        cipher.Encrypt(file.AsSpan(0, NonceBytes), state.Span, file.AsSpan(HeaderBytes), file.AsSpan(NonceBytes, TagBytes));
+        cipher.Encrypt(
+            file.AsSpan(0, NonceBytes),
+            state.Span,
+            file.AsSpan(HeaderBytes),
+            file.AsSpan(NonceBytes, TagBytes)
+        );
 
         using var content = new MemoryStream(file);
         return (await store.PutAsync(content, cancellationToken)).Id;
     }
 
-    public async Task<byte[]> ReadAsync(string dataset, ArtifactId id, CancellationToken cancellationToken)
+    public async Task<byte[]> ReadAsync(
+        string dataset,
+        ArtifactId id,
+        CancellationToken cancellationToken
+    )
     {
         using var cipher = await CreateCipherAsync(dataset, cancellationToken);
         try
@@ -38,18 +51,44 @@ internal sealed class SyncPositions(IGrainFactory grains, IProjects projects, IA
 
             var file = content.GetBuffer().AsSpan(0, (int)content.Length);
             var state = new byte[file.Length - HeaderBytes];
-            cipher.Decrypt(file[..NonceBytes], file[HeaderBytes..], file[NonceBytes..HeaderBytes], state);
+            cipher.Decrypt(
+                file[..NonceBytes],
+                file[HeaderBytes..],
+                file[NonceBytes..HeaderBytes],
+                state
+            );
             return state;
         }
-        catch (Exception error) when (error is ArtifactNotFoundException or ArtifactCorruptException or CryptographicException)
+        catch (Exception error)
+            when (error
+                    is ArtifactNotFoundException
+                        or ArtifactCorruptException
+                        or CryptographicException
+            )
         {
-            throw new ConflictException($"The sync position of dataset '{dataset}' cannot be read: {error.Message} If the silo that stores it is offline, try again later. Otherwise run a full sync (--full).", error);
+            throw new ConflictException(
+                $"The sync position of dataset '{dataset}' cannot be read: {error.Message} If the silo that stores it is offline, try again later. Otherwise run a full sync (--full).",
+                error
+            );
         }
     }
 
-    private async Task<AesGcm> CreateCipherAsync(string dataset, CancellationToken cancellationToken)
+    private async Task<AesGcm> CreateCipherAsync(
+        string dataset,
+        CancellationToken cancellationToken
+    )
     {
-        var projectKey = await grains.GetGrain<IPseudonymKeyGrain>(projects.OwnerOf(dataset)).GetAsync(cancellationToken);
-        return new AesGcm(HKDF.DeriveKey(HashAlgorithmName.SHA256, projectKey, outputLength: 32, info: [.. "sync position"u8]), TagBytes);
+        var projectKey = await grains
+            .GetGrain<IPseudonymKeyGrain>(projects.OwnerOf(dataset))
+            .GetAsync(cancellationToken);
+        return new AesGcm(
+            HKDF.DeriveKey(
+                HashAlgorithmName.SHA256,
+                projectKey,
+                outputLength: 32,
+                info: [.. "sync position"u8]
+            ),
+            TagBytes
+        );
     }
 }

@@ -65,10 +65,15 @@ internal sealed class DatasetErasure(
                     )
                 );
                 if (version.Sync is { } sync)
-listed.Add(sync.Position);
-if (version.Origin?.Source is { } source && version.Schema.Any(column => attempt.Values.Names(column.Name)))
-attempt.OutOfReach.Add($"The original data behind connection '{source.Connection}', and the encrypted row hashes and cursor values that syncs keep of it.");
-hasColumn |= version.Schema.Any(column => attempt.Values.Names(column.Name));
+                    listed.Add(sync.Position);
+                if (
+                    version.Origin?.Source is { } source
+                    && version.Schema.Any(column => attempt.Values.Names(column.Name))
+                )
+                    attempt.OutOfReach.Add(
+                        $"The original data behind connection '{source.Connection}', and the encrypted row hashes and cursor values that syncs keep of it."
+                    );
+                hasColumn |= version.Schema.Any(column => attempt.Values.Names(column.Name));
                 await TryEraseAsync(attempt, version, cancellationToken);
             }
         }
