@@ -8,8 +8,6 @@ import subprocess
 import time
 from pathlib import Path
 
-import pyarrow.fs
-import pyarrow.parquet
 import pytest
 from silos import ROOT
 
@@ -21,6 +19,7 @@ class Bucket:
     """`files` is the folder `lake/team`, to which the connection is confined."""
 
     def __init__(self, folder):
+        fs = pytest.importorskip("pyarrow.fs")
         installed = subprocess.run([ROOT / "scripts/seaweedfs"], capture_output=True, text=True, check=False)
         if installed.returncode == NO_INSTALLER:
             pytest.skip(installed.stderr)
@@ -58,14 +57,14 @@ class Bucket:
             self._process = subprocess.Popen(command, cwd=folder, stdout=log, stderr=log)
 
         # With explicit credentials and a region, the client has nothing to look up elsewhere.
-        self._s3 = pyarrow.fs.S3FileSystem(
+        self._s3 = fs.S3FileSystem(
             access_key=ACCESS_KEY_ID,
             secret_key=self.secret,
             region="us-east-1",
             endpoint_override=self.endpoint,
             allow_bucket_creation=True,
         )
-        self.files = pyarrow.fs.SubTreeFileSystem("lake/team", self._s3)
+        self.files = fs.SubTreeFileSystem("lake/team", self._s3)
 
     def wait_until_ready(self):
         while True:
@@ -83,25 +82,23 @@ class Bucket:
         for name, port in self._ports.items():
             Path(f"/tmp/seaweedfs-{name.split('.')[0]}-grpc-{port}.sock").unlink(missing_ok=True)
 
-    def settings(self, section, **overrides):
-        """The silo options that define a connection to the bucket."""
-        options = {
+    @property
+    def options(self):
+        return {
             "Type": "S3",
             "Endpoint": self.endpoint,
             "Bucket": "lake",
             "Prefix": "team",
             "AccessKeyId": ACCESS_KEY_ID,
             "Secret": f"file:{self.folder / 'secret'}",
-            **overrides,
         }
-        return {f"{section}:{name}": value for name, value in options.items()}
 
     def put(self, key, content):
         with self.files.open_output_stream(key, compression=None) as file:
             file.write(content)
 
     def read(self, key):
-        return pyarrow.parquet.read_table(key, filesystem=self.files)
+        return pytest.importorskip("pyarrow.parquet").read_table(key, filesystem=self.files)
 
 
 def _choose_ports():
@@ -113,3 +110,15 @@ def _choose_ports():
         with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
             ports.add(port)
     return dict(zip(names, ports, strict=True))
+
+
+@pytest.fixture(scope="session")
+def bucket(connections, tmp_path_factory):
+    """Its connection is `lake`, and allows writes."""
+    server = Bucket(tmp_path_factory.mktemp("bucket"))
+    try:
+        server.wait_until_ready()
+        connections.add("lake", **server.options, AllowWrites=True)
+        yield server
+    finally:
+        server.stop()

@@ -1,0 +1,110 @@
+"""Imports and syncs from a real S3 server, compared with what pyarrow wrote."""
+
+import datetime
+import io
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from buckets import ACCESS_KEY_ID
+from PIL import Image
+
+
+@pytest.fixture
+def sync(source_silo, bucket):
+    def run(dataset, *options, prefix=None, connection="lake", fails=False):
+        source = ["--connection", connection, "--prefix", prefix] if prefix else []
+        done = source_silo.oml("dataset", "sync", dataset, *source, *options, check=not fails)
+        assert bool(done.returncode) == fails, done.stdout
+        return " ".join((done.stdout + done.stderr).split())
+
+    return run
+
+
+@pytest.fixture
+def rows(source_silo, tmp_path):
+    def export(dataset):
+        file = tmp_path / "rows.parquet"
+        file.unlink(missing_ok=True)
+        source_silo.oml("dataset", "export", dataset, file)
+        return pq.read_table(file).to_pylist()
+
+    return export
+
+
+def orders(numbers):
+    return [
+        {
+            "id": 2**62 + n,
+            "price": None if n % 5 == 0 else n / 4,
+            "shop": ["São Paulo", "a/b=c+d%", None][n % 3],
+            "zip": f"0123{n % 2}",
+            "opened": datetime.datetime(2026, 3, 1, 9, 30),
+            "week": n // 10,
+        }
+        for n in numbers
+    ]
+
+
+def test_partitioned_parquet_is_synced_once_whatever_the_order_of_its_keys(bucket, sync, rows):
+    def write(numbers):
+        table = pa.Table.from_pylist(orders(numbers))
+        pq.write_to_dataset(table, "orders", ["week", "shop", "zip", "opened"], filesystem=bucket.files)
+
+    write(range(15, 30))
+    for clutter in ["orders/_SUCCESS", "orders/_temporary/0/part-0.parquet", "orders-old/part-0.parquet"]:
+        bucket.put(clutter, b"not a table")
+    assert "skipped 2 objects" in sync("lake-orders", prefix="orders")
+
+    write(range(15))
+    sync("lake-orders")
+    assert sorted(rows("lake-orders"), key=lambda row: row["id"]) == orders(range(30))
+
+    bucket.files.delete_dir("orders/week=2")
+    write(range(20, 30))
+    assert "would duplicate rows" in sync("lake-orders", fails=True)
+
+
+def test_changed_and_deleted_objects_are_reported_and_a_full_sync_applies_them(bucket, sync, rows):
+    bucket.put("visits/month=01/a.csv", b"id,page\n1,home\n")
+    bucket.put("visits/month=02/b.csv", b"id,page\n2,cart\n")
+    sync("lake-visits", prefix="visits/")
+
+    bucket.put("visits/month=01/a.csv", b"id,page\n1,help\n")
+    bucket.files.delete_file("visits/month=02/b.csv")
+    report = sync("lake-visits")
+    sync("lake-visits", "--full")
+
+    assert "changed after being imported: 'month=01/a.csv'" in report
+    assert "deleted after being imported: 'month=02/b.csv'" in report
+    assert rows("lake-visits@2") == [{"id": 1, "page": "help", "month": 1}]
+
+
+def test_a_new_image_gets_its_class_from_the_layout_of_the_entire_prefix(bucket, sync, rows):
+    classes = {}
+
+    def put(key):
+        file = io.BytesIO()
+        Image.new("L", (8, 8), len(classes)).save(file, "PNG")
+        classes[file.getvalue()] = key.split("/")[0]
+        bucket.put(f"pets/{key}", file.getvalue())
+
+    for key in ["cat/_DSC1.png", "cat/2.png", "dog/1.png"]:
+        put(key)
+    sync("lake-pets", prefix="pets")
+    put("dog/puppies/1.png")
+    sync("lake-pets")
+
+    assert sorted((row["image"]["bytes"], row["label"]) for row in rows("lake-pets")) == sorted(classes.items())
+
+
+def test_unusable_prefixes_and_connections_are_explained_without_credentials(bucket, connections, sync):
+    bucket.put("delta/_delta_log/0.json", b"{}")
+    connections.add("wrong-secret", **bucket.options | {"Secret": f"file:{connections.secret}"})
+
+    denied = sync("lake-bad", prefix="delta", connection="wrong-secret", fails=True)
+
+    assert "403 SignatureDoesNotMatch" in denied
+    assert not any(text in denied for text in [ACCESS_KEY_ID, bucket.endpoint])
+    assert "Delta Lake" in sync("lake-bad", prefix="delta", fails=True)
+    assert "'..'" in sync("lake-bad", prefix="../team-other", fails=True)
