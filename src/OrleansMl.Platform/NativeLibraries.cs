@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 
 namespace OrleansMl.Platform;
@@ -21,8 +22,10 @@ public static class NativeLibraries
         $"{AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES")}{Path.PathSeparator}{AppContext.BaseDirectory}"
             .Split(Path.PathSeparator)
             .Where(Directory.Exists)
-            .SelectMany(folder => Directory.EnumerateFiles(folder, pattern))
-            .FirstOrDefault();
+            .SelectMany(Directory.EnumerateFiles)
+            .FirstOrDefault(file =>
+                FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(file))
+            );
 
     /// <summary>Returns what a user of Windows or macOS must install before the libraries can load, or null.</summary>
     public static string? FindMissingPrerequisite()

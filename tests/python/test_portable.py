@@ -75,7 +75,7 @@ def test_a_portable_silo_trains_and_serves_across_kills(start, tmp_path):
     assert "run only on Linux" in silo.oml("script", "run", tmp_path / "script.py", check=False).stderr
 
     (tmp_path / "endless.yaml").write_text(ENDLESS)
-    silo.oml("train", tmp_path / "endless.yaml", "--id", "endless")
+    silo.oml("train", tmp_path / "endless.yaml", "--run-id", "endless")
     wait_for_checkpoint(silo, 1)
     [worker] = workers_of(silo)
     assert os.getpgid(worker) != worker, "only the Linux implementation creates a process group"

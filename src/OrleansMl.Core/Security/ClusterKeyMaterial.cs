@@ -22,7 +22,7 @@ public sealed class ClusterKeyMaterial
         CultureInfo.InvariantCulture
     );
 
-    private readonly ECParameters _pair;
+    private readonly Lazy<ECParameters> _pair;
     private readonly byte[] _deviceKey;
 
     public ClusterKeyMaterial(ClusterKey key)
@@ -41,10 +41,15 @@ public sealed class ClusterKeyMaterial
         var bytes = scalar.ToByteArray(isUnsigned: true, isBigEndian: true);
         var padded = new byte[ScalarBytes];
         bytes.CopyTo(padded, ScalarBytes - bytes.Length);
-        using var pair = ECDsa.Create(
-            new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = padded }
-        );
-        _pair = pair.ExportParameters(includePrivateParameters: true);
+
+        // Only tokens of Orleans clients need the pair, so a silo also starts where it cannot be derived, as under Wine.
+        _pair = new(() =>
+        {
+            using var pair = ECDsa.Create(
+                new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = padded }
+            );
+            return pair.ExportParameters(includePrivateParameters: true);
+        });
         _deviceKey = Derive(key, "oml device token 1", ScalarBytes);
     }
 
@@ -61,13 +66,15 @@ public sealed class ClusterKeyMaterial
     /// <summary>Signs with ES256 and returns r and s as 64 bytes.</summary>
     public byte[] Sign(ReadOnlySpan<byte> data)
     {
-        using var pair = ECDsa.Create(_pair);
+        using var pair = ECDsa.Create(_pair.Value);
         return pair.SignData(data, HashAlgorithmName.SHA256);
     }
 
     public bool Verify(ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
-        using var pair = ECDsa.Create(new ECParameters { Curve = _pair.Curve, Q = _pair.Q });
+        using var pair = ECDsa.Create(
+            new ECParameters { Curve = _pair.Value.Curve, Q = _pair.Value.Q }
+        );
         return pair.VerifyData(data, signature, HashAlgorithmName.SHA256);
     }
 
