@@ -1,6 +1,7 @@
 using OrleansMl.Hosting;
 using OrleansMl.Hosting.Applications;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Operations;
 
 namespace Orleans.Hosting;
 

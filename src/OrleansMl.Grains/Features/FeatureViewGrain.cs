@@ -45,6 +45,8 @@ internal sealed partial class FeatureViewGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        using var culture = InvariantCultureScope.Enter();
+
         // A silo may have failed after writing the state but before updating the catalogue and the snapshot.
         if (_state.Current.Versions.Count == 0)
             return;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
@@ -31,6 +32,8 @@ internal sealed partial class CatalogPublisher(
     /// </summary>
     public async Task PublishAsync(Func<CatalogChange> change)
     {
+        // Grains also publish while they activate, which no call filter covers.
+        using var culture = InvariantCultureScope.Enter();
         _latest = change;
         _changes++;
         IsCurrent = false;

@@ -56,6 +56,8 @@ internal sealed partial class WorkPoolGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        using var culture = InvariantCultureScope.Enter();
+
         await LoadProjectsAsync(cancellationToken);
         _stopped = _stopping.Token;
         var state = _state.Current;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Core.Security;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 
 namespace OrleansMl.Hosting.Applications;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Hosting.Applications;

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Hosting.Applications;
 

@@ -125,6 +125,8 @@ internal sealed partial class FederatedJobGrain
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        using var culture = InvariantCultureScope.Enter();
+
         var state = _state.Current;
         if (state.Spec is null)
             return;

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansMl.Hosting.Applications;
+namespace OrleansMl.Services.Operations;
 
 /// <summary>
 /// OrleansMl formats and parses numbers in the current culture and expects it to be invariant. Each entry point from an application
