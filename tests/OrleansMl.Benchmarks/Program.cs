@@ -27,6 +27,7 @@ return await BenchCommand.RunAsync(
         ["auto"] = AutoBench.RunAsync,
         ["overhead"] = OverheadBench.RunAsync,
         ["validation"] = ValidationBench.RunAsync,
+        ["sources"] = SourcesBench.RunAsync,
         ["projects"] = ProjectsBench.RunAsync,
         ["leakage"] = LeakageBench.RunAsync,
         ["reports"] = ReportsBench.RunAsync,

@@ -74,6 +74,8 @@ public sealed class CasesSilo : IAsyncLifetime
             "--",
             "--OrleansMl:Reports:Automatic=false",
             $"--Gateway:ImportRoots:0={Scratch("")}",
+            "--OrleansMl:Sources:Connections:cases:Type=PostgreSql",
+            $"--OrleansMl:Sources:Connections:cases:Secret=file:{Scratch("connection-string")}",
             "--Silo:GatewayPort",
             "0"
         );

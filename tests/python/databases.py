@@ -37,6 +37,15 @@ class Database:
         assert done.returncode == 0, done.stderr
         return [line.split("\t") for line in done.stdout.splitlines()]
 
+    @contextlib.contextmanager
+    def transaction(self, sql):
+        """Runs statements in a session of their own, which commits and ends after the block."""
+        with subprocess.Popen(self.client, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as session:
+            print(f"BEGIN; {sql}; SELECT 'begun';", file=session.stdin, flush=True)
+            assert "begun\n" in iter(session.stdout.readline, "")
+            yield
+            session.communicate("COMMIT;")
+
     def series(self, first, last):
         """A table with the column `seq`."""
         return f"generate_series({first}, {last}) seq" if self.name == "postgres" else f"seq_{first}_to_{last}"

@@ -99,7 +99,7 @@ internal sealed class CursorFilter
             yield return $"warning: {Plurals.Count(_late, "row is", "rows are")} missing from the dataset after arriving with a value of '{Column.Name}' older than the lookback; run a full sync (--full), and consider a larger --lookback";
 
         if (_changed > 0)
-            yield return $"warning: {Plurals.Count(_changed, "imported row")} changed without a new value of '{Column.Name}'; the dataset keeps the earlier values until a full sync (--full)";
+            yield return $"warning: {Plurals.Count(_changed, "imported row")} changed without a new value of '{Column.Name}'; the dataset keeps the earlier values until a full sync (--full); if new rows can replace others with the same cursor value, add --key";
 
         if (_absent > 0)
             yield return $"warning: {Plurals.Count(_absent, "imported row was", "imported rows were")} deleted or got a new value of '{Column.Name}'; the dataset keeps the earlier rows until a full sync (--full)";

@@ -75,6 +75,15 @@ internal sealed class DatasetImporter(
         {
             var (shards, packs) = await StoreAsync(run, request.AppendTo, cancellationToken);
             var (schema, statistics, source) = await reading;
+            var imageNotes = request.PersonalData.ProtectsAny
+                ? run.ImageNotes.Select(PersonalText.Redact)
+                : run.ImageNotes;
+            if (shards.Count == 0)
+                return new(schema, [], request.Splits, [], Source: "")
+                {
+                    Reading = [.. source.Reading, .. imageNotes],
+                };
+
             var units = source.Units;
             return new DatasetImportResult(
                 schema,
@@ -87,9 +96,7 @@ internal sealed class DatasetImporter(
                 Reading =
                 [
                     .. source.Reading,
-                    .. request.PersonalData.ProtectsAny
-                        ? run.ImageNotes.Select(PersonalText.Redact)
-                        : run.ImageNotes,
+                    .. imageNotes,
                     .. ImageNames.FindPathColumns(schema, statistics),
                     .. Spellings.Notes(schema, statistics),
                 ],

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,6 +11,8 @@ using OrleansMl.Client.Grains;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Cases.Tests.Datasets;
 
@@ -152,6 +155,53 @@ public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
                 Cancel
             );
             return response.StatusCode is not HttpStatusCode.NotFound;
+        }
+    }
+
+    [Fact]
+    public async Task A_query_is_imported_and_synced_through_a_connection()
+    {
+        var dataset = _app
+            .Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<IDatasetSourceGrain>("queried");
+        var source = new DatasetSource
+        {
+            Connection = Assert.Single(await dataset.ListConnectionsAsync(Cancel)).Name,
+            Query = "SELECT generate_series(1, 30) AS id",
+            Cursor = "id",
+            Key = ["id"],
+        };
+
+        // PostgreSQL may run as another user, who cannot enter the silo's folder.
+        var folder = Path.Combine(Path.GetTempPath(), $"oml-source-{Guid.NewGuid():N}");
+        var server = await TestScript.RunAsync(
+            "postgres",
+            "start",
+            $"{folder}/data",
+            $"{FindFreePort()}"
+        );
+        try
+        {
+            await File.WriteAllTextAsync(silo.Scratch("connection-string"), server, Cancel);
+            var imported = await dataset.ImportAsync(source, cancellationToken: Cancel);
+            var unchanged = await dataset.SyncAsync(cancellationToken: Cancel);
+            var full = await dataset.SyncAsync(new() { Full = true }, Cancel);
+
+            Assert.Equal("id up to 30", imported.Sync?.Description);
+            Assert.Equal((imported.Id, 0L), (unchanged.Manifest.Id, unchanged.NewRows));
+            Assert.Equal((2, 30L), (full.Manifest.Id.Version, full.NewRows));
+        }
+        finally
+        {
+            await TestScript.RunAsync("postgres", "stop", $"{folder}/data");
+            Directory.Delete(folder, recursive: true);
+        }
+
+        static int FindFreePort()
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, 0);
+            listener.Start();
+            return ((IPEndPoint)listener.LocalEndpoint).Port;
         }
     }
 

@@ -6,6 +6,7 @@ public sealed class ManualCoverageTests
     // The page and a text of the blocks that the named test runs.
     private static readonly (string Page, string Text, string Test)[] RunElsewhere =
     [
+        ("docs/guides/data/databases.md", "oml ", "test_sql_import.py"),
         ("docs/getting-started/install.md", "", "OrleansMl.Install.Tests"),
         ("docs/guides/hosting/aspire.md", "dotnet ", "AspireTemplateTests"),
         ("docs/guides/clients/orleans.md", "dotnet ", "OrleansClientTests"),

@@ -1,0 +1,192 @@
+"""Syncs with real PostgreSQL and MariaDB servers."""
+
+import itertools
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+import orleansml
+from orleansml import ConflictError, DataWarning, InvalidInputError, SqlQuery
+
+pytestmark = pytest.mark.filterwarnings("error:.*full sync")
+NUMBERS = itertools.count()
+
+
+class Table:
+    """A table, and the dataset of the same name that is synced with it."""
+
+    def __init__(self, silo, database, project=""):
+        self.client = orleansml.Client(silo.url, silo.key)
+        self.database = database
+        self.table = f"synced{next(NUMBERS)}"
+        self.name = project + self.table
+        self.connection = project + database.name
+        self.run("CREATE TABLE {} (id bigint, day date DEFAULT '2026-01-01', price decimal(30,2) DEFAULT 1, who text)")
+
+    def run(self, sql):
+        self.database.run(sql.format(self.table))
+
+    def add(self, *ids):
+        self.run("INSERT INTO {} (id) VALUES " + ", ".join(f"({each})" for each in ids))
+
+    def source(self, cursor="id", **options):
+        return SqlQuery(self.connection, f"SELECT * FROM {self.table}", cursor=cursor, **options)
+
+    def sync(self, source=None, **options):
+        return self.client.sync_dataset(self.name, source, **options).new_rows
+
+    def ids(self):
+        return sorted(self.client.export_dataset(self.name)["id"])
+
+
+@pytest.fixture
+def table(source_silo, postgres):
+    return Table(source_silo, postgres)
+
+
+def test_late_rows_are_imported_within_the_lookback_and_reported_beyond_it(source_silo, database):
+    table = Table(source_silo, database)
+    table.run(f"INSERT INTO {{}} (id) SELECT seq FROM {database.series(2, 3000)} ORDER BY seq * 7919 % 3001")
+    with database.transaction(f"INSERT INTO {table.table} (id) VALUES (3001)"):
+        table.add(3002)
+        assert table.sync(table.source(lookback=5)) == 3000
+
+    assert (table.sync(), table.sync()) == (1, 0)
+
+    table.add(1, 3003)
+    for expected in (1, 0):
+        with pytest.warns(DataWarning, match="1 row is missing"):
+            assert table.sync() == expected
+    assert table.ids() == list(range(2, 3004))
+    assert (table.sync(full=True), table.sync()) == (3003, 0)
+
+
+def test_rows_with_equal_cursors_are_imported_once_even_if_identical(source_silo, database):
+    table = Table(source_silo, database)
+    table.add(1, 2, 2)
+    table.sync(table.source("day", lookback=1))
+    table.add(2, 3)
+    assert table.sync() == 2
+    assert table.ids() == [1, 2, 2, 2, 3]
+
+    table.run("UPDATE {} SET price = 2 WHERE id = 1")
+    table.add(4)
+    with pytest.raises(InvalidInputError, match="--key"):
+        table.sync()
+    with pytest.raises(ConflictError, match="different key"):
+        table.sync(table.source("day", key="id"))
+
+    table.sync(table.source("day", key="id"), full=True)
+    table.run("UPDATE {} SET price = 3 WHERE id = 1")
+    table.add(5)
+    assert table.sync() == 1
+
+    table.run("UPDATE {} SET day = '2026-01-02' WHERE id = 5")
+    with pytest.warns(DataWarning, match="got a new value of 'day'"):
+        assert table.sync() == 1
+    table.run("UPDATE {} SET day = NULL WHERE id = 5")
+    with pytest.raises(InvalidInputError, match="got NULL"):
+        table.sync()
+
+
+def test_updated_and_reloaded_rows_are_not_duplicated(table):
+    table.add(1, 2, 3)
+    table.sync(table.source())
+
+    table.run("UPDATE {0} SET price = 2 WHERE id = 3; DELETE FROM {0} WHERE id = 2")
+    table.add(4)
+    with pytest.warns(DataWarning) as warnings:
+        assert table.sync() == 1
+    assert [str(each.message)[:22] for each in warnings] == ["1 imported row changed", "1 imported row was del"]
+
+    table.add(2)
+    assert table.sync() == 0
+
+
+def test_a_later_decimal_is_rounded_only_on_request(table):
+    table.add(1)
+    table.sync(table.source())
+
+    table.run("INSERT INTO {} (id, price) VALUES (2, 12345678901234567.89)")
+    with pytest.raises(InvalidInputError, match="--column price=number"):
+        table.sync()
+    assert table.sync(kinds={"price": "number"}) == 1
+
+    table.run("INSERT INTO {} (id, price) VALUES (3, 12345678901234567.89)")
+    assert table.sync() == 1
+
+
+def test_concurrent_and_repeated_syncs_add_each_row_once(table, source_silo):
+    for row in (1, 2):
+        table.add(row)
+        with ThreadPoolExecutor(2) as pool:
+            assert sum(pool.map(table.sync, [table.source()] * 2)) == 1
+
+    def repeat():
+        return source_silo.http("POST", f"/api/v1/datasets/{table.name}/sync", {"options": {"commandId": "once"}})
+
+    # Without its task, the command is in the same state as after a crash that follows the commit.
+    table.add(3)
+    first = repeat()
+    task = source_silo.http("GET", "/api/v1/work?kind=import")[1]["items"][0]["key"]
+    table.client.delete("task", task, purge=True)
+    table.add(4)
+    assert repeat() == first
+    assert table.sync() == 1
+    assert table.ids() == [1, 2, 3, 4]
+
+
+@pytest.mark.filterwarnings("ignore:.*outside the range")
+def test_the_position_follows_blocked_deleted_and_appended_versions(table, source_silo):
+    client, dataset = table.client, f"/api/v1/datasets/{table.name}"
+    table.add(1)
+    table.sync(table.source())
+    assert source_silo.http("PUT", f"{dataset}/expectations", {"conditions": ["id <> 2"]})[0] == 200
+
+    table.add(2)
+    with pytest.warns(DataWarning, match="@2 is blocked"):
+        table.sync()
+    table.add(3)
+    with pytest.warns(DataWarning, match="blocked version"):
+        assert table.sync() == 1
+    assert table.ids() == [1, 3]
+
+    source_silo.http("POST", f"{dataset}/versions/2/verdict", {"isBlocked": False, "reason": "correct"})
+    client.append_dataset(table.name, client.export_dataset(table.name).head(1).assign(id=100))
+    table.add(4)
+    assert table.sync() == 1
+
+    for version in (6, 1, 2, 3, 4):
+        client.delete("dataset", f"{table.name}@{version}", purge=True)
+    assert table.sync() == 1
+    assert table.ids() == [1, 2, 3, 4, 100]
+
+    source_silo.http("DELETE", f"{dataset}/expectations")
+    client.import_dataset(table.name, client.export_dataset(table.name))
+    with pytest.raises(ConflictError, match="not created by a sync"):
+        table.sync(table.source())
+
+
+def test_syncs_obey_pseudonyms_erasures_and_quotas(source_silo, postgres, connections):
+    source_silo.http("POST", "/api/v1/projects", {"name": "people"})
+    connections.add("people.postgres", postgres)
+    table = Table(source_silo, postgres, "people.")
+    table.run("INSERT INTO {} (id, who) VALUES (1, 'ann@example.org'), (2, 'bob@example.org')")
+    table.sync(table.source(), personal_data="pseudonymize")
+
+    assert table.client.erase("who", "ann@example.org", project="people").complete
+    table.run("INSERT INTO {} (id, who) VALUES (3, 'ann@example.org')")
+    for expected in (0, 1):
+        with pytest.warns(DataWarning, match="skipped 1 row with an erased value"):
+            assert table.sync() == expected
+        table.run(f"INSERT INTO {{}} (id, who) VALUES ({4 + expected}, 'bob@example.org')")
+
+    source_silo.http("PUT", "/api/v1/projects/people/quotas", {"storedBytes": 1})
+    with pytest.raises(ConflictError, match="quota"):
+        table.sync()
+    source_silo.http("PUT", "/api/v1/projects/people/quotas", {})
+    assert table.sync() == 1
+
+    (pseudonym,) = set(table.client.export_dataset(table.name)["who"])
+    assert "bob" not in pseudonym
+    assert table.ids() == [2, 4, 5]
