@@ -81,6 +81,7 @@ public sealed partial class LayoutTests
             "OrleansMl.Architecture.Tests",
             "OrleansMl.Benchmarks",
             "OrleansMl.Testing",
+            "OrleansMl.WarmCli",
         ];
         var orphans = Directory
             .EnumerateDirectories(Path.Combine(SourceTree.Root, "tests"))

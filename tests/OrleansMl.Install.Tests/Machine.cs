@@ -37,6 +37,9 @@ public sealed class Machine(string root, string packages) : IDisposable
         StartAsync([
             $"--user={user}",
             "--pipe",
+            // Less work for the JIT compiler, as in scripts/test. A booted machine keeps the defaults.
+            "--setenv=DOTNET_TieredPGO=0",
+            "--setenv=DOTNET_EnableWriteXorExecute=0",
             .. options,
             "/bin/bash",
             "-c",

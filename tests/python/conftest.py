@@ -4,6 +4,7 @@ The tests share one silo, which requires API keys, so give your resources names 
 To use a silo that is already running, set OML_TEST_URL and OML_TEST_KEY (an administrator's key).
 """
 
+import gc
 import os
 import sys
 from pathlib import Path
@@ -47,6 +48,11 @@ class _Module(pytest.Module):
             if package := _missing_package(error):
                 pytest.skip(f"{package} is not installed", allow_module_level=True)
             raise
+
+
+def pytest_collection_finish():
+    # Every full garbage collection would otherwise scan the objects of PyTorch, MLflow and the other imports.
+    gc.freeze()
 
 
 def pytest_pycollect_makemodule(module_path, parent):

@@ -63,7 +63,7 @@ class Silo:
     def oml(self, *arguments, key=None, check=True, cwd=None):
         """Runs oml and returns the CompletedProcess. With `check`, a failure shows what oml printed."""
         done = subprocess.run(
-            [OML, *map(str, arguments)],
+            [os.environ.get("OML_WARM_CLI", OML), *map(str, arguments)],
             env={**os.environ, **self.environment(key)},
             cwd=cwd,
             stdin=subprocess.DEVNULL,

@@ -4,6 +4,7 @@ import copy
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
+from unittest.mock import patch
 
 import numpy as np
 import pytest
@@ -12,7 +13,7 @@ from federated_jobs import CLASSES, TARGET, Convolutional, as_examples, enrolmen
 from torch.nn.functional import cross_entropy
 
 import orleansml
-from orleansml.device import Device, TorchTraining, _connection, _files
+from orleansml.device import Device, TorchTraining, _connection, _device, _files
 
 DATA = [signals(count, seed=count) for count in (12, 20, 28)]
 WORK = {"steps": 3, "batch": 0, "learning_rate": 0.2, "max_examples": 100}
@@ -80,6 +81,8 @@ def clinic(silo, tmp_path_factory):
     return SimpleNamespace(start=start, job=job, device=device, result=result, folder=folder)
 
 
+# A device notices the end of its job only between two polls.
+@patch.multiple(_device, _LONG_POLL_SECONDS=1, _POLL_SECONDS=0.5)
 def run_together(*runs):
     """Stops all devices as soon as one of them fails."""
     cancel = threading.Event()

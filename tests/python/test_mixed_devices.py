@@ -1,4 +1,7 @@
-"""The guide's apps in .NET, Python, Node.js and Chromium train together, each installed from its package."""
+"""The guide's apps in .NET, Python, Node.js and Chromium train together, each installed from its package.
+
+Their cluster also covers "High availability" in docs/operations/deploy.md: a key and a dataset outlive their silo.
+"""
 
 import json
 import os
@@ -86,9 +89,14 @@ def test_four_runtimes_train_two_architectures_exactly_through_two_kills(three_s
     }
     data = {name: signals(12 + 5 * index, seed=index) for index, name in enumerate(apps)}
     victim, silo, _ = three_silos
-    key, token = silo.project_key("ward", "operator"), enrolment_token(silo, "ward")
+    key, token = victim.project_key("ward", "operator"), enrolment_token(silo, "ward")
     cluster = Silo(",".join(each.url for each in three_silos), key)
     client = orleansml.Client(cluster.url, key)
+
+    assert len(re.findall(r"silo-\d .*\bactive\b", cluster.oml("status", key=silo.key).stdout, re.IGNORECASE)) == 3
+    assert [each.http("GET", "/health/ready")[0] for each in three_silos] == [200, 200, 200]
+    victim.oml("dataset", "import", "ward.parcels", ROOT / "examples/parcels.csv")
+    victim.oml("dataset", "export", "ward.parcels", tmp_path / "before.csv")
 
     def launch(name, job):
         examples = tmp_path / f"{name}.json"
@@ -113,6 +121,9 @@ def test_four_runtimes_train_two_architectures_exactly_through_two_kills(three_s
             devices["dotnet"].kill()
             assert devices["dotnet"].wait() == -signal.SIGKILL
             devices["dotnet"] = launch("dotnet", job)
+
+            cluster.oml("dataset", "export", "ward.parcels", tmp_path / "after.csv")
+            assert (tmp_path / "after.csv").read_text() == (tmp_path / "before.csv").read_text() != ""
         assert {name: process.wait(400) for name, process in devices.items()} == dict.fromkeys(apps, 0)
 
         expected = federated_average(module, ROUNDS, data=list(data.values()))

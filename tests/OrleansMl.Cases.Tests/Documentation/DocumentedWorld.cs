@@ -27,7 +27,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
           case "$1 $2" in
             "up "* | "down "*) ;;
             "topic read") timeout 5 dotnet "$OML_PROGRAM" "$@" || [ $? = 124 ] ;;
-            *) dotnet "$OML_PROGRAM" "$@" ;;
+            *) if [ -n "$OML_WARM_CLI" ]; then "$OML_WARM_CLI" "$@"; else dotnet "$OML_PROGRAM" "$@"; fi ;;
           esac
         }
         openssl() { printf %s "$OML_API_KEY"; }

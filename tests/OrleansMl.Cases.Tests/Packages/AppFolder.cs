@@ -103,7 +103,7 @@ internal sealed partial class AppFolder : IDisposable
                 <MSBuild Projects="{string.Join(
                 ';',
                 libraries
-            )}" Targets="Pack" Properties="Configuration={configuration};NoBuild=true;PackageOutputPath={Feed}" />
+            )}" Targets="Pack" Properties="Configuration={configuration};NoBuild=true;PackageOutputPath={Feed};NuspecOutputPath={_folder}/nuspec/" />
                 <MSBuild Projects="{string.Join(
                 ';',
                 _apps

@@ -21,11 +21,13 @@ internal static class Processes
     }
 
     /// <summary>The silo's one worker process.</summary>
-    public static int WorkerOf(int silo) =>
+    public static int WorkerOf(int silo) => WorkersOf(silo).Single();
+
+    public static IEnumerable<int> WorkersOf(int silo) =>
         Directory
             .EnumerateDirectories("/proc")
             .Select(path => int.TryParse(Path.GetFileName(path), out var id) ? id : 0)
-            .Single(id =>
+            .Where(id =>
                 id > 0 && ParentOf(id) == silo && CommandOf(id).Contains("OrleansMl.Worker")
             );
 

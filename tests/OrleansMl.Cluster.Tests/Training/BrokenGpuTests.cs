@@ -96,7 +96,7 @@ public sealed class BrokenGpuTests : IAsyncLifetime
     private ClusterScript Script(string silo) =>
         new(
             Path.Combine(_folder, "cluster"),
-            $"--Silo:GatewayPort 0 --Telemetry:Prometheus true --slots cuda:0 --Workers:Path {ClusterScript.Root}/scripts/fake-gpu-worker --Workers:DeviceProbeSeconds 2"
+            $"--Silo:GatewayPort 0 --Telemetry:Prometheus true --slots cuda:0 --Workers:Path {ClusterScript.Root}/scripts/fake-gpu-worker --Workers:DeviceProbeSeconds 2 --OrleansMl:Reports:Automatic false"
         )
         {
             Variables =

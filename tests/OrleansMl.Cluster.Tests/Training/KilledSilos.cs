@@ -36,7 +36,12 @@ internal static class KilledSilos
                 $"kill {kill}: {silo}, attempt {seen.Attempt}, from step {seen.Attempts[^1].FromStep}, checkpoint {seen.Checkpoints[^1].Step}"
             );
             after = seen.Attempt;
+            var workers = Processes.WorkersOf(cluster.Script.ProcessId(silo)).ToList();
+            Assert.NotEmpty(workers);
+
             await cluster.Script.RunAsync("kill", silo);
+            foreach (var worker in workers)
+                await Processes.EndedAsync(worker, TestContext.Current.CancellationToken);
             await cluster.Script.RunAsync("scale", "3");
         }
         Check("predictions", predictions, output);

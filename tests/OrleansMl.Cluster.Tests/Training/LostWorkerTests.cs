@@ -33,26 +33,6 @@ public sealed class LostWorkerTests(ClusterFixture cluster, ITestOutputHelper ou
     }
 
     [Fact]
-    public async Task A_worker_ends_with_its_killed_silo()
-    {
-        var run = await cluster.SubmitAsync("orphan");
-        var before = await cluster.WatchAsync(
-            run,
-            snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Progress is not null
-        );
-        var silo = ClusterFixture.SiloOf(before);
-        var worker = Processes.WorkerOf(cluster.Script.ProcessId(silo));
-
-        await cluster.Script.RunAsync("kill", silo);
-
-        await Processes.EndedAsync(worker, TestContext.Current.CancellationToken);
-        await cluster.Script.RunAsync("scale", "3");
-        await cluster.AssertUndisturbedAsync(
-            await cluster.WatchAsync(run, snapshot => snapshot.EndedAt is not null)
-        );
-    }
-
-    [Fact]
     public async Task A_drained_silo_hands_its_run_over_with_a_fresh_checkpoint()
     {
         var run = await cluster.SubmitAsync("drained");

@@ -8,6 +8,7 @@ that holds parameters of the module. Its metadata names the module that each of 
 counts the module's parameters.
 """
 
+import gc
 import sys
 import traceback
 import warnings
@@ -140,6 +141,8 @@ def main(root: str, size: str, *cases: str) -> None:
     # The inference fast path of nn.MultiheadAttention cannot be exported.
     torch.backends.mha.set_fastpath_enabled(False)
     for case in cases:
+        # Garbage collections would otherwise keep scanning the modules and caches of earlier exports.
+        gc.freeze()
         folder = Path(root, case)
         folder.mkdir(parents=True, exist_ok=True)
         try:
