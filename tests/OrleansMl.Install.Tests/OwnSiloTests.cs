@@ -74,6 +74,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         Assert.StartsWith("401 {", await silo.SendAsync(Gateways, withKey: false));
         Assert.Equal("303 /team/ml/console", await silo.SendAsync("GET /team/ml"));
 
+        await silo.SignInAsync();
         var page = await silo.SendAsync("GET /team/ml/console/models/parcels-late");
         Assert.StartsWith("200 ", page);
         Assert.Contains("<base href=\"/team/ml/console/\"", page);
@@ -115,7 +116,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
                 survivor.WaitForAsync($"GET /team/ml/api/v1/work/{id}", "\"result\":")
             )
         );
-        Assert.Contains("\"resumed\"", string.Concat(results));
+        Assert.Contains("resumed at 0.5", string.Concat(results));
         Assert.Equal(prediction, await survivor.WaitForAsync("POST /predict", "200 0."));
     }
 

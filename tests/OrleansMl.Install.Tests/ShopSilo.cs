@@ -4,11 +4,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace OrleansMl.Install.Tests;
 
 /// <summary>One process of the application in ShopApp.cs.txt.</summary>
-internal sealed class ShopSilo : IDisposable
+internal sealed partial class ShopSilo : IDisposable
 {
     public static readonly string Key = RandomNumberGenerator.GetHexString(64, lowercase: true);
 
@@ -90,6 +91,19 @@ internal sealed class ShopSilo : IDisposable
         return $"{response.StatusCode:D} {response.Headers.Location?.OriginalString ?? await response.Content.ReadAsStringAsync(Cancel)}";
     }
 
+    public async Task SignInAsync()
+    {
+        const string Path = "/team/ml/console/sign-in";
+        var token = FormToken().Match(await SendAsync($"GET {Path}")).Value;
+        using var form = new FormUrlEncodedContent([
+            new("key", Key),
+            new("__RequestVerificationToken", token),
+        ]);
+
+        using var response = await _http.PostAsync(new Uri(Url + Path), form, Cancel);
+        Assert.StartsWith("/team/ml/console", response.Headers.Location?.OriginalString);
+    }
+
     /// <summary>Repeats a request until its response contains a text.</summary>
     public async Task<string> WaitForAsync(string line, string expected)
     {
@@ -133,4 +147,7 @@ internal sealed class ShopSilo : IDisposable
         _process.Dispose();
         _http.Dispose();
     }
+
+    [GeneratedRegex("""(?<=Token" value=")[^"]+""")]
+    private static partial Regex FormToken();
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 
@@ -89,7 +90,10 @@ internal static class ClassOutputs
                 case "BYTES":
                     return output.AsText();
                 case "INT64":
-                    return [.. output.AsInt64().Select(v => v.ToString())];
+                    return
+                    [
+                        .. output.AsInt64().Select(v => v.ToString(CultureInfo.InvariantCulture)),
+                    ];
                 case "BOOL":
                     return [.. output.AsBoolean().Select(v => v ? "true" : "false")];
             }

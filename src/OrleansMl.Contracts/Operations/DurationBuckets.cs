@@ -26,7 +26,7 @@ public static class DurationBuckets
             // Round to three digits by parsing, so that metric lines show 0.0012 rather than 0.0012000000000000001.
             var digits = (int)Math.Round(Math.Pow(10, 2 + i % perDecade / (double)perDecade));
             bounds[i] = double.Parse(
-                $"{digits}e{shortest + i / perDecade - 2}",
+                FormattableString.Invariant($"{digits}e{shortest + i / perDecade - 2}"),
                 CultureInfo.InvariantCulture
             );
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -14,7 +15,13 @@ internal sealed class LoadingThread
     private readonly object _gate = new();
     private Task? _next;
 
-    private LoadingThread() => new Thread(Work) { IsBackground = true, Name = "oml-load" }.Start();
+    private LoadingThread() =>
+        new Thread(Work)
+        {
+            IsBackground = true,
+            CurrentCulture = CultureInfo.InvariantCulture,
+            Name = "oml-load",
+        }.Start();
 
     /// <summary>Does the work on such a thread and waits for it; as many run side by side as are asked for.</summary>
     public static T Run<T>(Func<T> load)

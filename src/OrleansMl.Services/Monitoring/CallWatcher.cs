@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Models;
@@ -297,7 +298,12 @@ internal sealed partial class CallWatcher(
                 Timeout.InfiniteTimeSpan,
                 Timeout.InfiniteTimeSpan
             );
-            new Thread(Work) { IsBackground = true, Name = "model-watch" }.Start();
+            new Thread(Work)
+            {
+                IsBackground = true,
+                CurrentCulture = CultureInfo.InvariantCulture,
+                Name = "model-watch",
+            }.Start();
             _started = true;
         }
     }

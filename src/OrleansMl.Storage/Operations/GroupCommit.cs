@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
@@ -81,6 +83,7 @@ internal sealed class GroupCommit(Database database) : IAsyncDisposable
         new Thread(() => Write(writer))
         {
             IsBackground = true,
+            CurrentCulture = CultureInfo.InvariantCulture,
             Name = "group commit",
         }.UnsafeStart();
         _writer = writer;

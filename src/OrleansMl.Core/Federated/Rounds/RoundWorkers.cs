@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace OrleansMl.Core.Federated.Rounds;
 
 /// <summary>Dedicated threads that run a round's loops together with the calling thread. Concurrent calls are serialized.</summary>
@@ -17,7 +19,12 @@ public sealed class RoundWorkers : IWorkers, IDisposable
         _threads = new Thread[threads - 1];
         for (var i = 0; i < _threads.Length; i++)
         {
-            _threads[i] = new Thread(Work) { IsBackground = true, Name = $"{name} {i + 1}" };
+            _threads[i] = new Thread(Work)
+            {
+                IsBackground = true,
+                CurrentCulture = CultureInfo.InvariantCulture,
+                Name = $"{name} {i + 1}",
+            };
             _threads[i].Start();
         }
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 
@@ -92,7 +93,12 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
         if (threads == 0)
             threads = Math.Max(1, Environment.ProcessorCount - 1);
         for (var i = 0; i < threads; i++)
-            new Thread(Work) { IsBackground = true, Name = $"folding-{i}" }.Start();
+            new Thread(Work)
+            {
+                IsBackground = true,
+                CurrentCulture = CultureInfo.InvariantCulture,
+                Name = $"folding-{i}",
+            }.Start();
     }
 
     private void Work()

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Services.Serving.Batching;
@@ -50,7 +51,12 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
     {
         _started = true;
         for (var i = 0; i < threads; i++)
-            new Thread(Work) { IsBackground = true, Name = $"inference-{i}" }.Start();
+            new Thread(Work)
+            {
+                IsBackground = true,
+                CurrentCulture = CultureInfo.InvariantCulture,
+                Name = $"inference-{i}",
+            }.Start();
     }
 
     private void Work()
