@@ -40,7 +40,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
             .Append(_hasQuery ? '&' : '?')
             .Append(name)
             .Append('=')
-            .Append(Uri.EscapeDataString(value.ToString()!));
+            .Append(Uri.EscapeDataString(FormattableString.Invariant($"{value}")));
         _hasQuery = true;
         return this;
     }
