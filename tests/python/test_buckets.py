@@ -2,23 +2,26 @@
 
 import datetime
 import io
+from decimal import Decimal
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
 from buckets import ACCESS_KEY_ID
 from PIL import Image
+from silos import ROOT
+from test_manual import run
 
 
 @pytest.fixture
 def sync(source_silo, bucket):
-    def run(dataset, *options, prefix=None, connection="lake", fails=False):
+    def call(dataset, *options, prefix=None, connection="lake", fails=False):
         source = ["--connection", connection, "--prefix", prefix] if prefix else []
         done = source_silo.oml("dataset", "sync", dataset, *source, *options, check=not fails)
         assert bool(done.returncode) == fails, done.stdout
         return " ".join((done.stdout + done.stderr).split())
 
-    return run
+    return call
 
 
 @pytest.fixture
@@ -39,7 +42,7 @@ def orders(numbers):
             "price": None if n % 5 == 0 else n / 4,
             "shop": ["São Paulo", "a/b=c+d%", None][n % 3],
             "zip": f"0123{n % 2}",
-            "opened": datetime.datetime(2026, 3, 1, 9, 30),
+            "opened": datetime.datetime.fromisoformat("2026-03-01 09:30"),
             "week": n // 10,
         }
         for n in numbers
@@ -108,3 +111,16 @@ def test_unusable_prefixes_and_connections_are_explained_without_credentials(buc
     assert not any(text in denied for text in [ACCESS_KEY_ID, bucket.endpoint])
     assert "Delta Lake" in sync("lake-bad", prefix="delta", fails=True)
     assert "'..'" in sync("lake-bad", prefix="../team-other", fails=True)
+
+
+def test_the_guide_works_as_printed_and_decimals_keep_their_digits(source_silo, bucket, rows, tmp_path):
+    wide = ["-0.05", "12345678901234567890.12"]
+    for n, value in enumerate(wide):
+        price = pa.array([Decimal("19.99")], pa.decimal128(38, 18))
+        table = pa.table({"wide": pa.array([Decimal(value)], pa.decimal128(38, 2)), "price": price})
+        pq.write_table(table, f"clicks/{n}.parquet", filesystem=bucket.files)
+
+    code, printed = run(ROOT / "docs/guides/data/s3.md", tmp_path, source_silo.environment())
+
+    assert code == 0, printed
+    assert rows("clicks") == [{"wide": value, "price": 19.99} for value in wide]

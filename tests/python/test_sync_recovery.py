@@ -1,11 +1,14 @@
-"""A flow syncs growing tables, retrains and writes scores back, while its silo is killed."""
+"""A flow syncs growing tables and a bucket, retrains and writes scores back, while its silo is killed."""
 
 import os
 import signal
 import time
+import uuid
 from decimal import Decimal
 
 import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
 
 import orleansml
 
@@ -38,6 +41,19 @@ def insert(database, first, last):
     return f"INSERT INTO growing ({COLUMNS}) VALUES {', '.join(rows)}"
 
 
+def upload(bucket, first, last):
+    """Adds the same rows as partitioned Parquet, under random keys."""
+    numbers = range(first, last + 1)
+    columns = {
+        "id": [FIRST_ID + i for i in numbers],
+        "token": pa.array([uuid.UUID(token(i)).bytes for i in numbers], pa.uuid()),
+        "amount": [amount(i) for i in numbers],
+        "placed": [placed(i).tz_localize("UTC").tz_convert("Asia/Kolkata") for i in numbers],
+        "items": [i % 5 or None for i in numbers],
+    }
+    pq.write_to_dataset(pa.table(columns), "growing", ["items"], filesystem=bucket.files)
+
+
 def token(i):
     return f"123e4567-e89b-12d3-a456-{i:012x}"
 
@@ -67,6 +83,12 @@ def flow(databases):
         target = {"connection": name, "table": "growing_scores", "key": ["id"]}
         scoring = {"model": "${train.version}", "dataset": f"${{{name}.dataset}}", "write_to": target}
         steps[f"score_{name}"] = {"do": "score", "with": scoring}
+
+    source = {"connection": "lake", "prefix": "growing"}
+    steps["lake"] = {"do": "sync", "with": {"dataset": "lake", **source}}
+    target = {"connection": "lake", "prefix": "growing-scores"}
+    scoring = {"model": "${train.version}", "dataset": "${lake.dataset}", "keep": ["id"], "write_to": target}
+    steps["score_lake"] = {"do": "score", "with": scoring}
     return {"steps": steps}
 
 
@@ -83,11 +105,21 @@ def start_run(silo):
     return started["job"]
 
 
-def test_every_row_is_synced_and_scored_once_despite_a_kill(postgres, mariadb, connections, start_silo):
+def start_blocked_write(silo, postgres):
+    """Returns a scoring job that is inside its transaction, waiting for the row that the test has locked."""
+    target = {"connection": "postgres", "table": "interrupted", "key": ["id"]}
+    status, job = silo.http("POST", "/api/v1/jobs", {"model": "late@1", "dataset": "postgres@1", "write_to": target})
+    assert status < 300, job
+    wait_for(lambda: postgres.run("SELECT 1 FROM pg_locks WHERE locktype = 'transactionid' AND NOT granted"))
+    return job["id"]
+
+
+def test_every_row_is_synced_and_scored_once_despite_a_kill(postgres, mariadb, bucket, connections, start_silo):
     databases = [postgres, mariadb]
     for database, instant in zip(databases, ["timestamptz", "timestamp(6)"], strict=True):
         columns = f"id bigint PRIMARY KEY, token uuid, amount decimal(18,2), placed {instant}, items int, late boolean"
         database.run(f"CREATE TABLE growing ({columns}); {insert(database, 1, 250)}; {insert(database, 261, 300)}")
+    upload(bucket, 1, 300)
 
     silo = start_silo(connections.settings)
     follower = {
@@ -102,7 +134,11 @@ def test_every_row_is_synced_and_scored_once_despite_a_kill(postgres, mariadb, c
     with postgres.transaction(insert(postgres, 251, 260)), mariadb.transaction(insert(mariadb, 251, 260)):
         orleansml.Client(silo.url, silo.key).get_task(start_run(silo)).wait()
 
-    with postgres.transaction(GATES["postgres"]["close"]), mariadb.transaction(GATES["mariadb"]["close"]):
+    upload(bucket, 301, 500)
+    postgres.run("CREATE TABLE interrupted AS SELECT * FROM growing_scores LIMIT 1")
+    locks = f"{GATES['postgres']['close']}; SELECT id FROM interrupted FOR UPDATE"
+    with postgres.transaction(locks), mariadb.transaction(GATES["mariadb"]["close"]):
+        job = start_blocked_write(silo, postgres)
         for database in databases:
             database.run(insert(database, 301, 400))
         run = start_run(silo)
@@ -116,11 +152,16 @@ def test_every_row_is_synced_and_scored_once_despite_a_kill(postgres, mariadb, c
     client.get_task(run).wait()
 
     expected = [(FIRST_ID + i, token(i), amount(i), placed(i), i % 5 or None) for i in range(1, 501)]
-    for database in databases:
+    for dataset in ["postgres", "mariadb", "lake"]:
         assert [
             (row.id, row.token, Decimal(repr(row.amount)), row.placed, None if pd.isna(row.items) else row.items)
-            for row in client.export_dataset(database.name).sort_values("id").itertuples()
+            for row in client.export_dataset(dataset).sort_values("id").itertuples()
         ] == expected
+    for database in databases:
         assert database.run("SELECT id FROM growing_scores ORDER BY id") == [[str(row[0])] for row in expected]
+    assert sorted(bucket.read("growing-scores/predictions.parquet")["id"].to_pylist()) == [row[0] for row in expected]
+
+    wait_for(lambda: silo.http("GET", f"/api/v1/jobs/{job}")[1]["phase"] == "succeeded")
+    assert postgres.run("SELECT count(*), count(DISTINCT id) FROM interrupted") == [["290", "290"]]
     assert len(client.list_versions("late")) == 2
     wait_for(lambda: "data/mariadb@2" in str(silo.http("GET", "/api/v1/flows/follower")))

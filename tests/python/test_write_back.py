@@ -41,7 +41,7 @@ def wait(silo, job):
 
 def score(silo, **options):
     status, job = silo.http("POST", "/api/v1/jobs", definition(**options))
-    return wait(silo, job) if status == 202 else job["detail"]
+    return wait(silo, job) if status == 202 else job["error"]
 
 
 def test_keys_of_every_type_find_their_rows_in_the_source_table(silo, database):

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
@@ -61,7 +62,10 @@ internal sealed partial class KafkaReceiver(
         await publisher.EnsureTopicAsync(route.Topic, TopicSpec.Default, cancellationToken);
 
         // A recreated topic has a new ID, and its offsets restart at 0.
-        var topicId = $"{topic.TopicId?.LeastSignificantBits ?? 0:x16}";
+        var topicId = (topic.TopicId?.LeastSignificantBits.Value ?? 0).ToString(
+            "x16",
+            CultureInfo.InvariantCulture
+        );
         Dictionary<int, Cursor> cursors = [];
         for (var partition = 0; partition < topic.Partitions.Count; partition++)
         {

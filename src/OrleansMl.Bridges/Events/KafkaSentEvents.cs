@@ -14,6 +14,7 @@ internal sealed partial class KafkaSentEvents(
 )
 {
     private const int MaxMessages = 50_000;
+    private const int MinBatches = 32;
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(15);
 
@@ -123,9 +124,10 @@ internal sealed partial class KafkaSentEvents(
             if (high <= low)
                 continue;
 
-            // The last batch is always read, in case a clock is wrong.
+            // The last batches are always read, in case a clock is wrong or the broker has no time index.
             var newer = partition.Offset.IsSpecial ? 0 : high - partition.Offset.Value;
-            var count = Math.Max(options.BatchSize, Math.Min(newer, MaxMessages / partitions));
+            var wanted = Math.Max(newer, MinBatches * options.BatchSize);
+            var count = Math.Max(options.BatchSize, Math.Min(wanted, MaxMessages / partitions));
             starts.Add(
                 new TopicPartitionOffset(partition.TopicPartition, Math.Max(low, high - count))
             );

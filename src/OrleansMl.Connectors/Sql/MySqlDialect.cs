@@ -17,6 +17,7 @@ internal sealed class MySqlDialect : SqlDialect
             Pooling = false,
             AutoEnlist = false,
             AllowLoadLocalInfile = false,
+            NoBackslashEscapes = false,
             AllowZeroDateTime = true,
             GuidFormat = MySqlGuidFormat.None,
             TreatTinyAsBoolean = false,

@@ -37,9 +37,9 @@ internal sealed class MySqlTables : TableDialect
 
     // The outer join drops NOT NULL and automatic timestamps, which could replace a missing value.
     public override string CreateStage(string table, string selection) =>
-        $"CREATE TEMPORARY TABLE {Stage} AS SELECT {selection}, {long.MaxValue} AS row_id FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
+        $"CREATE TEMPORARY TABLE {Stage} AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
 
-    public override string AsText(TargetColumn column, string name) => $"CAST({name} AS CHAR)";
+    public override string AsText(TargetColumn column) => $"CAST({column.Name} AS CHAR)";
 
     public override string Update(
         string table,

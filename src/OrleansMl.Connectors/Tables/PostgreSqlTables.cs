@@ -37,9 +37,9 @@ internal sealed class PostgreSqlTables : TableDialect
     public override string Lock(long id) => $"SELECT 1 FROM pg_advisory_xact_lock({id})";
 
     public override string CreateStage(string table, string selection) =>
-        $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS row_id FROM {table} t WITH NO DATA";
+        $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS oml_row FROM {table} t WITH NO DATA";
 
-    public override string AsText(TargetColumn column, string name) => $"{name}::text";
+    public override string AsText(TargetColumn column) => $"{column.Name}::text";
 
     // Autovacuum never analyzes temporary tables, and the join's plan depends on their size.
     public override string Update(

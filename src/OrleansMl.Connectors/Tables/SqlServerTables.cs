@@ -41,11 +41,11 @@ internal sealed class SqlServerTables : TableDialect
 
     // The join keeps SELECT INTO from copying an IDENTITY property.
     public override string CreateStage(string table, string selection) =>
-        $"SELECT TOP 0 {selection}, CAST(0 AS bigint) AS row_id INTO {Stage} FROM (SELECT 1 AS n) one LEFT JOIN {table} t ON 1 = 0";
+        $"SELECT TOP 0 {selection}, CAST(0 AS bigint) AS oml_row INTO {Stage} FROM (SELECT 1 AS n) one LEFT JOIN {table} t ON 1 = 0";
 
     // Style 3 is the lossless one for floats, and 126 for dates and money.
-    public override string AsText(TargetColumn column, string name) =>
-        $"CONVERT(nvarchar(max), {name}, {(column.Type is "float" or "real" ? 3 : 126)})";
+    public override string AsText(TargetColumn column) =>
+        $"CONVERT(nvarchar(max), {column.Name}, {(column.Type is "float" or "real" ? 3 : 126)})";
 
     public override string Update(
         string table,

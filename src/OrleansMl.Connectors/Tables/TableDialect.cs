@@ -43,10 +43,10 @@ internal abstract class TableDialect
     public virtual string CreateTable(string table, string definition) =>
         $"CREATE TABLE IF NOT EXISTS {table} ({definition})";
 
-    /// <summary>Creates <see cref="Stage"/> with the types of the selected columns, followed by the 64-bit <c>row_id</c>.</summary>
+    /// <summary>Creates <see cref="Stage"/> with the types of the selected columns, followed by the 64-bit <c>oml_row</c>.</summary>
     public abstract string CreateStage(string table, string selection);
 
-    public abstract string AsText(TargetColumn column, string name);
+    public abstract string AsText(TargetColumn column);
 
     public abstract string Update(
         string table,

@@ -16,10 +16,10 @@ internal sealed class TableUpsert(
 {
     private readonly TableDialect _dialect = table.Dialect;
 
-    // The key columns come first. Staged columns are named by position, so that no name collides with row_id.
+    // The key columns come first.
     private readonly List<TargetColumn> _key = [.. columns.Take(destination.Key.Count)];
 
-    private string StagedKey => List(_key, (_, i) => $"c{i}");
+    private string StagedKey => List(_key, column => column.Name);
 
     /// <summary>Reads <paramref name="batches"/> twice. Each row ends with its number, counted from 1.</summary>
     public Task RunAsync(IAsyncEnumerable<object?[][]> batches, Func<Task> requireCurrent) =>
@@ -27,10 +27,7 @@ internal sealed class TableUpsert(
         {
             await session.ExecuteAsync(_dialect.Settings);
             await session.ExecuteAsync(
-                _dialect.CreateStage(
-                    table.QuotedName,
-                    List(columns, (column, i) => $"t.{column.Name} AS c{i}")
-                )
+                _dialect.CreateStage(table.QuotedName, List(columns, column => $"t.{column.Name}"))
             );
             await foreach (var rows in batches)
             {
@@ -49,7 +46,7 @@ internal sealed class TableUpsert(
 
     private static string List(
         IEnumerable<TargetColumn> columns,
-        Func<TargetColumn, int, string> format
+        Func<TargetColumn, string> format
     ) => string.Join(", ", columns.Select(format));
 
     private void RequireKeys(object?[][] rows)
@@ -68,10 +65,10 @@ internal sealed class TableUpsert(
     {
         var selection = List(
             _key,
-            (column, i) => column.IsBinary ? $"c{i}" : _dialect.AsText(column, $"c{i}")
+            column => column.IsBinary ? column.Name : _dialect.AsText(column)
         );
         await using var command = session.CreateCommand(
-            $"SELECT {selection} FROM {_dialect.Stage} ORDER BY row_id"
+            $"SELECT {selection} FROM {_dialect.Stage} ORDER BY oml_row"
         );
         await using var staged = await command.ExecuteReaderAsync(session.CancellationToken);
 
@@ -91,29 +88,34 @@ internal sealed class TableUpsert(
     private async Task RequireUniqueKeysAsync()
     {
         var repeated = await session.QueryIntegerAsync(
-            $"SELECT MIN(last_row) FROM (SELECT MAX(row_id) AS last_row FROM {_dialect.Stage} GROUP BY {StagedKey} HAVING COUNT(*) > 1) repeated"
+            $"SELECT MIN(last_row) FROM (SELECT MAX(oml_row) AS last_row FROM {_dialect.Stage} GROUP BY {StagedKey} HAVING COUNT(*) > 1) repeated"
         );
         if (repeated is not null)
             throw new InvalidInputException(
-                $"write_to.key: result row {repeated} has the same {List(_key, (column, _) => $"'{column.Source.Name}'")} as an earlier row. No rows were written. Choose a unique key, or set 'keep_last: true'."
+                $"write_to.key: result row {repeated} has the same {List(_key, column => $"'{column.Source.Name}'")} as an earlier row. No rows were written. Choose a unique key, or set 'keep_last: true'."
             );
     }
 
     private async Task MergeAsync()
     {
         var staged = destination.KeepLast
-            ? $"(SELECT * FROM (SELECT a.*, ROW_NUMBER() OVER (PARTITION BY {StagedKey} ORDER BY row_id DESC) AS age FROM {_dialect.Stage} a) ranked WHERE age = 1)"
+            ? $"(SELECT * FROM (SELECT a.*, ROW_NUMBER() OVER (PARTITION BY {StagedKey} ORDER BY oml_row DESC) AS oml_age FROM {_dialect.Stage} a) ranked WHERE oml_age = 1)"
             : _dialect.Stage;
-        var match = string.Join(" AND ", _key.Select((column, i) => $"t.{column.Name} = s.c{i}"));
-        var assignments = columns.Select((column, i) => $"{column.Name} = s.c{i}").Skip(_key.Count);
+        var match = string.Join(
+            " AND ",
+            _key.Select(column => $"t.{column.Name} = s.{column.Name}")
+        );
+        var assignments = columns
+            .Select(column => $"{column.Name} = s.{column.Name}")
+            .Skip(_key.Count);
         await session.ExecuteAsync(_dialect.Update(table.QuotedName, staged, match, assignments));
 
         // Even an INSERT of no rows needs the privilege, and fails on an identity column.
         var added =
             $"FROM {staged} s LEFT JOIN {table.QuotedName} t ON {match} WHERE t.{_key[0].Name} IS NULL";
-        if (await session.QueryIntegerAsync($"SELECT MIN(s.row_id) {added}") is not null)
+        if (await session.QueryIntegerAsync($"SELECT MIN(s.oml_row) {added}") is not null)
             await session.ExecuteAsync(
-                $"INSERT INTO {table.QuotedName} ({List(columns, (column, _) => column.Name)}) SELECT {List(columns, (_, i) => $"s.c{i}")} {added}"
+                $"INSERT INTO {table.QuotedName} ({List(columns, column => column.Name)}) SELECT {List(columns, column => $"s.{column.Name}")} {added}"
             );
     }
 }

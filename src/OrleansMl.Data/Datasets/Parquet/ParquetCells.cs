@@ -13,6 +13,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
     // Both numbers below these are exact as doubles, so their quotient is the nearest one.
     private const long LargestExact = 1L << 53;
     private const int LargestExactPower = 22;
+    private const double FifteenDigits = 1e15;
     private const int JulianDayOf1970 = 2_440_588;
 
     private static readonly double[] Powers =
@@ -157,6 +158,11 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         var scale = column.Type.Scale;
         if (scale == 0)
             StoreInteger(unscaled, row);
+        else if (
+            column.IsExact
+            && (values.Texts is not null || Math.Abs((double)unscaled) >= FifteenDigits)
+        )
+            StoreExact(unscaled, row);
         else if (Math.Abs((double)unscaled) <= LargestExact && scale < Powers.Length)
             Store(unscaled / Powers[scale], row);
         else
@@ -168,8 +174,37 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         var scale = column.Type.Scale;
         if (scale == 0)
             StoreLarge(unscaled, row);
+        else if (column.IsExact)
+            StoreExact(unscaled, row);
         else
             Store(double.Parse($"{unscaled}E{-scale}"), row);
+    }
+
+    private void StoreExact(BigInteger unscaled, int row)
+    {
+        var scale = column.Type.Scale;
+        var digits = BigInteger
+            .Abs(unscaled)
+            .ToString(CultureInfo.InvariantCulture)
+            .PadLeft(scale + 1, '0');
+        var text = $"{(unscaled.Sign < 0 ? "-" : "")}{digits[..^scale]}.{digits[^scale..]}";
+        if (values.Texts is not null)
+        {
+            StoreText(text, row);
+            return;
+        }
+
+        var number = double.Parse(text, CultureInfo.InvariantCulture);
+        var kept = number
+            .ToString(CultureInfo.InvariantCulture)
+            .TakeWhile(c => c != 'E')
+            .Where(char.IsAsciiDigit);
+        if (string.Concat(kept).Trim('0') != digits.Trim('0'))
+            throw new UnreadColumnException(
+                column.Column.Name,
+                $"{text} has more digits than a 64-bit float; --column {column.Column.Name}=number rounds it"
+            );
+        Store(number, row);
     }
 
     private void StoreDate(Int128 microseconds, int row)

@@ -24,6 +24,9 @@ internal sealed record ParquetColumn(
     /// <summary>The names that replace the integers when the column is read as text.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
+    /// <summary>Whether a decimal must keep all its digits, as in imports through a connection.</summary>
+    public bool IsExact { get; init; }
+
     /// <summary>The same column as another kind; null where its values are none of that.</summary>
     public ParquetColumn? As(ColumnKind kind)
     {

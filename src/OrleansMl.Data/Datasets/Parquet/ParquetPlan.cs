@@ -147,8 +147,12 @@ internal sealed class ParquetPlan
         || IsNeeded(column.Column.Name)
         || _request.PersonalData.Protects(column.Column.Name)
         || _becameText.ContainsKey(column.Column.Name)
-            ? column.As(kind)
+            ? (column with { IsExact = KeepsDigits(column.Column.Name) }).As(kind)
             : null;
+
+    private bool KeepsDigits(string name) =>
+        _request.Files[0].IsObjectKey
+        && _request.ColumnKinds.GetValueOrDefault(name, ColumnKind.Text) is not ColumnKind.Number;
 
     private ColumnKind? KnownKind(string name) =>
         _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name)?.Kind;
@@ -172,7 +176,10 @@ internal sealed class ParquetPlan
         if (TryRead(file, Fit(column, _columns[name].Column.Kind) ?? column) is not { } why)
             return;
         if (
-            column.Column.Kind == ColumnKind.Integer
+            (
+                column.Column.Kind == ColumnKind.Integer
+                || column.Type.Coding is ParquetCoding.Decimal
+            )
             && !IsNeeded(name)
             && column.As(ColumnKind.Text) is { } text
             && TryRead(file, text) is null
