@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using System.Text.RegularExpressions;
 
 namespace OrleansMl.Install.Tests;
@@ -18,7 +17,7 @@ public sealed partial class AspireTemplateTests(Packages packages) : IAsyncLifet
         Packages.RequireMachines();
         await BuildAsync();
 
-        var ports = FindFreePorts(4);
+        var ports = Enumerable.Range(0, 4).Select(_ => ShopSilo.FindFreePort()).ToList();
         await Shell.CheckAsync("env", "scripts/postgres", "start", _database, $"{ports[0]}");
         var output = await RunAsync(
             $$"""
@@ -28,10 +27,10 @@ public sealed partial class AspireTemplateTests(Packages packages) : IAsyncLifet
             export ASPNETCORE_URLS=http://127.0.0.1:{{ports[
                 2
             ]}} ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL=http://127.0.0.1:{{ports[3]}}
-            export DOTNET_ENVIRONMENT=Development ASPIRE_ALLOW_UNSECURED_TRANSPORT=true
+            export DOTNET_ENVIRONMENT=Development ASPIRE_ALLOW_UNSECURED_TRANSPORT=true DcpPublisher__WaitForResourceCleanup=true
             dotnet Shop/AppHost/bin/Debug/net10.0/AppHost.dll >host.log 2>&1 &
             host=$!
-            trap 'kill $host; wait $host; cat host.log' EXIT
+            trap 'set +e; kill $host; wait $host; cat host.log' EXIT
 
             get() { curl --silent --fail --noproxy localhost --max-time 30 "http://localhost:$ApiPort/$1"; }
             until get health; do kill -0 $host; [ $SECONDS -lt 400 ]; sleep 0.2; done
@@ -60,7 +59,7 @@ public sealed partial class AspireTemplateTests(Packages packages) : IAsyncLifet
         var create = FirstCodeBlock("aspire")
             .Split('\n')
             .Where(line => line.StartsWith("dotnet new", StringComparison.Ordinal))
-            .Select(line => $"{line} --debug:custom-hive hive");
+            .Select(line => $"{line} --debug:custom-hive $PWD/hive");
         await RunAsync(
             string.Join('\n', create)
                 .Replace("--name", "--no-update-check --name", StringComparison.Ordinal)
@@ -100,20 +99,6 @@ public sealed partial class AspireTemplateTests(Packages packages) : IAsyncLifet
         Assert.True(code == 0, output);
         return output;
     }
-
-    // Below the ranges of the kernel and of Aspire, so that nothing takes a port before it is used.
-    private static int[] FindFreePorts(int count) =>
-        [
-            .. Enumerable
-                .Range(6_000 + (Environment.ProcessId % 400 * count), 400)
-                .Except(
-                    IPGlobalProperties
-                        .GetIPGlobalProperties()
-                        .GetActiveTcpListeners()
-                        .Select(listener => listener.Port)
-                )
-                .Take(count),
-        ];
 
     private static string FirstCodeBlock(string guide) =>
         CodeBlock()

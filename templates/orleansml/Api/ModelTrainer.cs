@@ -1,11 +1,15 @@
 using OrleansMl.Client;
 using OrleansMl.Contracts.Training;
 
-/// <summary>Trains the model before the API accepts requests. With unchanged data and configuration, the earlier run is reused.</summary>
+/// <summary>Trains the model on the first start, before the API accepts requests.</summary>
 internal sealed class ModelTrainer(IOrleansMlClient ml) : IHostedService
 {
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        var models = ml.Models.ListAsync(cancellationToken: cancellationToken);
+        if (await models.AnyAsync(model => model.Name == "parcels", cancellationToken))
+            return;
+
         var folder = Path.Combine(AppContext.BaseDirectory, "Model");
         await ml.Datasets.ImportAsync(
             "parcels",
@@ -17,12 +21,7 @@ internal sealed class ModelTrainer(IOrleansMlClient ml) : IHostedService
             Path.Combine(folder, "parcels.yaml"),
             cancellationToken
         );
-        var run = await ml.Runs.SubmitAsync(
-            configuration,
-            priority: 0,
-            reuse: true,
-            cancellationToken: cancellationToken
-        );
+        var run = await ml.Runs.SubmitAsync(configuration, cancellationToken: cancellationToken);
 
         run = await ml.Runs.WaitAsync(run.Id, cancellationToken);
         if (run.Phase is not TrainingRunPhase.Succeeded)

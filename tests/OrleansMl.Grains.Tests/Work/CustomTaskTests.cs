@@ -85,7 +85,7 @@ public sealed class CustomTaskTests
     public async Task A_silo_does_not_start_with_a_built_in_name(string name)
     {
         var error = await Assert.ThrowsAnyAsync<Exception>(() =>
-            GrainCluster.StartAsync(services => services.AddCustomTask<DoubleTask>(name, new()))
+            WorkWorld.StartAsync(services => services.AddCustomTask<DoubleTask>(name, new()))
         );
 
         Assert.Contains($"'{name}' is built in", error.Message);
