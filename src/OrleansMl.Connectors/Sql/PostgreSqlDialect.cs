@@ -68,8 +68,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
     }
 
     // With a positional parameter, Npgsql sends the text unsplit, and the server rejects a second statement such as COMMIT.
+    // It is binary, so that a forgotten placeholder such as "id > $1" is a type error.
     public override void Restrict(DbCommand command) =>
-        command.Parameters.Add(new NpgsqlParameter<int> { TypedValue = 0 });
+        command.Parameters.Add(new NpgsqlParameter<byte[]> { TypedValue = [] });
 
     // The server's text is exact for every type, including numerics beyond System.Decimal and the types of extensions.
     public override void Prepare(DbCommand command, IReadOnlyList<SqlColumn> columns) =>
