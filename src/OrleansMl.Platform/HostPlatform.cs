@@ -28,6 +28,9 @@ public static class HostPlatform
             ? null
             : $"Scripts and notebooks run only on Linux: their sandbox and resource limits are not available on {Name}. Run the silo in WSL 2, in a container or on a Linux machine.";
 
+    /// <summary>Whether LightGBM is published for this CPU.</summary>
+    public static bool CanTrainTrees => RuntimeInformation.ProcessArchitecture is Architecture.X64;
+
     /// <summary>Starts, stops and kills silos and workers.</summary>
     public static IProcessControl Processes { get; } =
         HasLinuxFacilities ? new LinuxProcessControl() : new PortableProcessControl();

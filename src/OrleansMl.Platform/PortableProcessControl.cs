@@ -24,7 +24,7 @@ internal sealed partial class PortableProcessControl : IProcessControl
         };
 
         // The child would have nowhere to report that the log is not writable.
-        OpenLog(logFile).Dispose();
+        new AppendingLog(logFile).Dispose();
         return Process.Start(start)
             ?? throw new IOException($"'{command[0]}' could not be started.");
     }
@@ -37,7 +37,9 @@ internal sealed partial class PortableProcessControl : IProcessControl
         if (!OperatingSystem.IsWindows())
             _ = Posix.CreateSession();
 
-        var log = TextWriter.Synchronized(new StreamWriter(OpenLog(logFile)) { AutoFlush = true });
+        var log = TextWriter.Synchronized(
+            new StreamWriter(new AppendingLog(logFile)) { AutoFlush = true }
+        );
         Console.SetOut(log);
         Console.SetError(log);
         AppDomain.CurrentDomain.UnhandledException += (_, e) =>
@@ -96,19 +98,6 @@ internal sealed partial class PortableProcessControl : IProcessControl
             _ = TerminateProcess(CurrentProcess, code);
         else
             Posix.Exit(code);
-    }
-
-    private static FileStream OpenLog(string path)
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.Append,
-            Access = FileAccess.Write,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-        };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        return new FileStream(path, options);
     }
 
     [SupportedOSPlatform("windows")]

@@ -13,14 +13,14 @@ from silos import ROOT, Silo
 SETTINGS = {"Code:Enabled": "false", "Silo:Slots": "cpu:0"}
 ROW = ["ordered=2026-01-05", "carrier=Kite", "weight_kg=2", "distance_km=159", "express=no"]
 
-# This run never finishes, so no kill can come too late.
+# This run has four million steps, so no kill can come too late.
 ENDLESS = """
 model: endless
 dataset: parcels
 input_features: all
 output_features: [{ name: late, type: binary }]
-trainer: { epochs: 100000, batch_size: 2 }
-checkpoints: { every_steps: 2000 }
+trainer: { epochs: 10000, batch_size: 1 }
+checkpoints: { every_steps: 500 }
 """
 
 
@@ -43,7 +43,11 @@ def wait_for_checkpoint(silo, attempt):
     def find():
         run = silo.http("GET", "/api/v1/runs/endless")[1]
         assert not run.get("endedAt"), run
-        return run if any(saved["attempt"] >= attempt for saved in run.get("checkpoints", [])) else None
+        if run.get("attempt", 0) < attempt:
+            return None
+
+        resumed_at = run["attempts"][-1].get("fromStep", 0)
+        return run if any(saved["step"] > resumed_at for saved in run.get("checkpoints", [])) else None
 
     return wait_for(find)
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Search;
 
@@ -66,6 +67,10 @@ internal static class DefaultSpaces
 
         var kept = spaces.FindAll(space =>
             !ask.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family))
+            && (
+                HostPlatform.CanTrainTrees
+                || space.Family is not (ModelFamilies.Trees or ModelFamilies.ExtraTrees)
+            )
         );
         return kept.Count > 0
             ? kept

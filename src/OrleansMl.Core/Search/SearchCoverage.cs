@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Search;
 
@@ -52,6 +53,16 @@ internal static class SearchCoverage
                 [
                     .. state.Notes,
                     $"Kernel models were left out of the search, because the inputs have more than {KernelFamily.MaxFeatures} features after encoding.",
+                ],
+            };
+
+        if (!HostPlatform.CanTrainTrees)
+            state = state with
+            {
+                Notes =
+                [
+                    .. state.Notes,
+                    $"Tree models were left out of the search, because LightGBM is not available on {HostPlatform.Name}.",
                 ],
             };
 
