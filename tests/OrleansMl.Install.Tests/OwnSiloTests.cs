@@ -128,7 +128,6 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
 
         using var alone = new ShopSilo(AppFolder, primary: null);
         await alone.WaitForAsync(Ready, "200 ");
-        using var second = new ShopSilo(AppFolder, alone, "--OrleansMl:DataDirectory=second");
 
         Assert.Contains(
             "Add the NuGet package OrleansMl.Training",
@@ -136,6 +135,8 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         );
         Assert.Equal("200 ", await alone.SendAsync("POST /delete"));
         Assert.Contains("parcels", await alone.SendAsync("GET /team/ml/api/v1/trash"));
+
+        using var second = new ShopSilo(AppFolder, alone, "--OrleansMl:DataDirectory=second");
         Assert.Contains("supports only one silo", await second.WaitForExitAsync());
     }
 
