@@ -32,14 +32,14 @@ internal sealed class OmlProgram(CliEnvironment environment)
         var root = args is [var name, ..] ? BuildFor(name) : Build();
         var result = root.Parse(InstalledExamples.Resolve(args, AppContext.BaseDirectory));
         if (result.Action is ParseErrorAction error)
-            // The message alone: a screen of help would hide it.
+            // Print only the message; a screen of help would bury it.
             error.ShowHelp = false;
         var code = await result.InvokeAsync(
             new CliInvocation(environment)
             {
                 Output = environment.Out,
                 Error = environment.Error,
-                // Signals are the caller's: a command may take long to end in order.
+                // The caller handles signals, since a graceful shutdown may take a long time.
                 ProcessTerminationTimeout = null,
                 EnableDefaultExceptionHandler = false,
             },
@@ -48,7 +48,6 @@ internal sealed class OmlProgram(CliEnvironment environment)
         return result.Action is ParseErrorAction ? ExitCodes.BadInput : code;
     }
 
-    /// <summary>All commands.</summary>
     public static RootCommand Build() => Build(Groups());
 
     /// <summary>Builds only the top-level command of that name, because building all of them slows every start. Any other word gets all.</summary>

@@ -30,13 +30,10 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch;
 
-/// <summary>
-/// Trains with LibTorch. One training a process at a time: torch's random generator and its threads belong to the
-/// process.
-/// </summary>
+/// <summary>Trains with LibTorch. Only one run per process at a time, since torch's random generator and threads are process-wide.</summary>
 public sealed class TorchTrainingEngine : ITrainingEngine
 {
-    // Of the process, not of the engine: two trainings would draw from one generator and neither would be repeatable.
+    // Process-wide: two runs would share one generator, and neither would be reproducible.
     private static int s_busy;
     private readonly IDatasetReader _reader;
     private readonly TimeProvider _time;
@@ -45,9 +42,9 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     private readonly IGraphRunner? _graphs;
     private readonly TableCache _tables = new();
 
-    /// <summary>Makes the engine; LibTorch is loaded by the first training.</summary>
+    /// <summary>Creates the engine. LibTorch is loaded by the first run.</summary>
     /// <param name="reader">Reads the dataset's shards.</param>
-    /// <param name="time">For seconds of training and between checkpoints.</param>
+    /// <param name="time">Measures training time and checkpoint intervals.</param>
     /// <param name="options">Limits; null: the defaults.</param>
     /// <param name="reference">The serving engine, which runs frozen encoders and checks the graph interpreter. Other trainings do not need it.</param>
     /// <param name="graphs">Runs the graphs that are derived for devices. Trainings do not need it.</param>
@@ -70,7 +67,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ConflictException">The process is at work on another training.</exception>
+    /// <exception cref="ConflictException">Another training is running in this process.</exception>
     public TrainingOutcome Train(
         AttemptInput job,
         ITrainingObserver observer,

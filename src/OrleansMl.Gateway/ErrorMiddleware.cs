@@ -14,7 +14,7 @@ using OrleansMl.Gateway.Serving.Grpc;
 
 namespace OrleansMl.Gateway;
 
-/// <summary>Gives every error the one shape: what endpoints throw, and the empty answers of the framework (404, 405, 415).</summary>
+/// <summary>Converts endpoint exceptions and the framework's empty error responses (404, 405, 415) to one error format.</summary>
 internal sealed partial class ErrorMiddleware(
     RequestDelegate next,
     GatewayLoad load,
@@ -26,7 +26,7 @@ internal sealed partial class ErrorMiddleware(
 {
     private const int MaxText = 8192;
 
-    // People read them in a terminal, where \u0027 is no quotation mark. The type keeps browsers from taking one for a page.
+    // Errors are read in terminals, where \u0027 is unreadable. The content type keeps browsers from rendering them as HTML.
     private static readonly JsonSerializerOptions Readable = new(ContractsJson.Options)
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -35,7 +35,7 @@ internal sealed partial class ErrorMiddleware(
 
     public async Task InvokeAsync(HttpContext context)
     {
-        // Below 0: there was no room.
+        // Negative if the request was not admitted.
         var held = -1L;
         try
         {
@@ -44,15 +44,14 @@ internal sealed partial class ErrorMiddleware(
         }
         catch (Exception exception) when (IsCallerGone(context, exception))
         {
-            // The caller is gone; nobody reads an answer. The server must not try to read the rest of the body: it would log that as our
-            // failure.
+            // The caller disconnected. Abort, or the server would try to drain the body and log that as our failure.
             LogAborted(context.Request.Method, context.Request.Path);
             context.Abort();
             return;
         }
         catch (Exception exception)
         {
-            // What is left of its body is thrown away, and holds no memory.
+            // The rest of the body is discarded and holds no memory.
             if (held >= 0)
                 load.Exit(held);
             held = -1;
@@ -65,7 +64,7 @@ internal sealed partial class ErrorMiddleware(
             if (held >= 0)
                 load.Exit(held);
         }
-        // Of a file's answers, the refused range alone has a type and no body.
+        // Among file responses, only a rejected range has a content type but no body.
         if (
             context.Response
             is { HasStarted: false, StatusCode: >= 400, ContentType: null }
@@ -98,7 +97,7 @@ internal sealed partial class ErrorMiddleware(
         }
         if (context.Response.HasStarted)
         {
-            // A reader must not take half an answer for a whole one.
+            // The client must not mistake a partial response for a complete one.
             context.Abort();
             return;
         }
@@ -113,7 +112,7 @@ internal sealed partial class ErrorMiddleware(
         await WriteAsync(context, answer);
     }
 
-    // A connection that was reset says so to who reads its body, at times before the request counts as aborted.
+    // A connection reset can reach the body reader before the request is marked as aborted.
     private static bool IsCallerGone(HttpContext context, Exception exception) =>
         exception is ConnectionResetException or ConnectionAbortedException
         || (
@@ -121,7 +120,7 @@ internal sealed partial class ErrorMiddleware(
             && context.RequestAborted.IsCancellationRequested
         );
 
-    // Messages quote what came, which may be as long as a body.
+    // Messages quote the input, which may be as long as the body.
     private static ApiError Shorten(ApiError error) =>
         error.Error.Length <= MaxText
             ? error

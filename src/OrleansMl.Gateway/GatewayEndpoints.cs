@@ -43,8 +43,8 @@ namespace OrleansMl.Gateway;
 public static class GatewayEndpoints
 {
     /// <summary>
-    /// Adds the gateway's routes, the error shape and the keys to the application. Call it before mapping other routes: its
-    /// middleware then covers them too. Every route declares who may call it (<see cref="AccessEndpointExtensions"/>).
+    /// Adds the gateway's routes, error handling and authentication. Call it before mapping other routes, so that its middleware covers them
+    /// too. Every route declares who may call it (<see cref="AccessEndpointExtensions"/>).
     /// </summary>
     public static WebApplication MapOrleansMlGateway(this WebApplication app)
     {
@@ -101,8 +101,8 @@ public static class GatewayEndpoints
     }
 
     /// <summary>
-    /// Adds the error shape and the keys alone, for a silo without the role gateway: its metrics and artifacts need them too.
-    /// <see cref="MapOrleansMlGateway"/> does this itself.
+    /// Adds only error handling and authentication, for the metrics and artifact routes of a silo without the gateway role.
+    /// <see cref="MapOrleansMlGateway"/> already calls this.
     /// </summary>
     public static WebApplication UseOrleansMlTrust(this WebApplication app)
     {
@@ -110,7 +110,7 @@ public static class GatewayEndpoints
         // AccessMiddleware authorizes. Otherwise the framework adds its own middleware before routing, where it costs time and decides nothing.
         ((IApplicationBuilder)app).Properties["__AuthorizationMiddlewareSet"] = true;
         app.UseMiddleware<FrontMiddleware>();
-        // After it: routes are chosen by the path and the type that it leaves.
+        // Routing comes afterwards, since it depends on the rewritten path and content type.
         PredictionOrigins.Use(app);
         app.Services.GetRequiredService<DeferredRoutes>().Use(app);
         app.UseRouting();

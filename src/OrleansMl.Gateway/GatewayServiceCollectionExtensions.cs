@@ -140,7 +140,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<IStartupFilter, DeviceOrigins>();
         GrpcEndpoints.Add(services);
 
-        // Routes write ContractsJson themselves; the description is read off these options.
+        // Routes serialize with ContractsJson themselves; these options feed the OpenAPI document.
         services.ConfigureHttpJsonOptions(http =>
         {
             http.SerializerOptions.NumberHandling = ContractsJson.Options.NumberHandling;

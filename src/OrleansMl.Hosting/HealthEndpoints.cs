@@ -7,18 +7,18 @@ using OrleansMl.Hosting.Operations;
 namespace OrleansMl.Hosting;
 
 /// <summary>
-/// The silo's checks and the routes that tell of them. A check that finds what only makes the silo do less, a database that is
-/// away or a full disk, answers <see cref="HealthStatus.Degraded"/>: it is told everywhere, and the silo stays ready. Only checks
-/// with the tag <see cref="Ready"/> end readiness; probes run these, so they must answer from memory.
+/// The silo's health checks and endpoints. Partial failures, such as an unavailable database or a full disk, report
+/// <see cref="HealthStatus.Degraded"/>, which is shown everywhere but leaves the silo ready. Only checks tagged <see cref="Ready"/> affect
+/// readiness; probes run them, so they must respond from memory.
 /// </summary>
 internal static class HealthEndpoints
 {
-    /// <summary>The tag of checks that decide whether callers are sent here.</summary>
+    /// <summary>The tag of readiness checks.</summary>
     public const string Ready = "ready";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    /// <summary>Adds the checks, which run every few seconds whoever asks.</summary>
+    /// <summary>Registers the checks, which run every few seconds regardless of probes.</summary>
     public static IServiceCollection AddSiloHealth(this IServiceCollection services)
     {
         services
@@ -58,7 +58,7 @@ internal static class HealthEndpoints
             .FiltersByProject();
     }
 
-    // Open to all, so it names the checks and keeps to itself what they found, which names hosts and folders.
+    // Unauthenticated, so list only check names. Their details contain hosts and paths.
     private static Task WriteAsync(HttpContext context, HealthReport report)
     {
         context.Response.ContentType = "text/plain";

@@ -4,8 +4,8 @@ using OrleansMl.Hosting.Training;
 namespace OrleansMl.Hosting;
 
 /// <summary>
-/// Ready: an active member of its cluster that is not leaving. It asks nobody: what is away for all silos at once would take
-/// them all out of service, though each still answers what it has loaded.
+/// Reports ready while the silo is an active member and is not leaving. Checks no dependencies: a shared outage would take all silos out of
+/// service, although each can still serve its loaded models.
 /// </summary>
 internal sealed class SiloHealth(ISiloStatusOracle membership, WorkerSupervisor supervisor)
     : IHealthCheck

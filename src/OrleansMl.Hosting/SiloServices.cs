@@ -106,7 +106,7 @@ internal static class SiloServices
             ImportWork.Kind,
             options =>
             {
-                // What a file or a disk refuses is told at once, to whoever waits.
+                // File and disk errors are reported to the waiting caller without retries.
                 options.MaxAttempts = 1;
                 options.Slots = provider =>
                     configuration.Silo.Roles.Contains(SiloRoles.Gateway)
@@ -144,18 +144,18 @@ internal static class SiloServices
         services.AddOrleansMlLabeling(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0
         );
-        // A search waits for its trials, which take the slots that trainings take.
+        // A search only waits for its trials, which use the training slots.
         services.AddOrleansMlSearch(options =>
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 4 : 0
         );
-        // A run waits for its steps, so that many at a time cost little.
+        // A flow run only waits for its steps, so high concurrency is cheap.
         services.AddOrleansMlFlows(options =>
         {
             options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Gateway) ? 16 : 0;
             options.MaxAttempts = 10;
             options.InheritsOwner = true;
         });
-        // Read as all others are, so that a list may be one value with commas.
+        // Use the common binder, which accepts comma-separated lists.
         services
             .AddOptions<DeviceOptions>()
             .Configure(options => configuration.Fill(DeviceOptions.Section, options));

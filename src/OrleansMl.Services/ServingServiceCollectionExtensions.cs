@@ -15,7 +15,6 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services;
 
-/// <summary>Registers the way from a call to an answer.</summary>
 public static class ServingServiceCollectionExtensions
 {
     /// <summary>
@@ -24,7 +23,7 @@ public static class ServingServiceCollectionExtensions
     /// </summary>
     public static IServiceCollection AddOrleansMlServing(this IServiceCollection services) =>
         services
-            // The predictors ask the routes too: each finds the other only when it is needed.
+            // Lazy breaks the dependency cycle between routes and predictors.
             .AddSingleton(provider => new Lazy<IVersionPredictor>(
                 provider.GetRequiredService<IVersionPredictor>
             ))

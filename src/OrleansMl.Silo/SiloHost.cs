@@ -15,15 +15,11 @@ namespace OrleansMl.Silo;
 /// <summary>Wires a silo process.</summary>
 internal static class SiloHost
 {
-    // Beyond the hand-over: grains are deactivated and written, connections closed.
+    // Time allowed after the handover to deactivate and persist grains and close connections.
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(45);
 
     /// <summary>Builds the process from its configuration; nothing listens yet.</summary>
-    /// <param name="configuration">The whole.</param>
-    /// <param name="data">The silo's folder.</param>
-    /// <param name="endpoints">Where it will listen.</param>
-    /// <param name="identity">Who it is.</param>
-    /// <param name="adjust">Changes what was registered, for tests that watch the silo from within.</param>
+    /// <param name="adjust">Overrides registrations, for in-process tests.</param>
     public static WebApplication Build(
         SiloConfiguration configuration,
         DataDirectory data,
@@ -70,7 +66,7 @@ internal static class SiloHost
             silo.AddOrleansMlGrains();
             silo.UseGrainCallGuard(configuration);
         });
-        // After the silo: these start when it is up and stop before it leaves.
+        // Registered after the silo, so that these start once it is up and stop before it leaves.
         services.AddSiloServices(configuration, data.Path);
         services.AddSiloRoutes(configuration, configuration.HasConsole);
         adjust?.Invoke(builder);
@@ -79,7 +75,7 @@ internal static class SiloHost
         return app;
     }
 
-    /// <summary>Brings the database up to date, and forgets silos that it only names because it is a copy.</summary>
+    /// <summary>Migrates the database and, if it is a copy, removes the original's silos from its membership table.</summary>
     public static async Task PrepareDatabaseAsync(
         WebApplication app,
         CancellationToken cancellationToken

@@ -10,16 +10,15 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo;
 
-/// <summary>The silo's program from its arguments to its exit code.</summary>
+/// <summary>The silo's entry point.</summary>
 internal static partial class SiloProgram
 {
     private const int Stopped = 0;
     private const int Failed = 1;
     private const int WrongConfiguration = 2;
 
-    /// <summary>Runs until stopped; the exit code.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="adjust">Changes what was registered, for tests whose silos know more.</param>
+    /// <summary>Runs the silo until it is stopped and returns the exit code.</summary>
+    /// <param name="adjust">Overrides registrations, for tests.</param>
     public static async Task<int> RunAsync(
         IReadOnlyList<string> args,
         Action<WebApplicationBuilder>? adjust = null
@@ -40,7 +39,7 @@ internal static partial class SiloProgram
             NativeEnvironment.OrderCudaDevices();
             if (line.Doctor)
                 return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
-            // Before anything is written: a start that can't be leaves nothing behind.
+            // Check before writing anything, so that a failed start leaves no files behind.
             var endpoints = SiloEndpoints.Resolve(configuration.Silo);
             endpoints.RequireFree();
             NativeEnvironment.KeepFilesPrivate();
@@ -113,7 +112,7 @@ internal static partial class SiloProgram
         }
         catch (SocketException e)
         {
-            // The variable may be that of a service which only began this process, and whose socket is not for it.
+            // The variable may be inherited from a parent service, whose socket is not meant for this process.
             LogNotTold(logger, identity.Name, e.Message);
         }
         await app.WaitForShutdownAsync(CancellationToken.None);

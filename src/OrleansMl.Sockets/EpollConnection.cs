@@ -10,8 +10,8 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Sockets;
 
 /// <summary>
-/// A connection between its socket and the server's pipes. What comes in is handled on the loop's thread, and an answer is sent on the
-/// thread that writes it; only who had to wait, because the other side of a pipe was full, goes on on the thread pool.
+/// Connects a socket to the server's pipes. Input is processed on the event loop thread, and output is sent on the thread that writes it. Only
+/// continuations delayed by pipe backpressure run on the thread pool.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed partial class EpollConnection
@@ -19,11 +19,11 @@ internal sealed partial class EpollConnection
         IMemoryPoolFeature,
         ISocketTimes
 {
-    // Of the pool's blocks a half, so that little is left unused; after a full one, more comes and fewer calls are wanted.
+    // Read at least half a pool block, to limit waste. After a full read, expect more data and use a large buffer to save system calls.
     private const int LeastRead = 2048;
     private const int LargeRead = 64 * 1024;
 
-    // Full ones in a row on the loop's thread.
+    // Maximum consecutive full reads on the loop thread.
     private const int MaxReads = 8;
 
     private readonly EpollSocket _socket;
@@ -81,11 +81,11 @@ internal sealed partial class EpollConnection
 
     public long SentAt => Volatile.Read(ref _sentAt);
 
-    /// <summary>Begins to receive and to send.</summary>
+    /// <summary>Starts the receive and send loops.</summary>
     public void Start()
     {
         _socket.Watch();
-        // Nothing of whoever accepts it belongs to it.
+        // Do not inherit the acceptor's execution context.
         using var flow = ExecutionContext.IsFlowSuppressed()
             ? default
             : ExecutionContext.SuppressFlow();
@@ -93,14 +93,14 @@ internal sealed partial class EpollConnection
         _sending = SendAsync();
     }
 
-    // In the order in which its answers are sent, whoever's turn it is.
+    // Use the send scheduler, so that callbacks stay in order with the responses.
     public void AfterSending(Action<object?> action, object? state) =>
         _sends.Schedule(action, state);
 
     public override void Abort(ConnectionAbortedException abortReason)
     {
         Shut(abortReason);
-        // Whoever aborts may hold locks that what waits here takes.
+        // The aborting thread may hold locks that the continuation needs.
         ThreadPool.UnsafeQueueUserWorkItem(
             static reader => reader.CancelPendingRead(),
             _toSend,
@@ -129,7 +129,7 @@ internal sealed partial class EpollConnection
             {
                 if (size == LeastRead)
                 {
-                    // Memory is taken once there is something to put into it: connections without a request have none.
+                    // Rent a buffer only when data is available, so that idle connections hold none.
                     await _socket.Readable.WaitAsync().ConfigureAwait(false);
                     _socket.Readable.Clear();
                 }
@@ -162,7 +162,7 @@ internal sealed partial class EpollConnection
                 full = isFull ? full + 1 : 0;
                 if (full > MaxReads)
                 {
-                    // One that sends without a pause would keep the loop from the others.
+                    // Yield, so that a continuous sender cannot starve other connections.
                     full = 0;
                     await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 }
@@ -179,7 +179,7 @@ internal sealed partial class EpollConnection
         }
         finally
         {
-            // The reason for which this side ended it comes first: the rest followed from it.
+            // A local shutdown reason takes precedence, since it caused any later error.
             await _received.CompleteAsync(Reason ?? error).ConfigureAwait(false);
             ThreadPool.UnsafeQueueUserWorkItem(
                 static connection => connection.SignalClosed(),
@@ -208,7 +208,7 @@ internal sealed partial class EpollConnection
                     if (count == -NativeSockets.WouldBlock)
                     {
                         _socket.Writable.Clear();
-                        // Room may have come before it was cleared.
+                        // The socket may have become writable before the flag was cleared.
                         count = _socket.Send(rest);
                     }
                     if (count == -NativeSockets.WouldBlock)
@@ -231,7 +231,7 @@ internal sealed partial class EpollConnection
         }
         catch (ObjectDisposedException e)
         {
-            // It was shut while this waited, which has a reason already.
+            // The connection was shut down during the wait, and a reason is already set.
             reason = e;
         }
         catch (Exception e)
@@ -243,7 +243,7 @@ internal sealed partial class EpollConnection
         {
             Shut(reason);
             await _toSend.CompleteAsync(unexpected).ConfigureAwait(false);
-            // What was received and nobody wants to read must not hold up the end.
+            // Unread input must not block shutdown.
             _received.CancelPendingFlush();
         }
     }
@@ -257,7 +257,7 @@ internal sealed partial class EpollConnection
         }
     }
 
-    // The first reason stays.
+    // The first reason wins.
     private void Shut(Exception? reason)
     {
         lock (_gate)

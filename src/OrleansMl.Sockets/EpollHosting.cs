@@ -6,7 +6,6 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>Registers the transport.</summary>
 public static class EpollHosting
 {
     /// <summary>
@@ -16,7 +15,7 @@ public static class EpollHosting
     public static IWebHostBuilder UseEpoll(this IWebHostBuilder web, EpollSettings settings) =>
         web.UseEpoll(_ => settings);
 
-    /// <summary>As the other, with settings that need services of the host.</summary>
+    /// <summary>Registers the epoll transport with settings built from the host's services.</summary>
     public static IWebHostBuilder UseEpoll(
         this IWebHostBuilder web,
         Func<IServiceProvider, EpollSettings> settings

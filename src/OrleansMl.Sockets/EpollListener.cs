@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>Accepts connections and deals them out to the loops.</summary>
+/// <summary>Accepts connections and distributes them across the event loops.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed partial class EpollListener : IConnectionListener
 {
-    // How long until a connection that was lacking a file handle is tried again: nothing tells when one is free.
+    // The retry delay after running out of file descriptors. No event signals that one is free.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // Differs between processes, since ids go to logs and answers.
+    // Randomized per process, since IDs appear in logs and responses.
     private static long _lastId =
         BitConverter.ToInt64(Guid.NewGuid().ToByteArray()) & (1L << 52) - 1;
 
@@ -85,7 +85,7 @@ internal sealed partial class EpollListener : IConnectionListener
                     throw new IOException(
                         $"Cannot accept connections at {EndPoint}: {Marshal.GetPInvokeErrorMessage(error)}."
                     );
-                // Whatever else the kernel says is of the one connection, which is gone.
+                // Any other error concerns only that connection, which is gone.
             }
         }
         return null;
@@ -94,7 +94,7 @@ internal sealed partial class EpollListener : IConnectionListener
     public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
     {
         _socket.Close(reset: false);
-        // Takes the file of a Unix-domain socket away, too.
+        // Also removes a Unix domain socket's file.
         _listener.Dispose();
         _socket.Release();
         return default;

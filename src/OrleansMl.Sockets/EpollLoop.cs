@@ -10,8 +10,8 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Sockets;
 
 /// <summary>
-/// A thread that watches sockets and goes on itself with whoever waits for one. The runtime's own threads of that kind stay out of it,
-/// so that nobody else's sockets (a database driver's, a broker's, those between silos) are touched.
+/// An epoll thread that runs socket continuations inline. It is separate from the runtime's socket threads, so other sockets (database, broker,
+/// silo-to-silo) are unaffected.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
@@ -19,7 +19,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
     private const int MaxEvents = 256;
     private const ulong WakeUp = ulong.MaxValue;
 
-    // epoll_event is packed on x86-64 alone.
+    // epoll_event is packed only on x86-64.
     private static readonly int Offset =
         RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
 
@@ -46,15 +46,15 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
                 NativeSockets.CreateEvent(0, NativeSockets.CloseOnExec | NativeSockets.NonBlocking)
             )
         );
-        // Told once a write: nobody has to read it.
+        // Edge-triggered: each write raises one event, so the descriptor never needs reading.
         Register(_wake, NativeSockets.EventIn | NativeSockets.EdgeTriggered, WakeUp);
         new Thread(Run) { IsBackground = true, Name = $"sockets-{number}" }.Start();
     }
 
-    /// <summary>When its connections send what its thread writes.</summary>
+    /// <summary>Schedules the sends of data written on this thread.</summary>
     public SendTurn Sends { get; }
 
-    /// <summary>Watches a socket from now on.</summary>
+    /// <summary>Registers a socket.</summary>
     public void Add(EpollSocket socket, SafeHandle handle)
     {
         lock (_gate)
@@ -63,7 +63,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
                 index = _used++;
             if (index == _sockets.Length)
                 Array.Resize(ref _sockets, 2 * index);
-            // The number of a place that is used again differs, so that an event of the socket before is known as one.
+            // The generation identifies stale events for the previous socket at a reused index.
             socket.Token = (ulong)(++_generation & int.MaxValue) << 32 | (uint)index;
             Volatile.Write(ref _sockets[index], socket);
         }
@@ -85,7 +85,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         }
     }
 
-    /// <summary>Tells no more of a socket. Its descriptor is taken out by being closed.</summary>
+    /// <summary>Stops dispatching a socket's events. Closing its descriptor removes it from epoll.</summary>
     public void Remove(EpollSocket socket)
     {
         lock (_gate)
@@ -98,7 +98,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         }
     }
 
-    /// <summary>Ends the thread, after what it is at.</summary>
+    /// <summary>Stops the thread after its current work.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _stopped, 1) == 0)
@@ -121,7 +121,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         _ = NativeSockets.Write(_wake, (byte*)&one, sizeof(ulong));
     }
 
-    // Whoever waits for an answer goes on, with a thread or without.
+    // Moves posted work to the thread pool, so that it completes without the loop.
     private void Abandon()
     {
         while (_posted.TryDequeue(out var work))
@@ -147,11 +147,11 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
             var count = Wait(events, ref patience);
             if (count < 0 && Marshal.GetLastPInvokeError() != NativeSockets.Interrupted)
             {
-                // Cannot come of a socket: the loop's own descriptor is wrong.
+                // Not a socket error: the epoll descriptor itself is invalid.
                 LogFailed(_logger, Marshal.GetLastPInvokeErrorMessage());
                 break;
             }
-            // One alone is not kept waiting.
+            // A single event is never delayed for batching.
             if (count > 1)
             {
                 burst.Begin();
@@ -160,7 +160,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
             DispatchAll(events, count);
             if (count > 1)
             {
-                // Others came while these were read, and go along: one look costs less than a run of their own.
+                // Poll again to batch requests that just arrived, which is cheaper than a separate run.
                 if (burst.Work.Count > 0)
                     DispatchAll(events, NativeSockets.WaitEpoll(_epoll, events, MaxEvents, 0));
                 End(burst);
@@ -183,7 +183,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
             );
     }
 
-    // Looks again for a moment before it sleeps: to wake a thread on an idle core takes as long as a small model's whole request.
+    // Spins briefly before sleeping. Waking a thread on an idle core takes as long as an entire request to a small model.
     private int Wait(byte* events, ref LoopSpinTime patience)
     {
         if (patience.Begin(Stopwatch.GetTimestamp()))
@@ -204,7 +204,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         return count;
     }
 
-    // As many as there are now: what they lead to comes after the sockets' turn.
+    // Runs only the items queued now. Work that they post waits until after the next poll.
     private void Answer()
     {
         var left = _posted.Count;
@@ -237,7 +237,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
         }
         catch (Exception error)
         {
-            // Whoever waits keeps his failures to himself; one that does not must not end the others' thread.
+            // Continuations should handle their own errors. One that does not must not kill the shared thread.
             LogEvent(_logger, error);
         }
     }
@@ -246,7 +246,7 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
     {
         try
         {
-            // Whoever has his answer already doesn't wait for the others' run.
+            // Send finished responses before running the batch.
             Sends.Release();
             Sends.Hold();
             burst.End();

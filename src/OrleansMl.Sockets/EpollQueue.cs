@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>A loop and the memory of its connections.</summary>
+/// <summary>An event loop and its connections' memory pool.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed record EpollQueue(EpollLoop Loop, MemoryPool<byte> Pool) : IDisposable
 {

@@ -4,7 +4,7 @@ using System.Runtime.Versioning;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>A socket that a loop watches. What it tells is kept until the owner asks, so that a socket is registered once.</summary>
+/// <summary>A socket on an event loop. Readiness is latched until the owner consumes it, so the socket is registered only once.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
 {
@@ -21,22 +21,22 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
 
     private int _closed;
 
-    // Nanoseconds since 1970 by the kernel's clock; 0: not known.
+    // The kernel's receive timestamp in nanoseconds since the Unix epoch, or 0 if unknown.
     private long _arrival;
 
     public Readiness Readable { get; } = new();
 
     public Readiness Writable { get; } = new();
 
-    /// <summary>What the loop calls it by; never used twice by a loop.</summary>
+    /// <summary>The socket's epoll token, which a loop never reuses.</summary>
     public ulong Token { get; set; }
 
-    /// <summary>The peer ended its side, or the connection failed: no other event will tell, so that it is to be read to its end.</summary>
+    /// <summary>Whether the peer closed its side or the connection failed. No further event follows, so the socket must be read to the end.</summary>
     public bool IsEnding { get; private set; }
 
     public bool IsClosed => Volatile.Read(ref _closed) != 0;
 
-    /// <summary>How long ago the network brought what was received last; zero where that is not known.</summary>
+    /// <summary>The time since the last received data arrived from the network, or zero if unknown.</summary>
     public TimeSpan SinceArrival
     {
         get
@@ -44,7 +44,7 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
             var arrival = Volatile.Read(ref _arrival);
             if (arrival == 0)
                 return default;
-            // The kernel's clock, whichever the program has. It may have been set since.
+            // Kernel timestamps use the system clock, not the injected one. It may have been adjusted since.
             var waited =
                 TimeProvider.System.GetUtcNow()
                 - DateTimeOffset.UnixEpoch
@@ -53,10 +53,10 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
         }
     }
 
-    /// <summary>Begins to be watched.</summary>
+    /// <summary>Registers the socket with its loop.</summary>
     public void Watch()
     {
-        // Where it can't be had, times of requests begin when they are read.
+        // Without kernel timestamps, requests are timed from when they are read.
         var on = 1;
         _ = NativeSockets.SetOption(
             handle,
@@ -68,7 +68,7 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
         loop.Add(this, handle);
     }
 
-    /// <summary>On the loop's thread: what epoll says.</summary>
+    /// <summary>Handles epoll events on the loop thread.</summary>
     public void OnEvents(uint events)
     {
         if ((events & (Reading & ~NativeSockets.EventIn)) != 0)
@@ -79,8 +79,8 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
             Writable.Signal();
     }
 
-    /// <summary>Receives what is there.</summary>
-    /// <returns>Bytes; 0 at the end; negative: minus the error's number.</returns>
+    /// <summary>Receives without blocking.</summary>
+    /// <returns>The bytes received, 0 at end of stream, or the negated errno.</returns>
     public int Receive(Span<byte> buffer)
     {
         while (true)
@@ -115,8 +115,8 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
         }
     }
 
-    /// <summary>Sends as much as goes now.</summary>
-    /// <returns>Bytes; negative: minus the error's number.</returns>
+    /// <summary>Sends as much as possible without blocking.</summary>
+    /// <returns>The bytes sent, or the negated errno.</returns>
     public long Send(in ReadOnlySequence<byte> buffer)
     {
         while (true)
@@ -130,8 +130,8 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
         }
     }
 
-    /// <summary>Takes it from the loop and closes it, once; a call in progress ends first. Whoever waits is to be told by <see cref="Release"/>.</summary>
-    /// <param name="reset">Whether the peer is told that something failed, instead of the regular end.</param>
+    /// <summary>Unregisters and closes the socket once any system call in progress ends. Idempotent. Call <see cref="Release"/> to wake waiters.</summary>
+    /// <param name="reset">Whether to reset the connection instead of closing it gracefully.</param>
     public void Close(bool reset)
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0)
@@ -152,14 +152,14 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
             }
             else
             {
-                // A peer that is gone already makes it fail, which is as good.
+                // Fails harmlessly if the peer is already gone.
                 _ = NativeSockets.Shutdown(handle, NativeSockets.ShutdownBoth);
             }
         }
         handle.Dispose();
     }
 
-    /// <summary>Lets whoever waits for a closed socket go on, to find it closed.</summary>
+    /// <summary>Wakes waiters so that they see the closed socket.</summary>
     public void Release()
     {
         Readable.Signal();
@@ -180,7 +180,7 @@ internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
     private nint SendMany(in ReadOnlySequence<byte> buffer)
     {
         var parts = stackalloc NativeSockets.Part[NativeSockets.MaxParts];
-        // A default pin frees nothing.
+        // Disposing an unused pin is a no-op.
         var pins = new PinArray();
         var count = 0;
         try

@@ -8,10 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>
-/// Gives Kestrel connections whose requests are handled on the threads that watch the sockets. Linux alone; the framework's own
-/// transport stays for every other address.
-/// </summary>
+/// <summary>A Kestrel transport that processes requests on its epoll threads. Linux only; other addresses keep the default transport.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class EpollTransport(
     EpollSettings settings,
@@ -35,7 +32,7 @@ internal sealed class EpollTransport(
         Socket socket;
         try
         {
-            // The framework's own rules for both stacks, for addresses used before and for socket files.
+            // Reuse the framework's handling of dual-stack sockets, address reuse and socket files.
             socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
@@ -44,7 +41,7 @@ internal sealed class EpollTransport(
         }
         try
         {
-            // The kernel's flag, not only the class's.
+            // Sets the kernel's non-blocking flag, not just the managed one.
             socket.Blocking = false;
             socket.Listen(settings.Backlog);
             return new(new EpollListener(socket, Queues(), settings, time, logger));
@@ -67,7 +64,7 @@ internal sealed class EpollTransport(
         }
     }
 
-    // Threads begin with the first address.
+    // The threads start when the first address is bound.
     private EpollQueue[] Queues()
     {
         lock (_gate)

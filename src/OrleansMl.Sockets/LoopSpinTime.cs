@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace OrleansMl.Sockets;
 
 /// <summary>
-/// How long a loop looks for events before it sleeps: 50 µs while that pays, as with callers that ask again at once. Each time in
-/// vain makes the next tries rarer, down to one in 64, so that a loop whose events come far apart sleeps.
+/// Adaptive spinning for an event loop. Spins for 50 µs before sleeping while that pays off, as with back-to-back requests. Each miss backs
+/// off, down to one spin in 64 waits, so a loop with sparse events sleeps.
 /// </summary>
 internal struct LoopSpinTime
 {
@@ -15,7 +15,7 @@ internal struct LoopSpinTime
     private int _skips;
     private int _left;
 
-    /// <summary>Whether to look before sleeping this time.</summary>
+    /// <summary>Returns whether to spin before this sleep.</summary>
     /// <param name="now">A timestamp of <see cref="Stopwatch"/>.</param>
     public bool Begin(long now)
     {
@@ -28,7 +28,7 @@ internal struct LoopSpinTime
         return true;
     }
 
-    /// <summary>Whether to look once more.</summary>
+    /// <summary>Returns whether to keep spinning.</summary>
     public bool Lasts(long now)
     {
         if (now < _until)
@@ -38,6 +38,6 @@ internal struct LoopSpinTime
         return false;
     }
 
-    /// <summary>An event came in time.</summary>
+    /// <summary>Records that spinning caught an event.</summary>
     public void Paid() => _skips = 0;
 }

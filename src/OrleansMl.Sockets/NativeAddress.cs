@@ -4,13 +4,13 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>Reads the kernel's addresses.</summary>
+/// <summary>Parses native socket addresses.</summary>
 internal static class NativeAddress
 {
     private const int Internet = 2;
     private const int Internet6 = 10;
 
-    /// <summary>An address of IP; null for others, which say nothing about a peer.</summary>
+    /// <summary>Parses an IP address. Returns null for other families, which do not identify a peer.</summary>
     public static IPEndPoint? Read(ReadOnlySpan<byte> address)
     {
         if (address.Length < 8)

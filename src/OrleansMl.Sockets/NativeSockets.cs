@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>Linux's calls for sockets. Numbers are those of all architectures that .NET runs on.</summary>
+/// <summary>Linux socket system calls. The constants are valid on every architecture that .NET supports.</summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class NativeSockets
 {
@@ -34,15 +34,15 @@ internal static unsafe partial class NativeSockets
     public const int LevelSocket = 1;
     public const int OptionLinger = 13;
 
-    /// <summary>SO_TIMESTAMPNS: messages tell when the network brought them.</summary>
+    /// <summary>SO_TIMESTAMPNS: attaches a receive timestamp to each message.</summary>
     public const int OptionArrival = 35;
     public const int LevelTcp = 6;
     public const int OptionNoDelay = 1;
 
-    // A sockaddr_storage.
+    // The size of sockaddr_storage.
     public const int AddressLength = 128;
 
-    /// <summary>Parts of a message in one call; more are sent by the next.</summary>
+    /// <summary>Maximum buffer segments per send call. The next call sends the rest.</summary>
     public const int MaxParts = 64;
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
@@ -121,7 +121,7 @@ internal static unsafe partial class NativeSockets
         public int Flags;
     }
 
-    /// <summary>A <c>cmsghdr</c> with a <c>timespec</c>, as 64-bit systems have them.</summary>
+    /// <summary>A <c>cmsghdr</c> followed by a <c>timespec</c>, in the 64-bit layout.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct Arrival
     {

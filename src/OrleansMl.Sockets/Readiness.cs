@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace OrleansMl.Sockets;
 
 /// <summary>
-/// Whether a socket may be read, or written: set by the loop, awaited by one owner, who goes on on the thread that sets it. Clear it
-/// before the call that finds out; what becomes ready in between is then not lost.
+/// A socket's readable or writable flag. Set by the loop and awaited by one owner, whose continuation runs on the setting thread. Clear it
+/// before the I/O call, so that no event is lost.
 /// </summary>
 internal sealed class Readiness : IValueTaskSource
 {
@@ -15,17 +15,16 @@ internal sealed class Readiness : IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _source;
     private int _state;
 
-    /// <summary>Sets it; whoever waits goes on within this call.</summary>
+    /// <summary>Sets the flag and runs any waiter inline.</summary>
     public void Signal()
     {
         if (Interlocked.Exchange(ref _state, Ready) == Awaited)
             _source.SetResult(true);
     }
 
-    /// <summary>Forgets it.</summary>
     public void Clear() => Interlocked.Exchange(ref _state, Unknown);
 
-    /// <summary>Waits until it is set.</summary>
+    /// <summary>Waits until the flag is set.</summary>
     public ValueTask WaitAsync()
     {
         if (Volatile.Read(ref _state) == Ready)

@@ -4,18 +4,18 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Sockets;
 
 /// <summary>
-/// When answers are sent that a loop's thread writes: at once, or, while it writes several, in a row after the last of them. Sent one by
-/// one, each would wake its caller, who takes turns with the thread on its core and comes back with a request alone.
+/// Schedules sends on a loop thread: immediately, or together after the last of several responses is written. Sending them one by one would
+/// wake each client to compete for the loop's core, and its next request would arrive unbatched.
 /// </summary>
 internal sealed class SendTurn(RequestThread thread) : PipeScheduler
 {
     private readonly Queue<(Action<object?> Send, object? State)> _held = new();
     private bool _holds;
 
-    /// <summary>Of the loop's thread: keeps what is written from now on.</summary>
+    /// <summary>Starts deferring sends. Loop thread only.</summary>
     public void Hold() => _holds = true;
 
-    /// <summary>Of the loop's thread: sends what was kept, and from now on at once.</summary>
+    /// <summary>Flushes deferred sends and stops deferring. Loop thread only.</summary>
     public void Release()
     {
         _holds = false;

@@ -3,13 +3,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Sockets;
 
-/// <summary>
-/// Owns a file descriptor. Calls in progress hold it: a number that was closed, and perhaps given to another socket since, is never used.
-/// </summary>
+/// <summary>Owns a file descriptor. Calls in progress hold a reference, so a closed and possibly reassigned descriptor is never used.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class SocketHandle : SafeHandleZeroOrMinusOneIsInvalid
 {
-    /// <summary>Takes a descriptor over.</summary>
+    /// <summary>Takes ownership of a descriptor.</summary>
     public SocketHandle(int descriptor)
         : base(ownsHandle: true) => SetHandle(descriptor);
 

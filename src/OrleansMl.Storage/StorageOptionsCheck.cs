@@ -6,7 +6,6 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage;
 
-/// <summary>The rules of <see cref="StorageOptions"/>.</summary>
 internal static class StorageOptionsCheck
 {
     private const int MinSecretLength = 16;

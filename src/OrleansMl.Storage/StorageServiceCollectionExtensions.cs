@@ -39,7 +39,6 @@ using OrleansMl.Storage.Training;
 
 namespace OrleansMl.Storage;
 
-/// <summary>Wires the storage.</summary>
 public static class StorageServiceCollectionExtensions
 {
     /// <summary>
@@ -160,7 +159,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<ISecureMessages, SqlSecureMessages>();
     }
 
-    /// <summary>Gives a service that is there a second name.</summary>
+    /// <summary>Registers an existing service under another type.</summary>
     private static void AddAlias<TName, TService>(this IServiceCollection services)
         where TName : class
         where TService : TName =>
@@ -181,7 +180,7 @@ public static class StorageServiceCollectionExtensions
             services.AddHostedService<IsolatedStoreWarning>();
         services.AddSingleton(options.Peers);
         services.AddSingleton(options.Collector);
-        // The one folder of this process: its own store, or the cache before a remote one.
+        // This process's only artifact directory: the local store, or the cache of a remote one.
         services.AddSingleton(provider => new LocalArtifactStore(
             options.Kind == ArtifactKind.Local ? options.Path : options.CachePath,
             provider.GetRequiredService<TimeProvider>(),
@@ -222,7 +221,7 @@ public static class StorageServiceCollectionExtensions
                     && provider.GetService<IArtifactPeers>() is { } peers => new PeerArtifactStore(
                 local,
                 peers,
-                // The store times answers and bytes itself; a large artifact may take longer than any fixed limit.
+                // The store applies its own response and idle timeouts. A large artifact may exceed any fixed limit.
                 new HttpClient { Timeout = Timeout.InfiniteTimeSpan },
                 options.Peers,
                 time,

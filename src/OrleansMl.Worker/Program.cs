@@ -28,8 +28,8 @@ if (args is not ["--socket", { Length: > 0 } socketPath])
 }
 HostPlatform.Processes.IsolateWorker();
 
-// A service manager or terminal may signal the silo's whole group: the silo decides what its workers do about it, and a
-// worker whose silo is gone ends by itself.
+// Ignore signals that a service manager or terminal sends to the silo's whole group. The silo controls its workers' shutdown, and an orphaned
+// worker exits on its own.
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, c => c.Cancel = true);
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, c => c.Cancel = true);
 

@@ -6,10 +6,7 @@ using OrleansMl.Cli;
 
 namespace OrleansMl.Cases.Tests;
 
-/// <summary>
-/// One silo with every role for all cases, started as a person starts it, and the command line beside it. Each test takes names of its
-/// own for data sets and models.
-/// </summary>
+/// <summary>A silo with every role, started as a user would, and the CLI. Shared by all cases, so each test uses its own dataset and model names.</summary>
 public sealed class CasesSilo : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-cases-").FullName;

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary><c>oml dataset</c>.</summary>
 internal static class DatasetCommand
 {
     public static Command Build() =>

@@ -6,7 +6,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary><c>oml dataset import</c> and <c>append</c>.</summary>
 internal static class DatasetImportCommand
 {
     public static Command Build(bool append)

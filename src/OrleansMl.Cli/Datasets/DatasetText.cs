@@ -6,7 +6,6 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary>Datasets as text.</summary>
 internal static class DatasetText
 {
     private const int CellLength = 40;
@@ -60,7 +59,7 @@ internal static class DatasetText
             session.Line($"statistics are computed on the {reference.Split} split");
     }
 
-    /// <summary>What a check found.</summary>
+    /// <summary>Prints a data validation report.</summary>
     public static void Report(CliSession session, DataReport report)
     {
         var outcome = report switch

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary>Shows how far an import is, on a terminal; silent elsewhere.</summary>
+/// <summary>Shows import progress on a terminal and nothing elsewhere.</summary>
 internal static class ImportDisplay
 {
     public static Task<T> RunAsync<T>(
@@ -49,7 +49,7 @@ internal static class ImportDisplay
                 )
             : import(null);
 
-    // Reports come from the sending thread, one after the other; Spectre's tasks are safe for threads.
+    // Reports arrive sequentially from the uploading thread; Spectre's tasks are thread-safe.
     private sealed class Display(ProgressTask upload, ProgressTask read)
         : IProgress<DatasetImportProgress>
     {

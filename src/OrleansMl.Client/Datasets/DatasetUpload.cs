@@ -40,7 +40,7 @@ internal sealed class DatasetUpload
 
     private MultipartFormDataContent Body()
     {
-        // Counted anew for every try.
+        // Reset for each attempt.
         var sent = 0L;
         var body = new MultipartFormDataContent
         {

@@ -36,7 +36,7 @@ public sealed record TaskOwner(
         };
     }
 
-    /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
+    /// <summary>Parses the output of <see cref="ToJson"/>.</summary>
     public static TaskOwner FromJson(string json) =>
         JsonSerializer.Deserialize<TaskOwner>(json, ContractsJson.Options)!;
 

@@ -9,13 +9,10 @@ namespace OrleansMl.Core.Datasets;
 /// <summary>A request to import files as a dataset's next version. It declares no keys, so only silos can submit one, with files that the caller may read.</summary>
 public sealed record ImportSpec : IUsesResources
 {
-    /// <summary>The dataset.</summary>
     public required string Dataset { get; init; }
 
-    /// <summary>The files.</summary>
     public required IReadOnlyList<ImportFile> Files { get; init; }
 
-    /// <summary>How.</summary>
     public required DatasetImportOptions Options { get; init; }
 
     /// <summary>Replaces the files. A sync without it reads the dataset's last source.</summary>

@@ -15,10 +15,10 @@ public ref struct ProtobufReader(ReadOnlySpan<byte> message)
     /// <summary>The content of a string, bytes, message or packed field.</summary>
     public ReadOnlySpan<byte> Content { get; private set; }
 
-    /// <summary>Whether it has a <see cref="Content"/>.</summary>
+    /// <summary>Whether the field has <see cref="Content"/>.</summary>
     public bool HasContent { get; private set; }
 
-    /// <summary>Where the field begins in the message, its key included.</summary>
+    /// <summary>The field's start offset, including its key.</summary>
     public int Start { get; private set; }
 
     /// <summary>The offset after the field.</summary>

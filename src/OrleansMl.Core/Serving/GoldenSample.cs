@@ -3,16 +3,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>Raw inputs for a few rows and what the trained model itself gave for them; a JSON file beside the exported model.</summary>
-/// <param name="Inputs">All the model's inputs.</param>
-/// <param name="Outputs">Outputs of the trained model; a label output is left out where two classes are too near to tell apart.</param>
+/// <summary>Raw inputs for a few rows and the trained model's outputs for them, stored as a JSON file next to the exported model.</summary>
+/// <param name="Outputs">The trained model's outputs. A label output is omitted when two classes are nearly tied.</param>
 public sealed record GoldenSample(
     IReadOnlyList<InferenceTensor> Inputs,
     IReadOnlyList<InferenceTensor> Outputs
 )
 {
-    /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
-    /// <exception cref="InvalidDataException">It is none.</exception>
+    /// <summary>Parses the output of <see cref="ToJson"/>.</summary>
+    /// <exception cref="InvalidDataException">The JSON is not a golden sample.</exception>
     public static GoldenSample Parse(ReadOnlySpan<byte> json)
     {
         try
@@ -30,6 +29,5 @@ public sealed record GoldenSample(
         );
     }
 
-    /// <summary>The file's bytes.</summary>
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);
 }

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>How much larger a call is than one in which every variable dimension is 1: a batch of 32 has the volume 32.</summary>
+/// <summary>A request's size relative to one whose variable dimensions are all 1. A batch of 32 has volume 32.</summary>
 public static class InferenceVolume
 {
     /// <summary>The largest product of variable dimensions over the inputs, at least 1.</summary>

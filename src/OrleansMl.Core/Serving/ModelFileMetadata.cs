@@ -1,16 +1,16 @@
 namespace OrleansMl.Core.Serving;
 
-/// <summary>What a look into a model's file tells beside its signature.</summary>
-/// <param name="Texts">Some of the texts that its graph knows, such as the words of an encoder: what it is tried with.</param>
-/// <param name="Integers">Some of the whole numbers that its encoders know.</param>
-/// <param name="Coupling">The type of an operator that makes one figure of all that is run together, so that no answer is a caller's own; null: none was seen.</param>
+/// <summary>Metadata found by inspecting a model file, in addition to its signature.</summary>
+/// <param name="Texts">A sample of the graph's strings, such as an encoder's vocabulary, used as probe values.</param>
+/// <param name="Integers">A sample of the integers in the graph's encoders.</param>
+/// <param name="Coupling">The type of an operator that aggregates over the whole batch, making one caller's output depend on others; null if none was found.</param>
 public sealed record ModelFileMetadata(
     IReadOnlyList<string> Texts,
     IReadOnlyList<long> Integers,
     string? Coupling
 )
 {
-    /// <summary>Of a file that nobody looked into.</summary>
+    /// <summary>The metadata of a file that was not inspected.</summary>
     public static ModelFileMetadata None { get; } = new([], [], null);
 
     /// <summary>By input, some categories of the one-hot encoder that it feeds, which may reject all other values.</summary>

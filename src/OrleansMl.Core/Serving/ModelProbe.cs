@@ -5,15 +5,14 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>Inputs that a model runs on, found without knowing what they mean.</summary>
+/// <summary>Inputs that a model accepts, found by trial without knowing their meaning.</summary>
 /// <param name="Inputs">All inputs that have no default.</param>
-/// <param name="Outputs">What the model gave for them.</param>
 public sealed record ModelProbe(
     IReadOnlyList<InferenceTensor> Inputs,
     IReadOnlyList<InferenceTensor> Outputs
 )
 {
-    // A row as it comes, then lengths that windows, halves and pictures need, then the same for a dimension that stands first.
+    // A single row first, then the lengths that windows, downsampling and images need, then the same for the leading dimension.
     private static readonly (int Rows, int Length)[] Lengths =
     [
         (1, 1),
@@ -41,14 +40,12 @@ public sealed record ModelProbe(
 
     private const int Variations = 31;
 
-    // More than a picture has; what is larger would take long for each try.
+    // Enough for an image; larger probes would make each attempt slow.
     private const int MostBytes = 32 << 20;
 
-    /// <summary>Tries zeros, ones, and what the model knows, of growing sizes.</summary>
-    /// <param name="session">The model.</param>
-    /// <param name="facts">What its file tells.</param>
-    /// <param name="refusal">The engine's words for the first try, which is one row with every other open length 1.</param>
-    /// <returns>Null: the model refused them all.</returns>
+    /// <summary>Probes the model with zeros, ones and values from its graph, at increasing sizes.</summary>
+    /// <param name="refusal">The engine's error for the first attempt: one row, with all other variable dimensions 1.</param>
+    /// <returns>Null if the model rejected every probe.</returns>
     public static ModelProbe? Find(
         IInferenceSession session,
         ModelFileMetadata facts,

@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Serving;
 
-/// <summary>What the values that a model is tried with look like; models that take one kind may refuse another.</summary>
+/// <summary>The distribution of probe values. A model may accept one kind and reject another.</summary>
 internal enum ProbeKind
 {
-    /// <summary>Numbers of all signs and sizes; whole numbers that name rows of the same call; texts that the model knows.</summary>
+    /// <summary>Floats of any sign and magnitude, integers that index the request's rows, and strings known to the model.</summary>
     Rows,
 
-    /// <summary>Positive numbers; whole numbers that the model's encoders know, else digits; texts that are numbers.</summary>
+    /// <summary>Positive floats, integers known to the model's encoders (or else digits), and numeric strings.</summary>
     Known,
 
-    /// <summary>Digits as numbers and texts; whole numbers are 0 or 1.</summary>
+    /// <summary>Single digits as floats and strings; integers are 0 or 1.</summary>
     Digits,
 
-    /// <summary>Numbers of all signs and sizes; everything else is 0.</summary>
+    /// <summary>Floats of any sign and magnitude; everything else is 0.</summary>
     Zeros,
 }

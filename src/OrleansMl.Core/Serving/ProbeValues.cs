@@ -6,19 +6,19 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>Values to try a model with, the same for the same seed.</summary>
+/// <summary>Generates probe inputs for a model deterministically from a seed.</summary>
 internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
 {
-    // Half precision ends at 65,504, which products reach soon.
+    // Products quickly overflow the FP16 maximum of 65,504.
     private const double MostHalf = 10;
     private readonly Random _random = new(seed);
 
-    /// <summary>The same tensor with ones in it.</summary>
+    /// <summary>Returns a copy of the tensor filled with ones.</summary>
     public static InferenceTensor Ones(InferenceTensor tensor)
     {
         var data = tensor.Data.ToArray();
         var size = TensorDatatypes.SizeOf(tensor.Datatype) ?? 0;
-        // A text of one character: its length, then the character.
+        // A one-character string: length prefix, then the character.
         var step = size == 0 ? sizeof(uint) + 1 : size;
         for (var at = 0; at < data.Length; at += step)
         {
@@ -30,12 +30,8 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
         return tensor with { Data = data };
     }
 
-    /// <summary>An input of a call.</summary>
-    /// <param name="input">Which.</param>
-    /// <param name="shape">Its shape.</param>
-    /// <param name="kind">What its values look like.</param>
-    /// <param name="scale">How large its numbers are.</param>
-    /// <param name="rows">The call's.</param>
+    /// <param name="scale">The magnitude of the values.</param>
+    /// <param name="rows">The request's row count.</param>
     public InferenceTensor Of(
         TensorSignature input,
         long[] shape,
@@ -117,7 +113,7 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
         {
             ProbeKind.Known => _random.NextDouble(),
             ProbeKind.Digits => _random.Next(10),
-            // Normal, by Box and Muller.
+            // Box-Muller transform for a normal sample.
             _ => Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble()))
                 * Math.Cos(2 * Math.PI * _random.NextDouble()),
         };
@@ -127,7 +123,7 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
         {
             (_, ProbeKind.Zeros) => 0,
             ("BOOL", _) or (_, ProbeKind.Digits) => _random.Next(2),
-            // Pictures.
+            // Image pixels.
             ("UINT8", _) => _random.Next(256),
             ("INT8", _) => _random.Next(-128, 128),
             (_, ProbeKind.Known) => facts.Integers.Count > 0

@@ -8,8 +8,8 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Serving;
 
 /// <summary>
-/// The SHA-256 of what an answer depends on: the inputs whole, with names, datatypes and shapes, and the outputs asked for. Two requests with
-/// one digest are the same request: nobody can make two that are not.
+/// The SHA-256 of everything a prediction depends on: input data, names, datatypes and shapes, and the requested outputs. Collisions are
+/// infeasible, so equal digests mean equal requests.
 /// </summary>
 public readonly record struct RequestDigest
 {
@@ -18,7 +18,7 @@ public readonly record struct RequestDigest
     private readonly ulong _c;
     private readonly ulong _d;
 
-    // Hashing is of one piece on one thread.
+    // Each hash is computed synchronously on one thread.
     [ThreadStatic]
     private static IncrementalHash? _hash;
 
@@ -33,7 +33,7 @@ public readonly record struct RequestDigest
         _d = BinaryPrimitives.ReadUInt64LittleEndian(hash[24..]);
     }
 
-    /// <summary>A request's digest, for one version under one revision of its serving policy.</summary>
+    /// <summary>Computes a request's digest for one version and serving policy revision.</summary>
     public static RequestDigest Of(InferenceRequest request, ModelVersionId version, long revision)
     {
         var head = _head ??= new ArrayBufferWriter<byte>();
@@ -44,7 +44,7 @@ public readonly record struct RequestDigest
         return Finish(head, request);
     }
 
-    /// <summary>A request's digest, whichever version answers.</summary>
+    /// <summary>Computes a version-independent digest of a request.</summary>
     public static RequestDigest Of(InferenceRequest request)
     {
         var head = _head ??= new ArrayBufferWriter<byte>();
@@ -67,7 +67,7 @@ public readonly record struct RequestDigest
             $"{BinaryPrimitives.ReverseEndianness(_a):x16}{BinaryPrimitives.ReverseEndianness(_b):x16}{BinaryPrimitives.ReverseEndianness(_c):x16}{BinaryPrimitives.ReverseEndianness(_d):x16}"
         );
 
-    // First all that says where what ends, every text and list behind its length, so that no two requests give the same bytes.
+    // Hash the structure first, with length-prefixed strings and lists, so that distinct requests never encode alike.
     private static RequestDigest Finish(ArrayBufferWriter<byte> head, InferenceRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -4,10 +4,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving;
 
-/// <summary>What a change of a serving policy changed, for the audit log.</summary>
+/// <summary>Describes serving policy changes for the audit log.</summary>
 public static class ServingPolicyChanges
 {
-    // A policy's sections are some hundred characters; the log cuts what is longer than it takes.
+    // Sections are typically a few hundred characters; the log truncates oversized entries.
     private const int MaxSection = 800;
 
     /// <summary>The revisions, and each changed section before and after as JSON.</summary>

@@ -5,15 +5,14 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>A tensor to try a model with: zeros.</summary>
+/// <summary>Creates zero-filled tensors for probing a model.</summary>
 public static class BlankTensor
 {
-    // As BYTES are laid out: the length in four bytes, little-endian, then the text. Not an empty one: models that read numbers from
-    // texts refuse that.
+    // BYTES layout: a four-byte little-endian length, then the string. Models that parse numbers reject an empty string.
     private static ReadOnlySpan<byte> Zero => [1, 0, 0, 0, (byte)'0'];
 
     /// <summary>Creates a tensor whose numbers are 0, booleans false and strings "0".</summary>
-    /// <exception cref="InvalidInputException">It has more bytes than a tensor may have.</exception>
+    /// <exception cref="InvalidInputException">The tensor exceeds the size limit.</exception>
     public static InferenceTensor Of(TensorSignature input, IReadOnlyList<long> shape)
     {
         ArgumentNullException.ThrowIfNull(input);
@@ -38,7 +37,6 @@ public static class BlankTensor
         };
     }
 
-    /// <summary>How large such a tensor is.</summary>
     public static BigInteger Bytes(TensorSignature input, IReadOnlyList<long> shape)
     {
         ArgumentNullException.ThrowIfNull(input);

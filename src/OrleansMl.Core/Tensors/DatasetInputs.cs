@@ -7,8 +7,8 @@ using OrleansMl.Core.Datasets;
 namespace OrleansMl.Core.Tensors;
 
 /// <summary>
-/// The one mapping of a dataset's rows to a model's inputs. An input is the column that it was trained on, or the one of its name; the
-/// values become what the signature says (<see cref="ModelInput"/>), images and vectors inputs of as many elements.
+/// The single mapping from dataset rows to model inputs. Each input reads the column it was trained on, or the column of the same name. Values
+/// are converted according to the signature (<see cref="ModelInput"/>); images and vectors map to inputs with the same element count.
 /// </summary>
 public sealed class DatasetInputs
 {
@@ -49,11 +49,11 @@ public sealed class DatasetInputs
     public string? Note { get; private init; }
 
     /// <summary>Finds each input's column.</summary>
-    /// <exception cref="InvalidInputException">A column is missing or can't be an input's; the message names both.</exception>
+    /// <exception cref="InvalidInputException">A column is missing or incompatible with its input; the message names both.</exception>
     public static DatasetInputs Of(ModelSignature signature, IReadOnlyList<DatasetColumn> schema) =>
         Of(signature, new RowSource("the dataset", schema), (_, column) => column);
 
-    /// <summary>Finds each input's column where columns can still be read as an input needs them.</summary>
+    /// <summary>Finds each input's column in a source whose column types can still be chosen to suit the inputs.</summary>
     internal static DatasetInputs Of(
         ModelSignature model,
         RowSource table,
@@ -124,7 +124,7 @@ public sealed class DatasetInputs
 
     /// <summary>Some rows of a batch as the model's inputs. A value that an input can't take costs its row alone; a missing one is imputed if the signature has a value for it.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
-    /// <param name="rows">Which rows, by their number in the batch.</param>
+    /// <param name="rows">The row indices in the batch.</param>
     /// <param name="images">The files of the image columns, if there are any.</param>
     public InputRows Read(
         IReadOnlyList<ColumnBatch> columns,
@@ -132,9 +132,9 @@ public sealed class DatasetInputs
         IImageFiles? images = null
     ) => Read(columns, rows, images, imputes: true);
 
-    /// <summary>Some rows of a batch as the model's inputs, all of them.</summary>
+    /// <summary>Converts the given rows to input tensors, failing if any row is invalid.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
-    /// <param name="rows">Which rows, by their number in the batch.</param>
+    /// <param name="rows">The row indices in the batch.</param>
     /// <param name="images">The files of the image columns, if there are any.</param>
     /// <exception cref="InvalidInputException">A value is missing, or the input can't take it; the message names column and row.</exception>
     public IReadOnlyList<InferenceTensor> ToTensors(
@@ -172,7 +172,7 @@ public sealed class DatasetInputs
                 Imputed = [.. imputed.DistinctBy(cell => (cell.Row, cell.Column))],
             };
 
-        // Rare, so that the good rows are simply read again.
+        // Rejections are rare, so simply read the valid rows again.
         var first = refused.DistinctBy(note => note.Row).OrderBy(note => note.Row).ToList();
         var bad = first.Select(note => note.Row).ToHashSet();
         int[] good = [.. rows.Where(row => !bad.Contains(row))];

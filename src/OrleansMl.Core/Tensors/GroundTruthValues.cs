@@ -6,14 +6,13 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>True values of what a model predicts, read as its inputs are: by what it was trained on, not by how they are written here.</summary>
+/// <summary>Parses ground-truth values like model inputs: by the type used in training, regardless of their JSON representation.</summary>
 public sealed class GroundTruthValues
 {
     private readonly ModelInput _target;
 
-    /// <summary>Those of an output.</summary>
     /// <param name="output">The output with the predicted value itself.</param>
-    /// <param name="labels">Its classes; none: a truth value or a number.</param>
+    /// <param name="labels">The class labels; empty for a boolean or numeric target.</param>
     public GroundTruthValues(TensorSignature output, IReadOnlyList<string> labels)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -30,14 +29,14 @@ public sealed class GroundTruthValues
         );
     }
 
-    /// <summary>A class's label; one that the model doesn't know stays as it is. Null: there is no value.</summary>
+    /// <summary>Reads a class label, or null if missing. Labels unknown to the model are returned unchanged.</summary>
     public string? Label(JsonElement value) =>
         Read(value) is { } element ? Encoding.UTF8.GetString(element.AsSpan(sizeof(uint))) : null;
 
-    /// <summary>A truth value; null: there is none.</summary>
+    /// <summary>Reads a boolean, or null if missing.</summary>
     public bool? Truth(JsonElement value) => Read(value) is { } element ? element[0] != 0 : null;
 
-    /// <summary>A number; null: there is none.</summary>
+    /// <summary>Reads a number, or null if missing.</summary>
     public double? Number(JsonElement value) =>
         Read(value) is not { } element ? null
         : _target.Size == sizeof(float) ? BinaryPrimitives.ReadSingleLittleEndian(element)

@@ -10,7 +10,7 @@ using OrleansMl.Core.Graphs;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>A data set's column as one input of a model.</summary>
+/// <summary>Binds a dataset column to a model input.</summary>
 internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 {
     private const int MaxShown = 40;
@@ -32,7 +32,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 
     public DatasetColumn Column => column;
 
-    /// <summary>Whether the column's values can be the input's at all.</summary>
+    /// <summary>Checks whether the column's type is compatible with the input.</summary>
     public bool Fits()
     {
         var shape = input.Signature.Shape;
@@ -57,7 +57,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                 ColumnKind.Image => datatype is "UINT8" or "FP32",
                 ColumnKind.ImageFile => false,
                 ColumnKind.Vector => input is { Size: > 0, IsDate: false } && datatype != "BF16",
-                // Moments and numbers have no common unit: only an input of dates takes dates.
+                // Timestamps and numbers have no common unit, so numeric inputs do not accept dates.
                 ColumnKind.Date => input.Signature.Kind is ColumnKind.Date || input.Size == 0,
                 ColumnKind.Text => input.Signature.Kind is ColumnKind.Date
                     || input.Size == 0
@@ -68,7 +68,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             };
     }
 
-    /// <summary>The rows' values as a tensor, whole only when no row was refused.</summary>
+    /// <summary>Reads the rows into a tensor, which is complete only if no row was rejected.</summary>
     /// <param name="values">The column.</param>
     /// <param name="rows">Which rows to read.</param>
     /// <param name="refused">Receives the cells that the input cannot take.</param>

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Tensors;
 
 /// <summary>Rows as a model's inputs.</summary>
-/// <param name="Rows">Those that the model can answer, by their number in the batch.</param>
-/// <param name="Tensors">Their inputs; none without rows.</param>
-/// <param name="Refused">Why the others can't be answered: the first reason of each.</param>
-/// <param name="Unseen">Categories that training never saw; their rows are answered.</param>
+/// <param name="Rows">The batch indices of the rows that can be scored.</param>
+/// <param name="Tensors">The inputs for those rows; empty if there are none.</param>
+/// <param name="Refused">The first rejection reason for each other row.</param>
+/// <param name="Unseen">Categories not seen in training. Their rows are still scored.</param>
 public sealed record InputRows(
     int[] Rows,
     IReadOnlyList<InferenceTensor> Tensors,

@@ -15,7 +15,7 @@ internal sealed class KnownValues
             values.Select(Encoding.UTF8.GetBytes),
             Utf8Names.Comparer
         ).GetAlternateLookup<ReadOnlySpan<byte>>();
-        // yes and no are truth values; 1 beside 2 and 3 is none.
+        // "yes" and "no" are booleans; "1" alongside "2" and "3" is not.
         if (values.Count > 2 || !values.All(value => BooleanText.Read(value) is not null))
             return;
         foreach (var value in values)
@@ -29,6 +29,6 @@ internal sealed class KnownValues
 
     public bool Contains(ReadOnlySpan<byte> value) => _values.Contains(value);
 
-    /// <summary>How training spelled a truth value; null: it saw none.</summary>
+    /// <summary>Returns a boolean's spelling in the training data, or null if it did not occur.</summary>
     public byte[]? Truth(bool value) => value ? _true : _false;
 }

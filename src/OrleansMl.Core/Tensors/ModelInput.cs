@@ -13,13 +13,12 @@ using OrleansMl.Core.Datasets.Normalization;
 namespace OrleansMl.Core.Tensors;
 
 /// <summary>
-/// One input of a model, and the one mapping of a value to its elements, wherever the value comes from: the signature decides what it
-/// is, not how it was written. A whole number, 1.0 and "1" are the same to a number, a truth value and a category of whole numbers;
-/// a text stays a text. Immutable.
+/// A model input and the single conversion from values of any source to its elements. The signature determines the type: 1, 1.0 and "1" are
+/// equivalent for numbers, booleans and integer categories, while strings stay strings. Immutable.
 /// </summary>
 public sealed class ModelInput
 {
-    /// <summary>Bytes that an element takes at most, beside those of a text.</summary>
+    /// <summary>The maximum element size, excluding string content.</summary>
     public const int ElementBytes = 40;
 
     private readonly KnownValues? _known;
@@ -32,19 +31,18 @@ public sealed class ModelInput
             _known = new KnownValues(signature.Values);
     }
 
-    /// <summary>Name, datatype and shape.</summary>
     public TensorSignature Signature { get; }
 
-    /// <summary>Bytes an element takes; 0: each has its own length; -1: the datatype is unknown.</summary>
+    /// <summary>The element size in bytes; 0 if variable, -1 if the datatype is unknown.</summary>
     public int Size { get; }
 
-    /// <summary>Whether it knows which values training saw.</summary>
+    /// <summary>Whether the training vocabulary is available.</summary>
     public bool KnowsValues => _known is not null;
 
     /// <summary>Whether its elements are dates, as microseconds since 1970.</summary>
     public bool IsDate => Signature.Kind is ColumnKind.Date && Size > 0;
 
-    /// <summary>What it takes, in words.</summary>
+    /// <summary>A description of the accepted values.</summary>
     public string Expected =>
         Signature switch
         {
@@ -55,7 +53,7 @@ public sealed class ModelInput
             _ => $"an integer in the range of {Signature.Datatype}",
         };
 
-    /// <summary>Whether training never saw a category, given as the element that stands for it.</summary>
+    /// <summary>Checks whether an encoded category was absent from the training data.</summary>
     public bool IsUnseen(ReadOnlySpan<byte> element)
     {
         if (_known is null)
@@ -72,7 +70,7 @@ public sealed class ModelInput
             && !_known.Contains(text[..length]);
     }
 
-    /// <summary>Writes what stands for a missing value. False: the input takes none.</summary>
+    /// <summary>Writes the missing-value marker. Returns false if the input does not allow missing values.</summary>
     public bool TryWriteMissing(Span<byte> target, out int written)
     {
         written = 0;
@@ -90,7 +88,7 @@ public sealed class ModelInput
                 BinaryPrimitives.WriteInt64LittleEndian(target, long.MinValue);
                 break;
             case TensorDatatypes.Bytes:
-                // An empty text is its length alone.
+                // An empty string is just its length prefix.
                 BinaryPrimitives.WriteUInt32LittleEndian(target, 0);
                 written = sizeof(uint);
                 return true;
@@ -101,7 +99,7 @@ public sealed class ModelInput
         return true;
     }
 
-    /// <summary>Writes a number. False: it is none of the input's.</summary>
+    /// <summary>Writes a number. Returns false if it is invalid for the input.</summary>
     public bool TryWrite(double value, Span<byte> target, out int written)
     {
         written = Math.Max(Size, 0);
@@ -127,7 +125,7 @@ public sealed class ModelInput
         }
     }
 
-    /// <summary>Writes a whole number. False: it is none of the input's.</summary>
+    /// <summary>Writes an integer. Returns false if it is invalid for the input.</summary>
     public bool TryWrite(long value, Span<byte> target, out int written)
     {
         written = 0;
@@ -172,11 +170,9 @@ public sealed class ModelInput
         }
     }
 
-    /// <summary>Writes a truth value. False: the input takes none.</summary>
-    /// <param name="value">It.</param>
-    /// <param name="word">How its source spells it: what a category of texts gets.</param>
-    /// <param name="target">Takes <see cref="ElementBytes"/> and the word.</param>
-    /// <param name="written">Bytes written.</param>
+    /// <summary>Writes a boolean. Returns false if the input does not accept one.</summary>
+    /// <param name="word">The value's source spelling, used for string categories.</param>
+    /// <param name="target">A buffer of at least <see cref="ElementBytes"/> plus the word's length.</param>
     public bool TryWrite(bool value, ReadOnlySpan<byte> word, Span<byte> target, out int written)
     {
         written = 0;
@@ -187,12 +183,12 @@ public sealed class ModelInput
         return TryWriteText(word, target, out written);
     }
 
-    /// <summary>Writes a number in its JSON spelling. False: it is none of the input's.</summary>
+    /// <summary>Writes a JSON number literal. Returns false if it is invalid for the input.</summary>
     public bool TryWriteNumber(ReadOnlySpan<byte> number, Span<byte> target, out int written)
     {
         if (Size != 0)
             return TryWrite(number, target, out written);
-        // 1.0 is how data frames write the whole numbers of a column with gaps.
+        // Data frames write integers as 1.0 in columns with missing values.
         return
             _known?.Contains(number) != true
             && number.IndexOfAny(".eE"u8) >= 0
@@ -207,10 +203,9 @@ public sealed class ModelInput
             : TryWrite(number, target, out written);
     }
 
-    /// <summary>Writes a value that was read as text. False: it is none of the input's.</summary>
+    /// <summary>Writes a value given as text. Returns false if it is invalid for the input.</summary>
     /// <param name="text">UTF-8.</param>
-    /// <param name="target">Takes <see cref="ElementBytes"/> and the text.</param>
-    /// <param name="written">Bytes written.</param>
+    /// <param name="target">A buffer of at least <see cref="ElementBytes"/> plus the text's length.</param>
     public bool TryWrite(ReadOnlySpan<byte> text, Span<byte> target, out int written)
     {
         if (Size == 0)
@@ -236,7 +231,7 @@ public sealed class ModelInput
             return TryWrite(whole, target, out written);
         if (Signature.Datatype == "FP32")
         {
-            // From the text itself: by way of a double it would be rounded twice.
+            // Parse directly as float to avoid rounding twice.
             written = sizeof(float);
             if (
                 float.TryParse(
@@ -255,7 +250,7 @@ public sealed class ModelInput
             double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
         )
             return TryWrite(number, target, out written);
-        // yes, y and on are truth values of an input that takes such; among numbers they are a mistake.
+        // "yes", "y" and "on" are valid for boolean inputs but errors for numeric ones.
         return text.Length <= ElementBytes
             && Encoding.UTF8.GetString(text) is var word
             && (

@@ -4,10 +4,10 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>A model's inputs, found by the names that people know them by: the input's, or that of the data set's column. Immutable.</summary>
+/// <summary>Looks up a model's inputs by input name or dataset column name. Immutable.</summary>
 public sealed class ModelInputs
 {
-    // Made once for a signature, which is remembered for as long as its version is called.
+    // Cached per signature, which stays alive while its version receives requests.
     private static readonly ConditionalWeakTable<ModelSignature, ModelInputs> Made = [];
 
     private readonly ModelInput[] _inputs;
@@ -21,7 +21,7 @@ public sealed class ModelInputs
 
     private ModelInputs(ModelSignature signature)
     {
-        // What has a default belongs to a call, not to its rows; it comes last.
+        // Optional inputs apply per request, not per row, and are listed last.
         _inputs =
         [
             .. signature
@@ -59,22 +59,20 @@ public sealed class ModelInputs
         _places = places.GetAlternateLookup<ReadOnlySpan<byte>>();
     }
 
-    /// <summary>How many.</summary>
     public int Count => _inputs.Length;
 
-    /// <summary>One, in the signature's order.</summary>
+    /// <summary>Gets an input by its index in the signature.</summary>
     public ModelInput this[int place] => _inputs[place];
 
-    /// <summary>Those of a signature.</summary>
     public static ModelInputs Of(ModelSignature signature) =>
         Made.GetValue(signature, static s => new ModelInputs(s));
 
-    /// <summary>An input's name as UTF-8, not to be changed.</summary>
+    /// <summary>Returns an input's UTF-8 name. Do not modify the array.</summary>
     public byte[] Name(int place) => _names[place];
 
-    /// <summary>The place of the input that a name means; -1: none.</summary>
+    /// <summary>Returns the index of the named input, or -1.</summary>
     /// <param name="name">UTF-8: the input's name, or its column's.</param>
-    /// <param name="known">The same name, to remember; not to be changed.</param>
+    /// <param name="known">A copy of the name that the caller may retain but must not modify.</param>
     public int Find(ReadOnlySpan<byte> name, out byte[]? known) =>
         _places.TryGetValue(name, out known, out var place) ? place : -1;
 
@@ -102,7 +100,7 @@ public sealed class ModelInputs
     /// <summary>Whether several inputs were trained on one column.</summary>
     public bool SharesColumns { get; }
 
-    /// <summary>The first input that was trained on the same column, whose value this one gets where it is given none; -1: it has its own.</summary>
+    /// <summary>Returns the first input trained on the same column, whose value is this input's fallback; -1 if there is none.</summary>
     public int SharedWith(int place) => _shares[place];
 
     private string ColumnOf(int place) =>

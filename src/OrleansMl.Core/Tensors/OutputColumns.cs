@@ -9,8 +9,8 @@ using OrleansMl.Core.Datasets;
 namespace OrleansMl.Core.Tensors;
 
 /// <summary>
-/// A model's outputs as columns. One number a row becomes a Number or Integer column, truth values Boolean, BYTES Text; several FP32 or FP16
-/// numbers a row become a Vector. Every value is kept exactly.
+/// Maps model outputs to columns losslessly. Scalars become Number or Integer, booleans Boolean, BYTES Text, and several FP32 or FP16 values
+/// per row a Vector.
 /// </summary>
 public sealed class OutputColumns
 {
@@ -22,19 +22,19 @@ public sealed class OutputColumns
         Columns = columns;
     }
 
-    /// <summary>A column an output, in the signature's order.</summary>
+    /// <summary>One column per output, in signature order.</summary>
     public IReadOnlyList<DatasetColumn> Columns { get; }
 
     /// <summary>Finds each output's column.</summary>
-    /// <exception cref="InvalidInputException">An output can't be kept in a column exactly.</exception>
+    /// <exception cref="InvalidInputException">An output cannot be stored in a column losslessly.</exception>
     public static OutputColumns Of(ModelSignature signature, string prefix)
     {
         ArgumentNullException.ThrowIfNull(signature);
         return new OutputColumns(signature, [.. signature.Outputs.Select(o => Column(o, prefix))]);
     }
 
-    /// <summary>An answer's outputs as the values of <see cref="Columns"/>.</summary>
-    /// <exception cref="InvalidInputException">An output is missing, has other rows or another width, or a value that no column keeps.</exception>
+    /// <summary>Converts a response's outputs to values of <see cref="Columns"/>.</summary>
+    /// <exception cref="InvalidInputException">An output is missing, has the wrong row count or width, or contains a value that cannot be stored.</exception>
     public IReadOnlyList<ColumnBatch> ToColumns(IReadOnlyList<InferenceTensor> outputs, int rows)
     {
         ArgumentNullException.ThrowIfNull(outputs);

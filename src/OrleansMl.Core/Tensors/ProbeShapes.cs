@@ -2,12 +2,11 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>Shapes for inputs whose dimensions are open: those that stand first, and those that share a name with one, are the rows.</summary>
+/// <summary>Chooses probe shapes for inputs with variable dimensions. Leading dimensions, and those sharing a name with one, are batch dimensions.</summary>
 public sealed class ProbeShapes
 {
     private readonly HashSet<string> _rows;
 
-    /// <summary>For a signature.</summary>
     public ProbeShapes(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
@@ -20,18 +19,16 @@ public sealed class ProbeShapes
         ];
     }
 
-    /// <summary>The name that a model's file gives to a dimension; empty: none.</summary>
+    /// <summary>Returns a dimension's name in the model file; empty if unnamed.</summary>
     public static string NameOf(TensorSignature tensor, int dimension)
     {
         ArgumentNullException.ThrowIfNull(tensor);
         return tensor.Dimensions is { } names && dimension < names.Count ? names[dimension] : "";
     }
 
-    /// <summary>An input's shape.</summary>
-    /// <param name="input">The input.</param>
-    /// <param name="rows">The length of the rows' dimension.</param>
-    /// <param name="length">That of every other open one.</param>
-    /// <param name="rank">Of an input that declares no shape.</param>
+    /// <param name="rows">The size of the batch dimension.</param>
+    /// <param name="length">The size of every other variable dimension.</param>
+    /// <param name="rank">The rank to use if the input declares no shape.</param>
     public long[] Of(TensorSignature input, int rows, int length, int rank)
     {
         ArgumentNullException.ThrowIfNull(input);

@@ -56,7 +56,6 @@ public sealed class RowInputs : IDisposable
     /// <summary>The model's inputs and outputs.</summary>
     public ModelSignature Signature { get; }
 
-    /// <summary>The table.</summary>
     public RowSource Source { get; }
 
     /// <summary>The join; null: the model uses no feature view.</summary>

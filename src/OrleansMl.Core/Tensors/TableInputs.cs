@@ -58,19 +58,19 @@ public sealed class TableInputs
     /// <summary>The path from the rows to the model's inputs.</summary>
     public RowInputs Inputs { get; }
 
-    /// <summary>What to read: the inputs' columns, those of <see cref="Truths"/>, then every column as it is written.</summary>
+    /// <summary>The columns to read: the inputs, then <see cref="Truths"/>, then every column verbatim.</summary>
     public IReadOnlyList<TableColumn> Columns { get; }
 
-    /// <summary>The model's outputs whose true values the file has, too.</summary>
+    /// <summary>The model outputs for which the file contains ground truth.</summary>
     public IReadOnlyList<(TensorSignature Output, DatasetColumn Column)> Truths { get; }
 
-    /// <summary>Where in <see cref="Columns"/> the true values begin.</summary>
+    /// <summary>The index of the first ground-truth column in <see cref="Columns"/>.</summary>
     public int True => Inputs.Columns.Count;
 
-    /// <summary>Where in <see cref="Columns"/> the values as they are written begin.</summary>
+    /// <summary>The index of the first verbatim column in <see cref="Columns"/>.</summary>
     public int Written { get; }
 
-    /// <summary>Names that a file for the model may have.</summary>
+    /// <summary>Lists the column names that an input file for the model may use.</summary>
     public static IReadOnlyList<string> Names(ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);

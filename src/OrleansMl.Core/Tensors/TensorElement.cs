@@ -8,11 +8,11 @@ namespace OrleansMl.Core.Tensors;
 /// <summary>Reads single elements of tensors, whatever their type.</summary>
 internal static class TensorElement
 {
-    /// <summary>The rows: the first dimension, or one.</summary>
+    /// <summary>Returns the first dimension, or 1 for a scalar.</summary>
     public static int Rows(InferenceTensor tensor) =>
         tensor.Shape.Count == 0 ? 1 : (int)tensor.Shape[0];
 
-    /// <summary>All elements.</summary>
+    /// <summary>Returns the total element count.</summary>
     public static int Elements(InferenceTensor tensor)
     {
         var product = 1L;
@@ -21,7 +21,7 @@ internal static class TensorElement
         return (int)product;
     }
 
-    /// <summary>A number; NaN: missing. A truth value is 0 or 1. Not for BYTES.</summary>
+    /// <summary>Reads a number: NaN if missing, 0 or 1 for a boolean. Does not support BYTES.</summary>
     public static double Number(string datatype, ReadOnlySpan<byte> data, int index) =>
         datatype switch
         {
@@ -38,7 +38,7 @@ internal static class TensorElement
             "UINT32" => MemoryMarshal.Cast<byte, uint>(data)[index],
             "INT32" => MemoryMarshal.Cast<byte, int>(data)[index],
             "UINT64" => MemoryMarshal.Cast<byte, ulong>(data)[index],
-            // The least value is how a missing one is told (TensorSignature.AllowsMissing).
+            // long.MinValue marks a missing value (TensorSignature.AllowsMissing).
             "INT64" => MemoryMarshal.Cast<byte, long>(data)[index] is var value
             && value == long.MinValue
                 ? double.NaN
@@ -46,7 +46,7 @@ internal static class TensorElement
             _ => double.NaN,
         };
 
-    /// <summary>A whole number of an integer datatype, exactly; null: missing.</summary>
+    /// <summary>Reads an integer without loss; null if missing.</summary>
     public static long? Integer(string datatype, ReadOnlySpan<byte> data, int index) =>
         datatype switch
         {
@@ -54,13 +54,13 @@ internal static class TensorElement
             && value == long.MinValue
                 ? null
                 : value,
-            // Data sets hold signed numbers: the upper half of UINT64 is told as the largest.
+            // Datasets store signed integers, so clamp UINT64 to long.MaxValue.
             "UINT64" => (long)
                 Math.Min(MemoryMarshal.Cast<byte, ulong>(data)[index], (ulong)long.MaxValue),
             _ => (long)Number(datatype, data, index),
         };
 
-    /// <summary>An element as a category's text, as data sets write it; null: missing. BYTES is read at an offset, which goes on to the next element.</summary>
+    /// <summary>Reads an element as a category string in dataset format; null if missing. For BYTES, reads at the offset and advances it.</summary>
     public static string? Category(
         string datatype,
         ReadOnlySpan<byte> data,

@@ -10,12 +10,12 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>Checks a request against a model's signature before any engine sees it; every error names the model, the tensor, what was expected and what came.</summary>
+/// <summary>Validates a request against a model's signature before it reaches an engine. Errors name the model, the tensor, and the expected and actual values.</summary>
 public static class TensorValidation
 {
     private const int MaxNamed = 20;
 
-    /// <summary>Checks a request; returns its inputs in the signature's order, those left out that have a default.</summary>
+    /// <summary>Validates a request and returns its inputs in signature order. Inputs with a default may be absent.</summary>
     /// <exception cref="InvalidInputException">A tensor's name, datatype, rank, shape, size or values are wrong.</exception>
     public static IReadOnlyList<InferenceTensor> Check(
         ModelVersionId model,
@@ -125,7 +125,7 @@ public static class TensorValidation
                 model,
                 $"input '{tensor.Name}': expected {elements * size} bytes for {elements} {tensor.Datatype} elements of shape {Write(tensor.Shape)}, got {data.Length}."
             );
-        // Other tools' models may be made for infinities: those of a mask, for example.
+        // Imported models may expect infinities, for example in masks.
         var allowsInfinite = expected.Dimensions is not null;
         var bad = FirstBad(tensor.Datatype, data, expected.AllowsMissing, allowsInfinite);
         if (bad is { } found)
@@ -179,7 +179,7 @@ public static class TensorValidation
                 var brains = MemoryMarshal.Cast<byte, ushort>(data);
                 for (var i = 0; i < brains.Length; i++)
                 {
-                    // The upper half of a single.
+                    // BF16 is the upper half of a float.
                     var value = BitConverter.UInt32BitsToSingle((uint)brains[i] << 16);
                     if (IsBad(value))
                         return (i, expected, $"{value}");
@@ -195,7 +195,7 @@ public static class TensorValidation
         (long, string, string)? First<T>(ReadOnlySpan<T> numbers)
             where T : IFloatingPointIeee754<T>
         {
-            // One vectorized pass decides; the place is looked for only when there is one to name.
+            // Check in one vectorized pass; locate the bad element only on failure.
             var isGood = (allowsMissing, allowsInfinite) switch
             {
                 (true, true) => true,
@@ -239,7 +239,7 @@ public static class TensorValidation
         }
     }
 
-    // Trained here they do; another tool's model says so by a common name.
+    // Always true for models trained here; imported models indicate it with a shared dimension name.
     private static bool HaveSameRows(TensorSignature a, TensorSignature b) =>
         a.Dimensions is null
         || (ProbeShapes.NameOf(a, 0) is { Length: > 0 } name && name == ProbeShapes.NameOf(b, 0));
@@ -262,7 +262,7 @@ public static class TensorValidation
         }
     }
 
-    // Most requests have their tensors in the signature's order: with a thousand, a search for each would cost more than the rest.
+    // Most requests list tensors in signature order. With a thousand inputs, searching for each would dominate the cost.
     private static int IndexOf(IReadOnlyList<TensorSignature> tensors, string name, int place)
     {
         if (place < tensors.Count && tensors[place].Name == name)

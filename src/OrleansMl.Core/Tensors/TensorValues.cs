@@ -8,10 +8,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>A tensor's elements as numbers and texts, and back.</summary>
+/// <summary>Converts tensor elements to and from numbers and strings.</summary>
 public static class TensorValues
 {
-    /// <summary>Texts as a tensor has them.</summary>
+    /// <summary>Encodes strings in the BYTES layout.</summary>
     public static byte[] OfTexts(params IEnumerable<string> texts) =>
         OfBytes([.. texts.Select(Encoding.UTF8.GetBytes)]);
 
@@ -45,7 +45,7 @@ public static class TensorValues
         return elements;
     }
 
-    /// <summary>The first texts of a tensor.</summary>
+    /// <summary>Decodes the first strings of a tensor.</summary>
     internal static string[] Texts(InferenceTensor tensor, int count, Encoding encoding)
     {
         var texts = new string[count];
@@ -59,7 +59,7 @@ public static class TensorValues
         return texts;
     }
 
-    /// <summary>All of a tensor's elements as numbers, rows one after the other.</summary>
+    /// <summary>Returns all elements as numbers in row-major order.</summary>
     internal static double[] Numbers(InferenceTensor tensor)
     {
         var data = tensor.Data.Span;
@@ -82,7 +82,7 @@ public static class TensorValues
         };
     }
 
-    /// <summary>Writes one element: <paramref name="number"/> where the datatype has fractions, else <paramref name="whole"/>.</summary>
+    /// <summary>Writes one element: <paramref name="number"/> for floating-point datatypes, otherwise <paramref name="whole"/>.</summary>
     internal static void Write(string datatype, Span<byte> target, double number, long whole)
     {
         switch (datatype)
@@ -97,7 +97,7 @@ public static class TensorValues
                 BinaryPrimitives.WriteHalfLittleEndian(target, (Half)number);
                 break;
             case "BF16":
-                // The upper half of a single.
+                // BF16 is the upper half of a float.
                 BinaryPrimitives.WriteUInt16LittleEndian(
                     target,
                     (ushort)(BitConverter.SingleToUInt32Bits((float)number) >> 16)

@@ -3,10 +3,10 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>What versions that were trained before signatures told of columns say in their configuration.</summary>
+/// <summary>Recovers column names from the training configuration of versions whose signatures predate column metadata.</summary>
 public static class TrainedColumns
 {
-    /// <summary>The version's signature with the columns of its inputs and outputs, where they have other names.</summary>
+    /// <summary>Returns the version's signature with column names added where they differ from the tensor names.</summary>
     public static ModelSignature SignatureOf(ModelVersionSnapshot version)
     {
         ArgumentNullException.ThrowIfNull(version);

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Core.Tensors;
 
-/// <summary>Compares texts as UTF-8, so that one is looked up as it stands in a request.</summary>
+/// <summary>Compares UTF-8 strings, so that request bytes can be looked up without decoding.</summary>
 internal sealed class Utf8Names
     : IEqualityComparer<byte[]>,
         IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
@@ -18,7 +18,7 @@ internal sealed class Utf8Names
     public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) =>
         alternate.SequenceEqual(other);
 
-    // Seeded by the process: nobody can send names that all fall into one bucket.
+    // Seeded per process to prevent hash flooding.
     public int GetHashCode(ReadOnlySpan<byte> alternate)
     {
         var hash = new HashCode();

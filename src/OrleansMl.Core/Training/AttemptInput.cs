@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>All that an engine needs for one attempt.</summary>
+/// <summary>An engine's input for one training attempt.</summary>
 public sealed record AttemptInput
 {
     /// <summary>The run's configuration, YAML, already validated once on the way in.</summary>
@@ -27,13 +27,13 @@ public sealed record AttemptInput
     /// <summary>An analysis of a trained model to run instead of a training; null for a training.</summary>
     public AnalysisInput? Analysis { get; init; }
 
-    /// <summary>A checkpoint file to go on from.</summary>
+    /// <summary>A checkpoint file to resume from.</summary>
     public string? ResumeFrom { get; init; }
 
-    /// <summary>Which part of the rows is learnt from here, where several slots train the model.</summary>
+    /// <summary>This slot's partition of the rows in distributed training.</summary>
     public TrainingPart Part { get; init; } = TrainingPart.Whole;
 
-    /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
+    /// <summary>The base version for fine-tuning; null to train from scratch.</summary>
     public StartInput? Start { get; init; }
 
     /// <summary>The pretrained encoders of the model's inputs.</summary>
@@ -45,10 +45,10 @@ public sealed record AttemptInput
     /// <summary>The size limit of that folder.</summary>
     public long EmbeddingCacheBytes { get; init; }
 
-    /// <summary>Numbers of answered parts of a cross-validation after which the training pauses, with a checkpoint to go on from.</summary>
+    /// <summary>The counts of completed cross-validation folds at which training checkpoints and pauses.</summary>
     public IReadOnlyList<int> Pauses { get; init; } = [];
 
-    /// <summary>Whether only the scores of the cross-validation are wanted, and no model.</summary>
+    /// <summary>Whether to compute only cross-validation scores, without a final model.</summary>
     public bool JudgesOnly { get; init; }
 
     /// <summary>Whether this is a search trial. Trials skip the leakage checks, which the search's final model gets.</summary>
@@ -57,7 +57,7 @@ public sealed record AttemptInput
     /// <summary>The cross-validation pauses without a checkpoint once this rival clearly leads; null scores every fold.</summary>
     public FoldRival? Rival { get; init; }
 
-    /// <summary>Seconds of training that led to that checkpoint.</summary>
+    /// <summary>The training time accumulated up to the resumed checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 
     /// <summary>A folder for checkpoints and results; the engine owns what it puts there until it reports it.</summary>
@@ -69,13 +69,13 @@ public sealed record AttemptInput
     /// <summary>Threads for tensor operations; part of what makes a run repeatable.</summary>
     public int Threads { get; init; } = 1;
 
-    /// <summary>Threads for what gives the same on however many.</summary>
+    /// <summary>Threads for work whose result does not depend on the thread count.</summary>
     public int Cores { get; init; } = 1;
 
     /// <summary>The resident bytes that the worker may use; larger tables are streamed from disk. Null: the memory of the process.</summary>
     public long? MemoryLimitBytes { get; init; }
 
-    /// <summary>Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</summary>
+    /// <summary>Whether to derive unset values from the dataset instead of using the defaults of release 0.1.0.</summary>
     public bool DataDecides { get; init; } = true;
 
     /// <summary>

@@ -6,18 +6,14 @@ namespace OrleansMl.Core.Training;
 /// <summary>Trains on one device. Implemented by Engines.Torch, hosted by a worker process.</summary>
 public interface ITrainingEngine
 {
-    /// <summary>
-    /// Trains to the end, synchronously on the calling thread. With the same job on a CPU, a run resumed from any of its
-    /// checkpoints ends in the same bits as an undisturbed one.
-    /// </summary>
-    /// <param name="job">What to train.</param>
-    /// <param name="observer">Who is told, and may stop it.</param>
-    /// <param name="rounds">The way to the other slots, where the job is a part of a training.</param>
-    /// <param name="events">Events, where the job learns from them.</param>
-    /// <exception cref="Contracts.InvalidInputException">The configuration and data don't fit: another try would fail alike.</exception>
+    /// <summary>Trains to completion on the calling thread. On a CPU, resuming the same job from any checkpoint gives a result bit-identical to an uninterrupted run.</summary>
+    /// <param name="observer">Receives progress and may stop training.</param>
+    /// <param name="rounds">The link to the other slots in distributed training.</param>
+    /// <param name="events">The event source for online learning.</param>
+    /// <exception cref="Contracts.InvalidInputException">The configuration does not fit the data. Not retryable.</exception>
     /// <exception cref="DeviceFailureException">The job's device is missing or failed.</exception>
     /// <exception cref="DeviceOutOfMemoryException">The model does not fit in the device's memory.</exception>
-    /// <exception cref="OperationCanceledException">The observer's token asked to stop.</exception>
+    /// <exception cref="OperationCanceledException">The observer's token was cancelled.</exception>
     TrainingOutcome Train(
         AttemptInput job,
         ITrainingObserver observer,

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Core.Training;
 
 /// <summary>
-/// The metric points of runs, apart from their state because they are many. Fenced by itself: a grain activation that
-/// outlived its silo's lease can't write through it.
+/// Stores runs' metric points, which are too numerous for grain state. Does its own fencing, so an activation that outlived its silo's lease
+/// cannot write.
 /// </summary>
 public interface ITrainingMetricsStore
 {
@@ -26,7 +26,7 @@ public interface ITrainingMetricsStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>A run's points of a series (null: all), by step, at most <paramref name="limit"/> evenly thinned.</summary>
+    /// <summary>Reads a run's points for one series (null for all) in step order, evenly downsampled to at most <paramref name="limit"/>.</summary>
     Task<IReadOnlyList<MetricPoint>> ReadAsync(
         TrainingRunId run,
         string? series,

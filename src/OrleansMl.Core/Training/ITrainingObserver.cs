@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>What an engine tells while it trains; called on the training thread, so it must be quick.</summary>
+/// <summary>Receives an engine's reports. Called on the training thread, so implementations must return quickly.</summary>
 public interface ITrainingObserver
 {
     /// <summary>Asks the engine to stop at the next step.</summary>
@@ -12,7 +12,7 @@ public interface ITrainingObserver
     /// <summary>Asks for a checkpoint at the next step and then a stop: the silo is leaving.</summary>
     bool HandOverRequested { get; }
 
-    /// <summary>Progress and new points.</summary>
+    /// <summary>Reports progress and new metric points.</summary>
     void OnProgress(TrainingProgress progress, IReadOnlyList<MetricPoint> points);
 
     /// <summary>Reports work that completes no step, such as a long pass over the rows.</summary>
@@ -21,6 +21,6 @@ public interface ITrainingObserver
     /// <summary>Reports new results of the diagnostics.</summary>
     void OnDiagnostics(DiagnosticsUpdate update) { }
 
-    /// <summary>A complete checkpoint file, now the observer's to move or delete.</summary>
+    /// <summary>Reports a complete checkpoint file. The observer takes ownership of it.</summary>
     void OnCheckpoint(string path, long step);
 }

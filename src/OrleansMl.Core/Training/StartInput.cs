@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>The files of the version that an attempt goes on from.</summary>
+/// <summary>The files of the base version that an attempt fine-tunes.</summary>
 public sealed record StartInput
 {
-    /// <summary>Its name, for people.</summary>
+    /// <summary>The version's display name.</summary>
     public required string Version { get; init; }
 
     /// <summary>An ONNX file that holds the plan of its network.</summary>
@@ -14,7 +14,7 @@ public sealed record StartInput
     /// <summary>Its weights, safetensors; empty for an imported version.</summary>
     public required string WeightsPath { get; init; }
 
-    /// <summary>What it was trained on; null: not known.</summary>
+    /// <summary>The version's training dataset; null if unknown.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
     /// <summary>If that dataset is split by time: the end of the rows that it was trained on.</summary>

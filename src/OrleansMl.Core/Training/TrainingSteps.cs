@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Training;
 /// <summary>How many optimizer steps a training takes.</summary>
 public static class TrainingSteps
 {
-    /// <summary>Steps of one pass over the rows: the last, smaller batch counts unless it has a single row, over which batch normalization has no variance.</summary>
+    /// <summary>Returns the steps per epoch. The last partial batch counts unless it has a single row, which gives batch normalization no variance.</summary>
     public static long PerEpoch(long rows, int batchSize)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(rows);
@@ -13,7 +13,7 @@ public static class TrainingSteps
         return (rows / batchSize) + (rows % batchSize > 1 ? 1 : 0);
     }
 
-    /// <summary>Steps of the whole training: all epochs, or the configured most if that is fewer.</summary>
+    /// <summary>Returns the steps of all epochs, capped at the configured maximum.</summary>
     public static long Total(TrainerConfig trainer, long rows)
     {
         ArgumentNullException.ThrowIfNull(trainer);

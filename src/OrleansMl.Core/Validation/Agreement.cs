@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>How well a column's values in some rows go with what the other columns say of them.</summary>
+/// <summary>The correlation, over a range of rows, between a column and its prediction from the other columns.</summary>
 internal sealed class Agreement
 {
     private readonly double[][] _values;
@@ -16,10 +16,10 @@ internal sealed class Agreement
 
     public double Correlation { get; }
 
-    /// <summary>Whether both vary; else there is no correlation.</summary>
+    /// <summary>Whether both series vary; otherwise the correlation is undefined.</summary>
     public bool IsKnown => !double.IsNaN(Correlation);
 
-    /// <summary>What is said of each row times the value so many rows below it; their mean is a correlation.</summary>
+    /// <summary>Multiplies each row's prediction by the value at the given row offset. The mean of the products is a correlation.</summary>
     public double[] Products(int below)
     {
         var turn = below < 0 ? ^-below : below;
@@ -29,7 +29,7 @@ internal sealed class Agreement
         );
     }
 
-    /// <summary>How far each row pulls a correlation up or down.</summary>
+    /// <summary>Returns each row's influence on the correlation.</summary>
     public double[] Influences(double correlation)
     {
         double[][] both = [.. _values, .. _said];

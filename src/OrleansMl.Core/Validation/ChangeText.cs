@@ -4,7 +4,7 @@ using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Says in words how a column's values changed, and what that looks like.</summary>
+/// <summary>Describes a change in a column's values and its likely cause.</summary>
 internal static class ChangeText
 {
     /// <summary>Describes the bin whose share grew most.</summary>
@@ -20,11 +20,11 @@ internal static class ChangeText
         return $"{Share(here, bin) * 100:0.#} % of the values are {what}, previously {Share(there, bin) * 100:0.#} %";
     }
 
-    /// <summary>The bin whose share grew most.</summary>
+    /// <summary>Returns the bin whose relative frequency grew most.</summary>
     public static int Grown(FeatureCounts here, FeatureCounts there) =>
         Enumerable.Range(0, here.Bins.Count).MaxBy(bin => Share(here, bin) - Share(there, bin));
 
-    /// <summary>A column's bounds.</summary>
+    /// <summary>Describes a column's bounds.</summary>
     public static string Range(CheckedColumn column, FeatureCounts there) =>
         column.Column.Kind is ColumnKind.Date
             ? $"far outside the earlier range {column.Statistics.MinimumText} to {column.Statistics.MaximumText}"

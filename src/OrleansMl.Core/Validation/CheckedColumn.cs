@@ -4,16 +4,16 @@ using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>A column as its values before make it counted: into bins or categories, with what lies beyond its bounds apart.</summary>
+/// <summary>A column's bins or categories and its bounds, derived from the reference rows. Out-of-range values are counted separately.</summary>
 internal sealed class CheckedColumn
 {
     private const int Bins = 10;
     private const int TellingValues = 50;
 
-    /// <summary>So many times the whole range beyond its ends lies no value by chance.</summary>
+    /// <summary>A value this many range widths outside the reference range is not sampling noise.</summary>
     private const double FarRanges = 10;
 
-    /// <summary>The range of some thousand normal values, in standard deviations.</summary>
+    /// <summary>The typical range of a few thousand normal samples, in standard deviations.</summary>
     private const double UsualDeviations = 7;
 
     private const double MicrosecondsPerYear = 366 * 24 * 3600 * 1e6;
@@ -34,7 +34,7 @@ internal sealed class CheckedColumn
             && statistics is { Minimum: { } least, Maximum: { } most }
         )
         {
-            // What lies beyond all values before has bins of its own.
+            // Values outside the reference range get their own bins.
             profile = profile with
             {
                 Edges =
@@ -44,23 +44,23 @@ internal sealed class CheckedColumn
             };
             var range = Math.Max(most - least, double.Epsilon);
             (Least, Most) = (expected.Least ?? least, expected.Most ?? most);
-            // A long tail, as of incomes or towns, brings values far beyond all before.
+            // Heavy-tailed data, such as incomes or town sizes, naturally exceeds the reference range by a lot.
             var tail = statistics.StandardDeviation is > 0 and var deviation
                 ? range / deviation / UsualDeviations
                 : 1;
-            // Dates go on by themselves.
+            // Dates advance naturally.
             var far = Math.Max(
                 FarRanges * range * Math.Clamp(tail * tail, 1, FarRanges),
                 column.Kind is ColumnKind.Date ? MicrosecondsPerYear : 0
             );
-            // What never was negative has no tail there: -999 stands for a missing value.
+            // A non-negative column has no lower tail; a value like -999 is a missing-value sentinel.
             var below =
                 least >= 0
                 && statistics.Count >= TellingValues
                 && column.Kind is not ColumnKind.Date
                     ? Math.Min(0, least - range)
                     : least - far;
-            // What a document allows is not far.
+            // Values within the configured bounds are never outliers.
             (FarBelow, FarAbove) = (
                 Math.Min(Least, Math.Max(below, least - far)),
                 Math.Max(Most, most + far)
@@ -77,7 +77,7 @@ internal sealed class CheckedColumn
 
     public DatasetColumn Column { get; }
 
-    /// <summary>Of the rows before.</summary>
+    /// <summary>The statistics of the reference rows.</summary>
     public ColumnStatistics Statistics { get; }
 
     public ColumnExpectation Expected { get; }
@@ -86,7 +86,7 @@ internal sealed class CheckedColumn
 
     public bool IsCategory => Profile.IsCategory;
 
-    /// <summary>Whether single values are read from rows; images and vectors are known by their statistics alone.</summary>
+    /// <summary>Whether the column is scalar. Images and vectors are checked by their statistics only.</summary>
     public bool IsSingle =>
         Column.Kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 
@@ -94,23 +94,23 @@ internal sealed class CheckedColumn
 
     public double Most { get; } = double.PositiveInfinity;
 
-    /// <summary>Below it a single number is an anomaly.</summary>
+    /// <summary>A single value below this bound is an anomaly.</summary>
     public double FarBelow { get; } = double.NegativeInfinity;
 
-    /// <summary>Above it a single number is an anomaly.</summary>
+    /// <summary>A single value above this bound is an anomaly.</summary>
     public double FarAbove { get; } = double.PositiveInfinity;
 
     /// <summary>Whether a string occurred in the earlier rows; true when they are not all known, or when the document lists the allowed values.</summary>
     public bool Knows(string value) => _known?.Contains(value) ?? true;
 
-    /// <summary>A number, or a category's bin, as people read it; null for NaN.</summary>
+    /// <summary>Formats a number or category bin for display; null for NaN.</summary>
     public string? Show(double value) =>
         double.IsNaN(value) ? null
         : IsCategory ? Profile.Label((int)value)
         : Column.Kind is ColumnKind.Date ? DatasetDates.Format((long)value)
         : $"{value}";
 
-    /// <summary>A row's value as a number; NaN where there is none.</summary>
+    /// <summary>Reads a row's value as a number; NaN if missing.</summary>
     public static double NumberOf(ColumnBatch values, int row) =>
         values.Missing?[row] == true ? double.NaN
         : values.Numbers is { } numbers ? numbers[row]
@@ -118,16 +118,14 @@ internal sealed class CheckedColumn
         : values.Booleans is { } flags ? (flags[row] ? 1 : 0)
         : double.NaN;
 
-    /// <summary>A row's value as this column spells its categories, whatever kind the row's own column is; null where there is none.</summary>
+    /// <summary>Reads a row's value in this column's category spelling, regardless of the source column's kind; null if missing.</summary>
     /// <param name="column">The row's column.</param>
-    /// <param name="values">Its values.</param>
-    /// <param name="row">The row.</param>
     public string? TextOf(DatasetColumn column, ColumnBatch values, int row)
     {
         var text = values.Numbers is { } numbers
             ? (double.IsNaN(numbers[row]) ? null : $"{numbers[row]}")
             : CategoryText.Of(column, values, row);
-        // Truth values are counted as such, whatever their words.
+        // Normalize booleans regardless of their spelling.
         return text is null || Column.Kind is not ColumnKind.Boolean ? text
             : values.Booleans is { } flags ? CategoryText.Of(null, flags[row])
             : text == CategoryText.Of(Column, value: true) ? "true"

@@ -3,11 +3,11 @@ using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>A column as numbers that a regression can use: ranks, so that heavy tails decide nothing, or a mark for each frequent category.</summary>
-/// <param name="Column">Its place.</param>
-/// <param name="Values">Of each aspect the rows before, then the new ones; around 0 in the rows before.</param>
-/// <param name="Told">How many of them, the first, say what the value is.</param>
-/// <param name="Gaps">Those that mark where a value may be lost, each with its words.</param>
+/// <summary>A column encoded as regression features (aspects): ranks, which are robust to heavy tails, or an indicator per frequent category.</summary>
+/// <param name="Column">The column index.</param>
+/// <param name="Values">Each feature's reference rows followed by its new rows, centered on the reference mean.</param>
+/// <param name="Told">The number of leading features that encode the value itself.</param>
+/// <param name="Gaps">The features that indicate a possibly lost value, with their descriptions.</param>
 internal sealed record ColumnAspects(
     int Column,
     IReadOnlyList<double[]> Values,
@@ -18,7 +18,7 @@ internal sealed record ColumnAspects(
     private const int MostCategories = 12;
     private const int FewValues = 5;
 
-    // A rare mark is not blown up to the weight of a frequent one.
+    // Keeps standardization from inflating rare indicators.
     private const double LeastSpread = 0.2;
 
     public static ColumnAspects Of(
@@ -57,7 +57,7 @@ internal sealed record ColumnAspects(
             Add(ranks);
             told = aspects.Count;
             Add(ranks.Select(rank => Math.Abs(rank - 0.5)));
-            // Among a few values, 0 is one like the others.
+            // In a low-cardinality column, 0 is an ordinary value.
             if (
                 sorted.Distinct().Skip(FewValues).Any()
                 && Add(values.Select(value => value == 0 ? 1.0 : 0))
@@ -69,7 +69,7 @@ internal sealed record ColumnAspects(
             gaps.Add((aspects.Count - 1, "is missing"));
         return new(place, aspects, told, gaps);
 
-        // False for one that never varied.
+        // Returns false if the feature is constant in the reference rows.
         bool Add(IEnumerable<double> numbers)
         {
             double[] aspect = [.. numbers];

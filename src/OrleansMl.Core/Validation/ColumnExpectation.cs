@@ -3,47 +3,47 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>What the values of one column are expected to be.</summary>
+/// <summary>The expectations for one column.</summary>
 public sealed record ColumnExpectation
 {
-    /// <summary>What it holds.</summary>
+    /// <summary>The expected column type.</summary>
     [Key("The expected data type of the column.", Unset = "the same as in earlier rows")]
     public ColumnKind? Kind { get; init; }
 
-    /// <summary>The most rows that may lack a value.</summary>
+    /// <summary>The maximum fraction of missing values.</summary>
     [Key("The largest allowed fraction of missing values.", Unset = "the same as in earlier rows")]
     [Range(0, 1)]
     public double? Missing { get; init; }
 
-    /// <summary>The least number.</summary>
+    /// <summary>The minimum value.</summary>
     [Key("The smallest allowed value.", Name = "min", Unset = "the same as in earlier rows")]
     [Range(-1e15, 1e15)]
     public double? Least { get; init; }
 
-    /// <summary>The largest number.</summary>
+    /// <summary>The maximum value.</summary>
     [Key("The largest allowed value.", Name = "max", Unset = "the same as in earlier rows")]
     [Range(-1e15, 1e15)]
     public double? Most { get; init; }
 
-    /// <summary>All texts that there are.</summary>
+    /// <summary>The allowed values.</summary>
     [Key("The allowed values.", Unset = "the same as in earlier rows")]
     [Text("a value", 256)]
     [Count(1, 1_000)]
     public IReadOnlyList<string> Values { get; init; } = [];
 
-    /// <summary>Whether all values differ.</summary>
+    /// <summary>Whether values must be unique.</summary>
     [Key(
         "Require the column's values to be unique. Appended rows are also checked against the existing rows."
     )]
     public bool Unique { get; init; }
 
-    /// <summary>Whether a single row is too much.</summary>
+    /// <summary>Whether a single violating row blocks the data.</summary>
     [Key(
         "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. If false, rare violations that could be sampling noise cause only a warning."
     )]
     public bool Strict { get; init; }
 
-    /// <summary>Whether its values may be spread otherwise than before.</summary>
+    /// <summary>Whether to ignore distribution drift.</summary>
     [Key(
         "Do not compare the column's distribution with the earlier rows. Explicit bounds still apply.",
         Name = "ignore_drift",

@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Finds columns that no longer go with the others. One whose values were moved by a row, or were given to other rows, looks as before
-/// by itself, and stands out here.
+/// Finds columns that lost their correlation with the others. This detects shifted or shuffled values, which leave a column's own distribution
+/// unchanged.
 /// </summary>
 internal sealed class ColumnRelations(
     IReadOnlyList<CheckedColumn> columns,
@@ -16,11 +16,11 @@ internal sealed class ColumnRelations(
     private const int LeastRows = 20;
     private const int MostNamed = 5;
 
-    // In rows: the more aspects there are, the more of them fit a few rows by chance.
+    // The ridge penalty, in units of rows. It grows with the feature count to limit spurious fits.
     private const double LeastRidge = 5;
     private const double RidgePerAspect = 0.3;
 
-    // Time grows with the square of the aspects that are looked at together: a wider table is taken part by part.
+    // The cost is quadratic in the feature count, so wider tables are processed in groups.
     private const int MostAspects = 400;
 
     private const double LeastKeptVariance = 0.5;
@@ -76,7 +76,7 @@ internal sealed class ColumnRelations(
 
     private IEnumerable<DataAnomaly> Compare(List<ColumnAspects> part, double alarm, bool hasDrift)
     {
-        // The column that has lost most explains what others lost with it: they are looked at again without it.
+        // The worst column may explain the losses of others, so remove it and test again.
         while (part.Count > 1)
         {
             var ridge = LeastRidge + (RidgePerAspect * part.Sum(column => column.Values.Count));
@@ -113,7 +113,7 @@ internal sealed class ColumnRelations(
     // Two time series can move together for months and then diverge. Shuffled values, unlike a time series, are not autocorrelated.
     private bool IsUnordered(int place) => !TimeOrder.IsAutocorrelated(rows, place);
 
-    /// <summary>How much two columns have lost of what they shared.</summary>
+    /// <summary>Measures the drop in correlation between two columns.</summary>
     private double Lost(ColumnAspects one, ColumnAspects other) =>
         (
             from a in one.Values.Take(one.Told)

@@ -5,16 +5,16 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>What a data set's new rows are expected to be.</summary>
+/// <summary>The expectations for a dataset's new rows.</summary>
 public sealed record DataExpectations
 {
-    /// <summary>Columns with bounds of their own.</summary>
+    /// <summary>Per-column expectations.</summary>
     [Key("Expectations for each column.", Unset = "the same as in earlier rows")]
     [Count(1, 2_000, Keys = "column names")]
     public IReadOnlyDictionary<string, ColumnExpectation> Columns { get; init; } =
         new Dictionary<string, ColumnExpectation>();
 
-    /// <summary>What holds in each row.</summary>
+    /// <summary>SQL conditions that every row must satisfy.</summary>
     [Key(
         "SQL conditions that every row must satisfy, such as delivered >= ordered. If a missing value makes the result of a condition NULL, the row passes.",
         Unset = "none"
@@ -23,12 +23,12 @@ public sealed record DataExpectations
     [Count(1, 100)]
     public IReadOnlyList<string> Conditions { get; init; } = [];
 
-    /// <summary>The fewest rows that may come.</summary>
+    /// <summary>The minimum number of new rows.</summary>
     [Key("The minimum number of new rows.", Name = "min_rows", Alias = "least_rows")]
     [Range(0, 1e15)]
     public long LeastRows { get; init; }
 
-    /// <summary>How far distributions may be from before.</summary>
+    /// <summary>The limits on distribution drift.</summary>
     [Key(
         "Limits on how far each column's distribution may drift between the earlier rows and the new rows. Significant drift beyond a limit that you set blocks the data, even if it looks natural. Drift beyond a default limit blocks only if the data is static or the change looks like a known data error."
     )]
@@ -57,7 +57,6 @@ public sealed record DataExpectations
                 Block.Contains(anomaly.Kind) || (anomaly.Blocks && !Warn.Contains(anomaly.Kind)),
         };
 
-    /// <summary>Reads a document.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out DataExpectations? expectations,

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Finds dates of which one never comes before the other: a parcel is ordered, then sent.</summary>
+/// <summary>Finds pairs of date columns that are always in order, such as order date and shipping date.</summary>
 public sealed class DateOrders
 {
     private const int MostColumns = 20;
@@ -13,7 +13,6 @@ public sealed class DateOrders
     private readonly bool[,] _isBroken;
     private readonly bool[,] _isLess;
 
-    /// <param name="schema">The columns.</param>
     public DateOrders(IReadOnlyList<DatasetColumn> schema)
     {
         _dates =
@@ -31,7 +30,7 @@ public sealed class DateOrders
         );
     }
 
-    /// <summary>Looks at rows with every column of the schema.</summary>
+    /// <summary>Adds a batch that contains all schema columns.</summary>
     public void Add(DatasetBatch batch)
     {
         ArgumentNullException.ThrowIfNull(batch);
@@ -55,7 +54,7 @@ public sealed class DateOrders
         }
     }
 
-    /// <summary>What held in each row, in SQL.</summary>
+    /// <summary>Returns the orderings that held in every row, as SQL conditions.</summary>
     public IReadOnlyList<string> ToConditions() =>
         [
             .. from i in Enumerable.Range(0, _dates.Count)

@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>How far a column's values may be from those before: past any of these, where chance doesn't explain it, the column is an anomaly.</summary>
+/// <summary>Drift limits. A column is anomalous if it exceeds any of them and the difference is statistically significant.</summary>
 public sealed record DistanceLimits
 {
     private readonly double? _lInfinity;
     private readonly double? _jensenShannon;
     private readonly double? _psi;
 
-    /// <summary>The largest difference of any one share.</summary>
+    /// <summary>The maximum change in any one relative frequency.</summary>
     [Key(
         "The largest allowed change in the relative frequency of any one category or histogram bin.",
         Name = "l_infinity"

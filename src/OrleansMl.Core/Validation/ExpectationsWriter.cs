@@ -15,15 +15,12 @@ public static class ExpectationsWriter
     private const int LeastUnique = 100;
     private const int LeastEqualPairs = 7;
 
-    // What a document may have as a bound.
+    // The largest bound that a document accepts.
     private const double MostNumber = 1e15;
 
-    /// <summary>The document, YAML.</summary>
-    /// <param name="dataset">The version.</param>
-    /// <param name="schema">Its columns.</param>
-    /// <param name="statistics">What is known of them, all rows together.</param>
+    /// <param name="statistics">The column statistics over all rows.</param>
     /// <param name="rows">The counted rows, whose order shows which columns depend on time.</param>
-    /// <param name="conditions">What held in each row.</param>
+    /// <param name="conditions">The conditions that held in every row.</param>
     public static string Write(
         DatasetVersionId dataset,
         IReadOnlyList<DatasetColumn> schema,
@@ -122,7 +119,7 @@ public static class ExpectationsWriter
                 )
             );
 
-        // Most frequent first: where the first came once, all did.
+        // Values are sorted by frequency, so a first count of 1 means that all are unique.
         if (
             column.Kind is ColumnKind.Text or ColumnKind.Integer
             && known is { Count: >= LeastUnique, Values: [{ Count: 1 }, ..] }
@@ -132,7 +129,10 @@ public static class ExpectationsWriter
         return new MappingNode(1, 1, keys);
     }
 
-    /// <summary>Whether whole numbers lie so close that chance would have made some equal: sums of money all differ, too, and are no ids.</summary>
+    /// <summary>
+    /// Checks whether integers are so dense that random values would have collided. Sparse values, such as amounts of money, can be unique
+    /// without being IDs.
+    /// </summary>
     private static bool IsCrowded(ColumnStatistics known) =>
         Math.Pow(known.Count, 2) / 2 > LeastEqualPairs * (known.Maximum - known.Minimum);
 

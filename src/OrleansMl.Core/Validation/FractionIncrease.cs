@@ -1,11 +1,11 @@
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Numbers of a kind whose share has grown in a way that ten bins hide.</summary>
-/// <param name="Among">Of which numbers the share is taken, in words.</param>
-/// <param name="What">The kind, in words.</param>
-/// <param name="Holds">Whether a number is of it.</param>
-/// <param name="Here">How many of the new ones are of it, and how many are not.</param>
-/// <param name="There">The same before.</param>
+/// <summary>A class of numbers whose frequency grew in a way that a ten-bin histogram hides.</summary>
+/// <param name="Among">A description of the values that form the denominator.</param>
+/// <param name="What">A description of the class.</param>
+/// <param name="Holds">Tests whether a number is in the class.</param>
+/// <param name="Here">The counts of new values inside and outside the class.</param>
+/// <param name="There">The corresponding reference counts.</param>
 internal sealed record FractionIncrease(
     string Among,
     string What,
@@ -16,7 +16,7 @@ internal sealed record FractionIncrease(
 {
     private const string All = "the values";
 
-    // A smaller gap is a slow drift, which the bins and their limits judge.
+    // Smaller differences are gradual drift, which the histogram limits cover.
     private const double LeastGap = 0.2;
     private const int Bounds = 8;
 
@@ -27,7 +27,7 @@ internal sealed record FractionIncrease(
 
     private double ByChance => TwoSampleTests.Of(Here[0], Here.Sum(), There[0], There.Sum());
 
-    /// <summary>Those that chance brings less often than <paramref name="alarm"/>, of sorted numbers.</summary>
+    /// <summary>Finds increases with a p-value below <paramref name="alarm"/>. Both samples must be sorted.</summary>
     public static IEnumerable<FractionIncrease> Find(double[] here, double[] there, double alarm)
     {
         if (here.Length == 0 || there.Length == 0)
@@ -36,14 +36,14 @@ internal sealed record FractionIncrease(
             .CountBy(value => value)
             .OrderByDescending(pair => pair.Value)
             .ToList();
-        // What stands in for a missing number is mostly 0; else it is among the most frequent ones.
+        // A missing-value sentinel is usually 0, or else one of the most frequent values.
         FractionIncrease[] first =
         [
             Single(0),
             Of(All, "not integers", value => !double.IsInteger(value), here, there),
         ];
         List<FractionIncrease> others = [.. counts.Take(3).Select(pair => Single(pair.Key))];
-        // Where many rows have one value, all the rest shares a bin or two.
+        // When one value dominates, all others fall into one or two bins.
         var heap = counts[0].Value > (here.Length + there.Length) / 4 ? counts[0].Key : double.NaN;
         var among = double.IsNaN(heap) ? All : $"the values other than {heap}";
         var (now, before) = (

@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Validation;
 
-/// <summary>A column that went with the others and does so no longer.</summary>
-/// <param name="Column">The column.</param>
-/// <param name="Before">How it went with them.</param>
-/// <param name="Now">How it does in the new rows.</param>
+/// <summary>A column that lost its correlation with the other columns.</summary>
+/// <param name="Before">The correlation in the reference rows.</param>
+/// <param name="Now">The correlation in the new rows.</param>
 /// <param name="Moved">1 or -1 where the values fit the rows above or below theirs; else 0.</param>
 internal sealed record LostRelation(
     ColumnAspects Column,
@@ -14,7 +13,7 @@ internal sealed record LostRelation(
 {
     private const double LeastLoss = 0.1;
 
-    // Relations grow weaker and stronger with the seasons; a fault takes much away.
+    // Correlations vary seasonally; a data fault causes a large drop.
     private const double MostKept = 0.75;
 
     private const double StrongCorrelation = 0.5;
@@ -27,11 +26,10 @@ internal sealed record LostRelation(
 
     public double Loss => Before.Correlation - Now.Correlation;
 
-    /// <summary>Null unless much is lost, and more than chance takes.</summary>
-    /// <param name="column">The column.</param>
-    /// <param name="said">What the others say of it.</param>
-    /// <param name="rowsBefore">How many of the rows, the first, are those before.</param>
-    /// <param name="alarm">How often rows like those before may be reported.</param>
+    /// <summary>Returns null unless the drop is both large and statistically significant.</summary>
+    /// <param name="said">The column's prediction from the other columns.</param>
+    /// <param name="rowsBefore">The number of leading rows that are reference rows.</param>
+    /// <param name="alarm">The false-alarm rate.</param>
     public static LostRelation? Find(
         ColumnAspects column,
         double[][] said,
@@ -65,7 +63,7 @@ internal sealed record LostRelation(
             : null;
     }
 
-    /// <summary>By how much each row's own value fits it better than its neighbour's.</summary>
+    /// <summary>Returns how much better each row's prediction matches its own value than its neighbor's.</summary>
     private static double[] Lead(Agreement rows, int below) =>
         [.. rows.Products(0).Zip(rows.Products(below), (own, other) => own - other)];
 }

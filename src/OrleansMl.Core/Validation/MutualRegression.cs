@@ -3,14 +3,13 @@ using System.Numerics.Tensors;
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Ridge regressions of each column on all others, learnt from the rows before. One inverse G of XᵀX + λ gives them all: what is left of
-/// a column B is (XG)_B times the inverse of G_BB. A row before is told as if it had not been learnt, so that it compares with a new one.
+/// Ridge regressions of each column on all others, fitted to the reference rows. One inverse G of XᵀX + λ yields them all: column B's residual
+/// is (XG)_B times the inverse of G_BB. Reference rows get leave-one-out predictions, so they are comparable with new rows.
 /// </summary>
 internal static class MutualRegression
 {
-    /// <summary>Of each column its aspects, as the other columns have them.</summary>
-    /// <param name="columns">The columns.</param>
-    /// <param name="before">How many of the rows, the first, are learnt.</param>
+    /// <summary>Predicts each column's features from the other columns.</summary>
+    /// <param name="before">The number of leading rows to fit on.</param>
     /// <param name="ridge">λ.</param>
     public static IEnumerable<double[][]> Predict(
         IReadOnlyList<ColumnAspects> columns,
@@ -48,7 +47,7 @@ internal static class MutualRegression
         }
     }
 
-    /// <summary>Of each row the sum over the aspects of the one times the other.</summary>
+    /// <summary>Computes each row's dot product over the features.</summary>
     public static double[] RowProducts(double[][] one, double[][] other)
     {
         var sums = new double[one[0].Length];

@@ -12,7 +12,6 @@ public static class RecordedUnits
         one.SequenceEqual(other) || IsPlural(one, other) || IsPlural(other, one);
 
     /// <summary>Describes a difference, without a final period.</summary>
-    /// <param name="column">The column's name.</param>
     /// <param name="unit">Its unit in the new rows; empty for plain numbers.</param>
     /// <param name="expected">Its unit in the data that the new rows must match.</param>
     /// <param name="referenceName">What the message calls that data.</param>

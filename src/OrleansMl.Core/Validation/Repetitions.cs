@@ -2,19 +2,18 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Finds rows that came twice: among the new ones, or once before and once now.</summary>
+/// <summary>Detects duplicates within the new rows, or between the new and reference rows.</summary>
 internal static class Repetitions
 {
-    // So many times as many equal rows as before.
+    // The minimum duplicate rate relative to the reference.
     private const double LeastRatio = 1.5;
     private const double LeastShare = 0.02;
 
-    /// <summary>What stands out; null: nothing.</summary>
     public static DataAnomaly? Find(RowCounts rows, RowCounts before)
     {
         var (known, shared) = (rows.Known.Count, before.Repeated.RepeatedRows);
         var usual = (double)shared / Math.Max(1, before.Repeated.Rows);
-        // Equal rows before come two at a time, and so tell half as much as their number.
+        // Reference duplicates occur in pairs, which halves the effective sample size.
         if (
             known > LeastRatio * usual * rows.Rows
             && TwoSampleTests.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2)
@@ -44,7 +43,7 @@ internal static class Repetitions
             usual = there.ExpectedRepeats(size) / Math.Max(1, size);
             return Again();
         }
-        // Of few rows, few came twice; but where rows are seldom equal, three in a row are never so by chance.
+        // Small batches have few duplicates, but where duplicates are rare, a repeated run of three rows is significant.
         var byChance = Math.Pow(rows.Rows, 2) * Math.Pow(before.Repeated.MatchProbability, 3);
         return
             before.Threes.RepeatedRows == 0

@@ -4,7 +4,7 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Checks new rows beside those before: both are counted alike, then compared. Not thread-safe.</summary>
+/// <summary>Validates new rows against reference rows by profiling both the same way and comparing the results. Not thread-safe.</summary>
 public sealed class RowCheck : IDisposable
 {
     private readonly DataExpectations _expected;
@@ -12,11 +12,10 @@ public sealed class RowCheck : IDisposable
     private readonly List<IRowProgram> _programs = [];
     private readonly IRowExpressions _expressions;
 
-    /// <param name="expected">What is expected.</param>
-    /// <param name="schema">The columns before.</param>
-    /// <param name="statistics">What is known of them, all rows together.</param>
+    /// <param name="schema">The reference schema.</param>
+    /// <param name="statistics">The column statistics over all reference rows.</param>
     /// <param name="expressions">Runs conditions.</param>
-    /// <exception cref="Contracts.InvalidInputException">The document names a column that wasn't there.</exception>
+    /// <exception cref="Contracts.InvalidInputException">The expectations name a column that is not in the reference schema.</exception>
     public RowCheck(
         DataExpectations expected,
         IReadOnlyList<DatasetColumn> schema,
@@ -63,11 +62,9 @@ public sealed class RowCheck : IDisposable
         }
     }
 
-    /// <summary>Counts rows.</summary>
-    /// <param name="schema">Their columns.</param>
-    /// <param name="rows">How many come.</param>
-    /// <param name="appendedTo">The rows that they are added to; null: they stand by themselves, and may repeat others.</param>
-    /// <exception cref="Contracts.InvalidInputException">A condition can't be computed from them.</exception>
+    /// <param name="rows">The expected row count.</param>
+    /// <param name="appendedTo">The existing rows being appended to; null for standalone rows, which may repeat others.</param>
+    /// <exception cref="Contracts.InvalidInputException">A condition cannot be evaluated on this schema.</exception>
     public RowCounts Count(
         IReadOnlyList<DatasetColumn> schema,
         long rows,
@@ -98,10 +95,9 @@ public sealed class RowCheck : IDisposable
         );
     }
 
-    /// <summary>Compares new rows with those before.</summary>
-    /// <param name="rows">The new ones.</param>
-    /// <param name="schema">Their columns.</param>
-    /// <param name="before">Those before.</param>
+    /// <summary>Compares new rows with the reference rows.</summary>
+    /// <param name="schema">The schema of the new rows.</param>
+    /// <param name="before">The reference rows.</param>
     public DataReport Compare(RowCounts rows, IReadOnlyList<DatasetColumn> schema, RowCounts before)
     {
         var report = new RowComparison(_expected, _columns, rows, before).Compare();

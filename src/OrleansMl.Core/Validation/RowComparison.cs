@@ -16,16 +16,16 @@ internal sealed class RowComparison(
 {
     private const int MostNamed = 5;
 
-    // A smaller change of a share of missing values matters to nobody.
+    // Smaller changes in the missing rate are negligible.
     private const double LeastMissing = 0.01;
 
-    // Of a column that has moved on further, as dates do, the rows before say nothing.
+    // The reference rows cannot predict a column that has drifted further than this, as dates do.
     private const double MostRelated = 0.3;
 
-    // With more values a column holds names or ids, and new ones come all the time.
+    // A column with more distinct values holds names or IDs, so new values are expected.
     private const int ManyValues = 20;
 
-    // A category that came so often is frequent by more than chance.
+    // A category with this count is reliably frequent.
     private const int SteadyCount = 100;
 
     // A counter continues near its last value; a sorted column in another unit starts far above it.
@@ -40,7 +40,7 @@ internal sealed class RowComparison(
     private readonly List<string> _unchecked = [];
     private readonly IReadOnlyDictionary<string, ColumnStatistics> _statistics = rows.Statistics();
 
-    // Only in these columns can chance bring more missing values.
+    // Only these columns can show a spurious increase in missing values.
     private readonly int _withGaps = rows
         .Missing.Zip(before.Missing)
         .Count(pair => pair.First.Count + pair.Second.Count > 0);
@@ -73,7 +73,7 @@ internal sealed class RowComparison(
         }
         _differences.AddRange(relations.Compare(sound, drifted));
 
-        // Without one of their columns more rows are alike.
+        // An absent column would inflate the duplicate count.
         if (
             Enumerable.Range(0, columns.Count).All(rows.IsCounted)
             && Repetitions.Find(rows, before) is { } repeated
@@ -238,7 +238,7 @@ internal sealed class RowComparison(
         return true;
     }
 
-    /// <summary>Tells how far a column's values are from before; true where that is an anomaly.</summary>
+    /// <summary>Records a column's distance from the reference and returns true if it is an anomaly.</summary>
     private bool CompareBins(
         int index,
         CheckedColumn column,
@@ -260,7 +260,7 @@ internal sealed class RowComparison(
             return false;
         var tests =
             2 * (column.IsCategory ? Math.Max(2, column.Statistics.Values.Count) : here.Bins.Count);
-        // Where chance chose which categories have a bin of their own, all the others together grow by themselves.
+        // If sampling noise decided which categories got a bin, the bin for all others is expected to grow.
         var others =
             column.IsCategory && there.Bins is [.., < SteadyCount, _, _] ? here.Bins.Count - 2 : -1;
         var changed = Enumerable
@@ -286,7 +286,7 @@ internal sealed class RowComparison(
         return true;
     }
 
-    /// <summary>The counts before as new rows of the same source would have them: as many values never came as came just once (Good and Turing).</summary>
+    /// <summary>Applies the Good-Turing correction to the reference counts: unseen values are expected as often as singletons occurred.</summary>
     private static FeatureCounts AsNewRows(CheckedColumn column, FeatureCounts there)
     {
         if (!column.IsCategory || column.Statistics.Values.Count <= ManyValues)
@@ -300,7 +300,7 @@ internal sealed class RowComparison(
         return there with { Bins = bins };
     }
 
-    /// <summary>Looks closer at numbers than bins do; true where that finds an anomaly.</summary>
+    /// <summary>Checks numbers at a finer resolution than the histogram. Returns true on an anomaly.</summary>
     private bool CompareShares(int index, string name)
     {
         var sample = rows.Sample;
@@ -353,7 +353,7 @@ internal sealed class RowComparison(
         );
     }
 
-    /// <summary>Images and vectors: their elements' distribution, as far as the statistics have it.</summary>
+    /// <summary>Compares the element distributions of images or vectors, using their statistics.</summary>
     private void CompareShapes(CheckedColumn column, ColumnStatistics? statistics)
     {
         if (statistics is not { Quantiles.Count: > 0 } || column.Statistics.Quantiles.Count == 0)
@@ -364,7 +364,7 @@ internal sealed class RowComparison(
         );
         var distance = Distance(column.Column.Name, here, there);
         _distances.Add(distance);
-        // Elements of one row are alike, so that chance can't be told by their number: the divergence over all of them is steady.
+        // A row's elements are correlated, so a count-based significance test is invalid. The overall divergence is stable.
         if (distance.JensenShannonDivergence <= expected.Distances.JensenShannon)
             return;
         Add(
@@ -420,7 +420,7 @@ internal sealed class RowComparison(
             }
         );
 
-    // Whole numbers among numbers, and the other way round, are read alike; categories are texts whatever they look like.
+    // Integers and floats are interchangeable, and categories are read as strings whatever their type.
     private static bool IsAlike(ColumnKind expected, ColumnKind got) =>
         expected == got
         || (expected, got) is (ColumnKind.Image, ColumnKind.ImageFile)

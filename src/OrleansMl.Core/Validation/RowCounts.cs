@@ -6,14 +6,14 @@ using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>What is counted of some rows to compare them with others. Not thread-safe.</summary>
+/// <summary>A profile of a set of rows, for comparison with another. Not thread-safe.</summary>
 public sealed class RowCounts
 {
     private const int MostUnknown = 10_000;
     private const int MaxDistinctRows = 1 << 20;
     private readonly IReadOnlyList<CheckedColumn> _columns;
 
-    /// <summary>Of each checked column its place among the rows' own ones; -1: they have none, or one of another kind.</summary>
+    /// <summary>Each checked column's index in these rows' schema; -1 if it is absent or of another kind.</summary>
     private readonly int[] _places;
     private readonly IReadOnlyList<DatasetColumn> _schema;
     private readonly FeatureCounter[] _counters;
@@ -24,10 +24,9 @@ public sealed class RowCounts
     private ulong _before;
     private ulong _beforeThat;
 
-    /// <param name="columns">As they are checked.</param>
     /// <param name="schema">The rows' own columns.</param>
-    /// <param name="rows">How many rows come.</param>
-    /// <param name="conditions">What holds in each row; null: nothing is asked.</param>
+    /// <param name="rows">The expected row count.</param>
+    /// <param name="conditions">The compiled row conditions, if any.</param>
     /// <param name="count">How many conditions there are.</param>
     /// <param name="earlier">The rows that they are appended to; null: none.</param>
     internal RowCounts(
@@ -74,7 +73,6 @@ public sealed class RowCounts
         _earlier = earlier;
     }
 
-    /// <summary>How many rows were counted.</summary>
     public long Rows { get; private set; }
 
     /// <summary>Numbers beyond a column's bounds.</summary>
@@ -83,7 +81,7 @@ public sealed class RowCounts
     /// <summary>The values of each column that violate its written expectations.</summary>
     internal ColumnViolations[] Violations { get; }
 
-    /// <summary>Numbers so far beyond them that one is too many.</summary>
+    /// <summary>Numbers so far out of bounds that a single one is an anomaly.</summary>
     internal RowExamples[] Far { get; }
 
     /// <summary>Rows without a column's value.</summary>
@@ -95,26 +93,26 @@ public sealed class RowCounts
     /// <summary>Rows that equal an earlier one.</summary>
     internal RowExamples Again { get; } = new();
 
-    /// <summary>The first row with each text that a column doesn't know.</summary>
+    /// <summary>The first row with each unknown category.</summary>
     internal Dictionary<(int Column, string Value), string?> Unknown { get; } = [];
 
     /// <summary>Rows that break each condition.</summary>
     internal RowExamples[] Broken { get; }
 
-    /// <summary>Whether a column's numbers never went down, as those of a counter.</summary>
+    /// <summary>Whether each column is non-decreasing, like a counter.</summary>
     internal bool[] Rising { get; }
 
-    /// <summary>Rows that equal one of those that they are appended to.</summary>
+    /// <summary>Appended rows that duplicate an existing row.</summary>
     internal RowExamples Known { get; } = new();
 
     internal RowSample Sample { get; }
 
     internal DuplicateCounter<ulong> Repeated { get; } = new(MaxDistinctRows);
 
-    /// <summary>Three rows in a row: where single rows are often alike, a part that came twice still stands out.</summary>
+    /// <summary>Runs of three consecutive rows, which reveal a duplicated block even where single duplicates are common.</summary>
     internal DuplicateCounter<ulong> Threes { get; } = new(MaxDistinctRows);
 
-    /// <summary>What a column holds among these rows; null: it isn't among theirs.</summary>
+    /// <summary>Finds a checked column in these rows' schema; null if absent.</summary>
     internal DatasetColumn? Find(int column) =>
         _schema.FirstOrDefault(own => own.Name == _columns[column].Column.Name);
 
@@ -123,13 +121,13 @@ public sealed class RowCounts
     internal Contracts.Serving.Watching.FeatureCounts CountsOf(int column) =>
         _counters[column].ToCounts();
 
-    /// <summary>What is known of the rows' own columns, by name.</summary>
+    /// <summary>Returns these rows' statistics by column name.</summary>
     internal IReadOnlyDictionary<string, ColumnStatistics> Statistics() =>
         _statistics.ToStatistics() is [var all]
             ? all.Columns.ToDictionary(column => column.Column)
             : new Dictionary<string, ColumnStatistics>();
 
-    /// <summary>Adds rows with every column of their schema.</summary>
+    /// <summary>Adds a batch that contains all schema columns.</summary>
     public void Add(DatasetBatch batch)
     {
         ArgumentNullException.ThrowIfNull(batch);
@@ -154,7 +152,7 @@ public sealed class RowCounts
                 Known.Add(batch, row, null);
             if (Repeated.Add(hash))
                 Again.Add(batch, row, null);
-            // In a sorted table equal rows stand together by nature.
+            // Equal rows are naturally adjacent in a sorted table.
             if (Rows > 2 && hash != _before)
                 Threes.Add(Mix(Mix(_beforeThat, _before), hash));
             (_beforeThat, _before) = (_before, hash);
@@ -185,7 +183,7 @@ public sealed class RowCounts
         {
             for (var row = 0; row < batch.Rows; row++)
             {
-                // As SQL has it: what can't be told is not broken.
+                // As in SQL, a NULL result is not a violation.
                 if (kept[i].Missing?[row] != true && !kept[i].Booleans![row])
                     Broken[i].Add(batch, row, null);
             }

@@ -11,15 +11,13 @@ internal sealed class RowExamples
 
     public long Count { get; private set; }
 
-    /// <summary>Whether another one would be kept.</summary>
+    /// <summary>Whether more examples are needed.</summary>
     public bool IsWanted => _examples.Count < Kept;
 
     public IReadOnlyList<string> Examples => _examples;
 
-    /// <summary>Counts a row; what shows it is only made where it is kept.</summary>
-    /// <param name="batch">Its batch.</param>
-    /// <param name="row">Its place there.</param>
-    /// <param name="value">What is wrong with it; null: its place says enough.</param>
+    /// <summary>Counts a row, formatting it only if it is kept as an example.</summary>
+    /// <param name="value">The offending value; null if the location suffices.</param>
     public void Add(DatasetBatch batch, int row, string? value)
     {
         Count++;
@@ -29,7 +27,7 @@ internal sealed class RowExamples
             _examples.Add(example);
     }
 
-    /// <summary>A row as people find it; null where nothing tells them.</summary>
+    /// <summary>Formats a row's location and value; null if neither is known.</summary>
     public static string? Show(DatasetBatch batch, int row, string? value) =>
         Show(PlaceOf(batch, row), value);
 
@@ -39,7 +37,7 @@ internal sealed class RowExamples
             ? $"{(batch.File is null ? "" : $"{batch.File}, ")}line {line}"
             : null;
 
-    /// <summary>A value with its place.</summary>
+    /// <summary>Formats a value with its location.</summary>
     public static string? Show(string? place, string? value)
     {
         var shown = value is { Length: > MaxLength } ? $"{value[..MaxLength]}…" : value;

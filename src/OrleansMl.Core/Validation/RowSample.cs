@@ -2,7 +2,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Some rows from all over a table, in runs, so that each keeps its neighbours. A value is a number, a category's bin, or NaN for none.</summary>
+/// <summary>Samples contiguous runs from across a table, so that rows keep their neighbors. A value is a number, a category's bin, or NaN if missing.</summary>
 internal sealed class RowSample
 {
     private const int MostRows = 5_000;
@@ -17,8 +17,7 @@ internal sealed class RowSample
     private long _seen;
     private bool _takes;
 
-    /// <param name="columns">As they are checked.</param>
-    /// <param name="rows">How many rows come.</param>
+    /// <param name="rows">The expected row count.</param>
     public RowSample(IReadOnlyList<CheckedColumn> columns, long rows)
     {
         _columns = columns;
@@ -31,7 +30,7 @@ internal sealed class RowSample
 
     public IReadOnlyList<double> this[int column] => _values[column];
 
-    /// <summary>Is shown each row, and keeps some.</summary>
+    /// <summary>Offers a row to the sample. Call for every row.</summary>
     public void Offer(DatasetBatch batch, int row, ReadOnlySpan<double> values)
     {
         if (_seen % Run == 0)
@@ -51,7 +50,7 @@ internal sealed class RowSample
     /// <summary>A column's values in ascending order, without the missing ones.</summary>
     public double[] Sorted(int column) => [.. Present(column).Order()];
 
-    /// <summary>The first few of some rows as people find them, with a column's value.</summary>
+    /// <summary>Formats the first few of the given rows with their location and a column's value.</summary>
     public IReadOnlyList<string> Show(int column, IEnumerable<int> rows) =>
         [
             .. rows.Take(Shown)

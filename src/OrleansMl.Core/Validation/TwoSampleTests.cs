@@ -2,17 +2,17 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>How likely differences between two sets of rows are where both are drawn alike.</summary>
+/// <summary>Computes p-values under the null hypothesis that two samples have the same distribution.</summary>
 internal static class TwoSampleTests
 {
-    /// <summary>How often the tests of one kind, over all columns, may report rows that are like those before.</summary>
+    /// <summary>The false-alarm rate of one kind of test over all columns.</summary>
     public const double Alarm = 2e-3;
 
-    /// <summary>How likely so many of all rows of a kind are among the new ones, or more, by Fisher's exact test; 1 where their share has not grown.</summary>
-    /// <param name="there">Such rows among the new ones.</param>
-    /// <param name="rows">New rows.</param>
-    /// <param name="before">Such rows among those before.</param>
-    /// <param name="rowsBefore">Rows before.</param>
+    /// <summary>Returns the one-sided p-value of Fisher's exact test for an increased proportion; 1 if it did not increase.</summary>
+    /// <param name="there">The number of matching new rows.</param>
+    /// <param name="rows">The total number of new rows.</param>
+    /// <param name="before">The number of matching reference rows.</param>
+    /// <param name="rowsBefore">The total number of reference rows.</param>
     public static double Of(long there, long rows, long before, long rowsBefore)
     {
         if ((double)there * rowsBefore <= (double)before * rows)
@@ -31,7 +31,7 @@ internal static class TwoSampleTests
         return sum;
     }
 
-    /// <summary>The same of pairs of rows, of which there are as many as the square of the rows.</summary>
+    /// <summary>Tests for an increased rate of matching row pairs. The number of pairs is quadratic in the row count.</summary>
     public static double OfPairs(long there, double rows, long before, double rowsBefore) =>
         there == 0
             ? 1
@@ -42,8 +42,8 @@ internal static class TwoSampleTests
             );
 
     /// <summary>
-    /// How likely some rows' mean score is so far below that of the others, were all rows dealt out anew; 1 where it is hardly
-    /// below. By the saddle point: a normal curve is wrong by orders of magnitude where a few rows carry the sum.
+    /// Returns the permutation-test p-value for the first sample's mean being lower; 1 if it is barely lower. Uses a saddlepoint approximation,
+    /// since the normal one is off by orders of magnitude when a few rows dominate the sum.
     /// </summary>
     public static double OfLess(double[] scores, double[] others)
     {
@@ -54,7 +54,7 @@ internal static class TwoSampleTests
         var variance = share * (1 - share) * lacks.Sum(lack => lack * lack);
         if (seen <= Math.Sqrt(variance))
             return 1;
-        // The tilt of the deal under which what was seen is usual.
+        // Find the exponential tilt whose mean is the observed statistic.
         var (low, high) = (0.0, 20 * seen / variance);
         for (var i = 0; i < 24; i++)
         {

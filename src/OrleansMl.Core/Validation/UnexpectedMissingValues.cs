@@ -1,15 +1,14 @@
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Zeros or empty cells in rows whose other columns promise a value. A column that has many of them by nature hides some more in its
-/// counts, but not in where they are.
+/// Zeros or missing values in rows whose other columns predict a real value. In a naturally sparse column, extra ones show in their placement
+/// even if not in the counts.
 /// </summary>
-/// <param name="Column">The column.</param>
-/// <param name="What">What it does there, in words.</param>
-/// <param name="Now">Of each new row how unlikely its gap is, 0 to 1; 0 without one.</param>
-/// <param name="Share">The share of the new rows with a gap.</param>
-/// <param name="ShareBefore">The same before.</param>
-/// <param name="ByChance">How often rows like those before would show this.</param>
+/// <param name="What">A description of the symptom, such as "is missing".</param>
+/// <param name="Now">How unexpected each new row's missing value is, 0 to 1; 0 if it has a value.</param>
+/// <param name="Share">The fraction of new rows with a missing value.</param>
+/// <param name="ShareBefore">The corresponding fraction of reference rows.</param>
+/// <param name="ByChance">The p-value.</param>
 internal sealed record UnexpectedMissingValues(
     ColumnAspects Column,
     string What,
@@ -22,10 +21,9 @@ internal sealed record UnexpectedMissingValues(
     private const double LeastGrowth = 0.02;
     private const double LeastRatio = 1.5;
 
-    /// <summary>Those of a column that have grown enough to matter.</summary>
-    /// <param name="column">The column.</param>
-    /// <param name="said">What the others say of it.</param>
-    /// <param name="rowsBefore">How many of the rows, the first, are those before.</param>
+    /// <summary>Finds material increases in a column's unexpected missing values.</summary>
+    /// <param name="said">The column's prediction from the other columns.</param>
+    /// <param name="rowsBefore">The number of leading rows that are reference rows.</param>
     public static IEnumerable<UnexpectedMissingValues> Find(
         ColumnAspects column,
         double[][] said,

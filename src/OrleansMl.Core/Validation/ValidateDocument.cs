@@ -5,17 +5,17 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>The ask to check a data set version's new rows.</summary>
+/// <summary>A request to validate the new rows of a dataset version.</summary>
 public sealed record ValidateDocument : IUsesResources
 {
-    /// <summary>The version.</summary>
+    /// <summary>The dataset version to validate.</summary>
     [Key(
         "The dataset whose new rows are validated. If no version is given, the latest version is used."
     )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public required string Dataset { get; init; }
 
-    /// <summary>What its rows are compared with.</summary>
+    /// <summary>The reference dataset version.</summary>
     [Key(
         "The reference dataset version to compare with.",
         Unset = "the previous version, skipping blocked ones"
@@ -23,11 +23,11 @@ public sealed record ValidateDocument : IUsesResources
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Against { get; init; }
 
-    /// <summary>What is expected.</summary>
+    /// <summary>The expectations to check.</summary>
     [Key("The expectations that the rows must meet.", Unset = "the dataset's stored expectations")]
     public DataExpectations? Expect { get; init; }
 
-    /// <summary>Whether the version is marked by what is found.</summary>
+    /// <summary>Whether a blocking anomaly marks the version as blocked.</summary>
     [Key(
         "Whether a blocking anomaly marks the dataset version as blocked. A blocked version is skipped when someone requests the latest data."
     )]

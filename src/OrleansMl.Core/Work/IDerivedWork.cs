@@ -1,18 +1,16 @@
 namespace OrleansMl.Core.Work;
 
-/// <summary>
-/// Work whose result follows from its document and things that never change. Such work is recorded in the lineage, and the same again
-/// finds the result instead of computing it.
-/// </summary>
-/// <typeparam name="TDocument">What it is asked with.</typeparam>
-/// <typeparam name="TResult">What comes of it.</typeparam>
+/// <summary>A task whose result depends only on its document and immutable inputs. It is recorded in the lineage, and an identical task reuses the result.</summary>
 public interface IDerivedWork<in TDocument, in TResult>
 {
-    /// <summary>Whether what an earlier result names is still there.</summary>
+    /// <summary>Checks whether the resources that a cached result references still exist.</summary>
     Task<bool> IsThereAsync(TResult result, CancellationToken cancellationToken) =>
         Task.FromResult(true);
 
-    /// <summary>Everything beside the document that the result depends on, by name: <c>data/fashion@3</c>, <c>model/churn@7</c>. Names that may mean another version tomorrow are resolved here.</summary>
+    /// <summary>
+    /// Lists the result's dependencies other than the document, such as <c>data/fashion@3</c> or <c>model/churn@7</c>. Resolves mutable
+    /// references to exact versions.
+    /// </summary>
     Task<IReadOnlyList<string>> FindInputsAsync(
         TDocument document,
         CancellationToken cancellationToken

@@ -3,17 +3,20 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>An attempt's way to its work's grain. Each call is repeated while the grain moves, and throws <see cref="OperationCanceledException"/> when the attempt is to stop.</summary>
+/// <summary>
+/// An attempt's connection to its task's grain. Calls are retried while the grain moves, and throw <see cref="OperationCanceledException"/>
+/// when the attempt must stop.
+/// </summary>
 public interface IWorkLink
 {
-    /// <summary>Tells of progress; with a checkpoint, JSON, it is durable when this returns.</summary>
+    /// <summary>Reports progress. If a JSON checkpoint is included, the report is durable on return.</summary>
     Task ReportAsync(
         WorkProgress progress,
         string? checkpoint,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Stores a file of the work's.</summary>
+    /// <summary>Stores a file owned by the task.</summary>
     Task<ArtifactId> StoreAsync(string name, Stream content, CancellationToken cancellationToken);
 
     /// <summary>Changes several of the task's files, and optionally its checkpoint, in one durable write.</summary>

@@ -2,15 +2,15 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>This silo's slots for work within its process.</summary>
+/// <summary>This silo's slots for in-process tasks.</summary>
 public interface IWorkSlots
 {
     /// <summary>The slots and what they work on.</summary>
     IReadOnlyList<SlotReport> Slots { get; }
 
-    /// <summary>A compute slot's report with the work that holds it in this process, if any does.</summary>
+    /// <summary>Adds the in-process task that holds a compute slot, if any, to the slot's report.</summary>
     SlotReport Fill(SlotReport slot);
 
-    /// <summary>Raised when one begins or ends work; must return at once.</summary>
+    /// <summary>Raised when a slot starts or finishes a task. Handlers must return immediately.</summary>
     event EventHandler? Changed;
 }

@@ -1,6 +1,4 @@
 namespace OrleansMl.Core.Work;
 
-/// <summary>A lease that was lost, and why.</summary>
-/// <param name="Lease">The lease.</param>
-/// <param name="Reason">Why, for people.</param>
+/// <param name="Reason">A human-readable explanation.</param>
 public sealed record LostLease(SlotLease Lease, string Reason);

@@ -2,12 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>What the pool must know of a piece of work to give it slots.</summary>
+/// <summary>A task's scheduling requirements.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PooledWork")]
 public record PooledWork
 {
-    /// <summary>The work. Release 0.1.0 knew runs alone.</summary>
+    /// <summary>The task's key. Release 0.1.0 supported only training runs.</summary>
     [Id(0)]
     [JsonPropertyName("run")]
     public required WorkKey Work { get; init; }
@@ -16,7 +16,7 @@ public record PooledWork
     [Id(1)]
     public required string Accelerator { get; init; }
 
-    /// <summary>Another kind of slots that suits as well; null: none does.</summary>
+    /// <summary>An alternative slot kind, if any.</summary>
     [Id(8)]
     public string? Or { get; init; }
 
@@ -29,19 +29,19 @@ public record PooledWork
     [Id(3)]
     public int Slots { get; init; } = 1;
 
-    /// <summary>The only silo that has what it needs; null: any.</summary>
+    /// <summary>The silo that the task must run on; null for any.</summary>
     [Id(4)]
     public string? OnSilo { get; init; }
 
-    /// <summary>The higher, the sooner.</summary>
+    /// <summary>Higher priorities are scheduled first.</summary>
     [Id(5)]
     public int Priority { get; init; }
 
-    /// <summary>Who asked for it: among equals, whoever has fewer slots comes first.</summary>
+    /// <summary>The submitter. At equal priority, the owner holding fewer slots goes first.</summary>
     [Id(6)]
     public string Owner { get; init; } = "";
 
-    /// <summary>The silo that is the first choice; null: none is.</summary>
+    /// <summary>The preferred silo, if any.</summary>
     [Id(7)]
     public string? NearSilo { get; init; }
 

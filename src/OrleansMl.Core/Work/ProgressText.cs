@@ -3,12 +3,11 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>Progress as people read it.</summary>
+/// <summary>Formats progress for display.</summary>
 public static class ProgressText
 {
     /// <summary><c>1.5 MiB of 6 MiB (25%), 1,200 rows</c>.</summary>
-    /// <param name="progress">How far the work is.</param>
-    /// <param name="bytes">Writes sizes.</param>
+    /// <param name="bytes">Formats a byte count.</param>
     public static string Of(WorkProgress progress, Func<long, string> bytes)
     {
         ArgumentNullException.ThrowIfNull(progress);
@@ -28,7 +27,7 @@ public static class ProgressText
 
     private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
-    // Rounded down: all but the last row isn't all.
+    // Round down, so that 100% means complete.
     private static string Share(long done, long all) =>
         all > 0 ? $" ({(long)(100.0 * done / all)}%)" : "";
 }

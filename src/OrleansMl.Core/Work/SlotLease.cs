@@ -5,32 +5,31 @@ namespace OrleansMl.Core.Work;
 /// <summary>Slots that are reserved for one task.</summary>
 public sealed record SlotLease : PooledWork
 {
-    /// <summary>For whoever reads what was kept.</summary>
+    /// <summary>For deserialization.</summary>
     public SlotLease() { }
 
-    /// <summary>Leases slots to work.</summary>
     [SetsRequiredMembers]
     public SlotLease(QueuedWork work)
         : base(work ?? throw new ArgumentNullException(nameof(work))) => Ticket = work.Ticket;
 
-    /// <summary>Its id, never used twice.</summary>
+    /// <summary>A unique ID that is never reused.</summary>
     public string LeaseId { get; init; } = "";
 
-    /// <summary>The work's place in the queue, should it have to go back.</summary>
+    /// <summary>The task's queue position, in case it is requeued.</summary>
     public long Ticket { get; init; }
 
-    /// <summary>The slot, of several the first.</summary>
+    /// <summary>The first leased slot.</summary>
     public string Slot { get; init; } = "";
 
-    /// <summary>The others.</summary>
+    /// <summary>Any additional slots.</summary>
     public IReadOnlyList<string> MoreSlots { get; init; } = [];
 
     /// <summary>The first slot's silo.</summary>
     public string Silo { get; init; } = "";
 
-    /// <summary>That start of the silo: the lease ends with it.</summary>
+    /// <summary>The silo incarnation; the lease ends with it.</summary>
     public long Incarnation { get; init; }
 
-    /// <summary>The attempt that began under it; 0: none yet.</summary>
+    /// <summary>The attempt started under this lease; 0 if none yet.</summary>
     public int Attempt { get; init; }
 }

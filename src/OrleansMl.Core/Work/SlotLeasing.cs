@@ -22,11 +22,11 @@ public sealed partial class SlotLeasing
     private readonly Dictionary<string, ReportedSilo> _silos = [];
     private readonly Dictionary<string, DateTimeOffset> _cooling = [];
 
-    // Slots that no report showed since their lease ended: what is known of them is older than that.
+    // Slots not reported since their lease ended, whose known state is therefore stale.
     private readonly HashSet<string> _unseen = [];
     private readonly Dictionary<WorkKey, DateTimeOffset> _delayed = [];
 
-    /// <summary>Goes on from what was kept.</summary>
+    /// <summary>Restores from persisted state.</summary>
     public SlotLeasing(
         SlotLeasingRules rules,
         long lastTicket,
@@ -47,29 +47,28 @@ public sealed partial class SlotLeasing
             AddToQueue(waiting);
     }
 
-    /// <summary>The newest place given; to be kept.</summary>
+    /// <summary>The last ticket issued. Must be persisted.</summary>
     public long LastTicket { get; private set; }
 
-    /// <summary>The newest lease's number; to be kept.</summary>
+    /// <summary>The last lease number issued. Must be persisted.</summary>
     public long LastLease { get; private set; }
 
-    /// <summary>What waits, in the order in which it came; to be kept.</summary>
+    /// <summary>The waiting tasks in arrival order. Must be persisted.</summary>
     public IReadOnlyCollection<QueuedWork> Queue => _queue.Values;
 
     /// <summary>The queued tasks that have not been notified of their lost attempt yet.</summary>
     public IReadOnlyCollection<QueuedWork> Interrupted => _interrupted.Values;
 
-    /// <summary>Leases; to be kept.</summary>
+    /// <summary>The active leases. Must be persisted.</summary>
     public IReadOnlyCollection<SlotLease> Leases => _leasesByWork.Values;
 
-    /// <summary>Grows with each change of what is to be kept.</summary>
+    /// <summary>Increases with each change to persistent state.</summary>
     public long Revision { get; private set; }
 
-    /// <summary>Whether the work waits or has slots.</summary>
+    /// <summary>Checks whether the task is queued or holds a lease.</summary>
     public bool Knows(WorkKey work) =>
         _tickets.ContainsKey(work) || _leasesByWork.ContainsKey(work);
 
-    /// <summary>The work's lease.</summary>
     public SlotLease? FindLease(WorkKey work) => _leasesByWork.GetValueOrDefault(work);
 
     /// <summary>Returns the task's position among its project's tasks of the same type, where 1 is next; null if it is not queued.</summary>
@@ -116,11 +115,8 @@ public sealed partial class SlotLeasing
         return lease;
     }
 
-    /// <summary>An attempt ended by itself: its lease ends, and the work waits again at its old place if it is to go on.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="leaseId">What it began under, where it may have ended before the lease knew its number.</param>
-    /// <param name="requeue">Whether it is to go on.</param>
+    /// <summary>Releases the lease of a finished attempt and optionally requeues the task at its original position.</summary>
+    /// <param name="leaseId">Identifies the lease if the attempt may have ended before its number was recorded.</param>
     public void End(WorkKey work, int attempt, string? leaseId, bool requeue)
     {
         if (
@@ -142,14 +138,14 @@ public sealed partial class SlotLeasing
         }
     }
 
-    /// <summary>The work was told that it lost an attempt.</summary>
+    /// <summary>Records that the task was notified of a lost attempt.</summary>
     public void AcknowledgeLoss(WorkKey work, int attempt)
     {
         if (_tickets.TryGetValue(work, out var ticket) && _queue[ticket].LostAttempt == attempt)
             AddToQueue(_queue[ticket] with { LostAttempt = 0, LostReason = "" });
     }
 
-    /// <summary>Takes a silo's report in: renews the leases of what it works on and returns those that are lost, whose work waits again.</summary>
+    /// <summary>Processes a silo's report: renews the leases in use, and returns lost leases after requeuing their tasks.</summary>
     public IReadOnlyList<LostLease> Observe(SiloSlotsReport report, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -193,7 +189,7 @@ public sealed partial class SlotLeasing
         return lost;
     }
 
-    /// <summary>Ends leases that were not renewed in time; their work waits again.</summary>
+    /// <summary>Expires leases that were not renewed in time and requeues their tasks.</summary>
     public IReadOnlyList<LostLease> Expire(DateTimeOffset now)
     {
         MeterUsage(now);
@@ -258,7 +254,7 @@ public sealed partial class SlotLeasing
         return granted;
     }
 
-    /// <summary>Notes the attempt that began under a lease; false when the lease is gone by now.</summary>
+    /// <summary>Records the attempt started under a lease. Returns false if the lease has ended.</summary>
     public bool Begin(string leaseId, WorkKey work, int attempt)
     {
         if (!_leasesByWork.TryGetValue(work, out var lease) || lease.LeaseId != leaseId)
@@ -270,7 +266,7 @@ public sealed partial class SlotLeasing
         return true;
     }
 
-    /// <summary>Takes a lease back whose attempt could not be started. The work waits again, for at least the delay, and the slots get no work for as long.</summary>
+    /// <summary>Revokes a lease whose attempt failed to start and requeues the task. Neither the task nor the slots are scheduled before the given time.</summary>
     public void TakeBack(string leaseId, WorkKey work, string reason, DateTimeOffset until)
     {
         if (!_leasesByWork.TryGetValue(work, out var lease) || lease.LeaseId != leaseId)
@@ -288,7 +284,7 @@ public sealed partial class SlotLeasing
         _delayed[lease.Work] = until;
     }
 
-    /// <summary>Compute slots of silos that were heard from in time, and their holders, by slot.</summary>
+    /// <summary>Lists the compute slots of live silos and their holders, ordered by slot.</summary>
     public IReadOnlyList<SlotSnapshot> Slots(DateTimeOffset now)
     {
         var holders = _leasesByWork
@@ -315,7 +311,7 @@ public sealed partial class SlotLeasing
         ];
     }
 
-    /// <summary>Slots that kinds of work have of their own, by kind, on silos that were heard from in time.</summary>
+    /// <summary>Counts the dedicated slots of each task kind on live silos.</summary>
     public IReadOnlyDictionary<string, int> WorkSlots(DateTimeOffset now) =>
         _silos
             .Values.Where(silo => now - silo.ReportedAt < _rules.Expiry)

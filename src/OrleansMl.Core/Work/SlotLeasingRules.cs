@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Work;
 
-/// <summary>Times of leasing.</summary>
-/// <param name="Expiry">A lease not renewed for so long is lost, and a silo not heard from for so long gets no work.</param>
-/// <param name="IdleGrace">A slot may report itself idle for so long after it was leased, because its report crossed with the start.</param>
+/// <summary>Lease timeouts.</summary>
+/// <param name="Expiry">The time after which an unrenewed lease is lost and a silent silo gets no tasks.</param>
+/// <param name="IdleGrace">How long a newly leased slot may still report itself idle, since its report can race with the start.</param>
 public sealed record SlotLeasingRules(TimeSpan Expiry, TimeSpan IdleGrace);

@@ -6,7 +6,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>Carries what ended a piece of work to whoever waits for it, as if it had happened there.</summary>
+/// <summary>Propagates a task's failure to a waiting caller as if it had been thrown locally.</summary>
 public static class WorkError
 {
     /// <summary>The code of a script or notebook that failed and is not retried.</summary>
@@ -32,11 +32,11 @@ public static class WorkError
             _ => DiskSpace.IsFull(error) ? StorageFull : "internal",
         };
 
-    /// <summary>Whether another attempt would end alike.</summary>
+    /// <summary>Checks whether an error is not retryable.</summary>
     public static bool IsFinal(Exception error) =>
         CodeOf(error) is InvalidInput or NotFound or Conflict or Forbidden;
 
-    /// <summary>What to throw for work that failed or was cancelled.</summary>
+    /// <summary>Creates the exception for a failed or cancelled task.</summary>
     public static Exception Of(WorkSnapshot work)
     {
         ArgumentNullException.ThrowIfNull(work);

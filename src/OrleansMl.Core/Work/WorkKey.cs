@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Work;
 
 /// <summary>Identifies a task to the pool and the slots by its grain's type and key. The text form is <c>type/id</c>.</summary>
 /// <param name="Type">The grain's type.</param>
-/// <param name="Id">Its key.</param>
+/// <param name="Id">The grain's key.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkKey")]
 [JsonConverter(typeof(ParsableJsonConverter<WorkKey>))]
@@ -19,10 +19,9 @@ public readonly record struct WorkKey(string Type, string Id) : IParsable<WorkKe
     /// <summary>The type of the grains of registered task kinds.</summary>
     public const string TaskType = "work";
 
-    /// <summary>A training run's.</summary>
     public static WorkKey Of(TrainingRunId run) => new(RunType, run.Value);
 
-    /// <summary>What a slot reports to work on; null: nothing.</summary>
+    /// <summary>Returns the key of a slot's reported task; null if the slot is idle.</summary>
     public static WorkKey? Of(SlotReport slot)
     {
         ArgumentNullException.ThrowIfNull(slot);

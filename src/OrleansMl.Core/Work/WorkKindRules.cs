@@ -2,22 +2,22 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>How work of a kind is run.</summary>
+/// <summary>Execution settings for a task kind.</summary>
 public sealed class WorkKindRules
 {
-    /// <summary>How much of it a silo does at a time; asked when the silo is up.</summary>
+    /// <summary>The number of concurrent tasks per silo, evaluated once the silo has started.</summary>
     public Func<IServiceProvider, int> Slots { get; set; } = _ => 1;
 
-    /// <summary>Grows when the same would give another result: what was done before is then not found.</summary>
+    /// <summary>Increment when identical inputs would produce a different result, to invalidate cached results.</summary>
     public int Version { get; set; } = 1;
 
-    /// <summary>Attempts that may fail by themselves before the work does.</summary>
+    /// <summary>The number of failed attempts after which the task fails. Lost attempts do not count.</summary>
     public int MaxAttempts { get; set; } = 3;
 
-    /// <summary>How much of it may wait in the cluster.</summary>
+    /// <summary>The maximum number of queued tasks of this kind in the cluster.</summary>
     public int QueueLimit { get; set; } = 1_000;
 
-    /// <summary>How long it is kept after its end, with its files, where the ask doesn't say.</summary>
+    /// <summary>The default retention of a finished task and its files.</summary>
     public TimeSpan KeepFor { get; set; } = TimeSpan.FromDays(7);
 
     /// <summary>The maximum length of a task's ID. A kind whose child tasks extend the ID leaves room for their suffixes.</summary>

@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Work;
 
-/// <summary>How often a piece of work may lose an attempt.</summary>
-/// <param name="MaxAttempts">Attempts that may fail by themselves before the work does, 1 or more.</param>
-/// <param name="MaxLostAttempts">Attempts that may end because their silo left or died: high, but not endless.</param>
-/// <param name="AttemptsKept">Newest attempts whose record is kept.</param>
+/// <summary>A task's retry limits.</summary>
+/// <param name="MaxAttempts">The number of failed attempts after which the task fails; at least 1. Lost attempts do not count.</param>
+/// <param name="MaxLostAttempts">A high but finite limit on attempts lost to silo shutdowns or crashes.</param>
+/// <param name="AttemptsKept">The number of recent attempts whose records are kept.</param>
 public sealed record WorkLimits(
     int MaxAttempts,
     int MaxLostAttempts = 1_000,

@@ -3,44 +3,40 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Core.Work;
 
-/// <summary>What an attempt begins with.</summary>
+/// <summary>The input of a task attempt.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkStart")]
 public sealed record WorkStart
 {
-    /// <summary>The work's id.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>Its kind.</summary>
     [Id(1)]
     public required string Kind { get; init; }
 
-    /// <summary>The attempt's number.</summary>
     [Id(2)]
     public required int Attempt { get; init; }
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The task's specification.</summary>
     [Id(3)]
     public required string Document { get; init; }
 
-    /// <summary>What an earlier attempt had reached, JSON; null: nothing.</summary>
+    /// <summary>An earlier attempt's JSON checkpoint, if any.</summary>
     [Id(4)]
     public string? Checkpoint { get; init; }
 
-    /// <summary>Its slots, for example <c>silo-1/cuda:0</c>.</summary>
+    /// <summary>The leased slots, for example <c>silo-1/cuda:0</c>.</summary>
     [Id(5)]
     public IReadOnlyList<string> Slots { get; init; } = [];
 
-    /// <summary>Artifacts that it needs, which were stored before <see cref="SubmittedAt"/>.</summary>
+    /// <summary>The input artifacts, stored before <see cref="SubmittedAt"/>.</summary>
     [Id(6)]
     public IReadOnlyList<ArtifactId> Inputs { get; init; } = [];
 
-    /// <summary>When the work was submitted.</summary>
     [Id(7)]
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>What it depends on beside its document, as it was when the work was submitted: <c>data/fashion@3</c>.</summary>
+    /// <summary>The dependencies other than the document, as resolved at submission, such as <c>data/fashion@3</c>.</summary>
     [Id(8)]
     public IReadOnlyList<string> MadeOf { get; init; } = [];
 

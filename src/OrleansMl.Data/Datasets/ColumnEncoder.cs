@@ -63,7 +63,7 @@ internal sealed class ColumnEncoder
         _fixed = new FixedLenByteArray[rows];
     }
 
-    // Parquet takes the values that are there, close together, and a level a row: 1 there, 0 missing.
+    // Parquet expects densely packed values and a definition level per row: 1 if present, 0 if missing.
     private int CompactNumbers(double[] values, int rows)
     {
         var count = 0;

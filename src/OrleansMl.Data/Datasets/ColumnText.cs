@@ -3,13 +3,13 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>A value of a column of categories as text.</summary>
+/// <summary>Formats categorical values as text.</summary>
 internal static class ColumnText
 {
     public static bool IsCategory(ColumnKind kind) =>
         kind is ColumnKind.Text or ColumnKind.Integer or ColumnKind.Boolean or ColumnKind.Date;
 
-    /// <summary>Whether a row has one value, which has a text.</summary>
+    /// <summary>Checks whether the kind has a single value per row with a text form.</summary>
     public static bool IsScalar(ColumnKind kind) =>
         kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 

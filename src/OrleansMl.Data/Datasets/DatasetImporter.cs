@@ -12,9 +12,8 @@ using OrleansMl.Data.Datasets.Images;
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// Imports on a thread of its own and stores shards as they are closed. A failed import leaves no dataset: shards stored
-/// before it failed are referred to by nobody and fall to garbage collection. They are not deleted here, since another
-/// dataset may share their bytes.
+/// Imports on a dedicated thread and stores shards as they close. A failed import creates no dataset. Its shards are left to garbage collection
+/// rather than deleted, since another dataset may share their content.
 /// </summary>
 internal sealed class DatasetImporter(
     IShardSink sink,
@@ -111,7 +110,7 @@ internal sealed class DatasetImporter(
         }
         finally
         {
-            // The thread owns files in the folder that goes next: it must have ended, however it did.
+            // Wait for the thread regardless of its outcome: it owns files in the folder that is deleted next.
             await stop.CancelAsync();
             await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

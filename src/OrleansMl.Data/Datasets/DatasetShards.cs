@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Writes by way of a temporary file, a row group a batch.</summary>
+/// <summary>Writes through a temporary file, one row group per batch.</summary>
 internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> options)
     : IDatasetShards,
         IDatasetShardWriter

@@ -4,10 +4,10 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Splits that files or columns name.</summary>
+/// <summary>Resolves splits specified by file names or a column.</summary>
 internal static class GivenSplit
 {
-    /// <summary>The split of all rows of a file of a table: by its name when the policy is Given without a column, else null.</summary>
+    /// <summary>Derives a file's split from its name if the policy is Given without a column; otherwise returns null.</summary>
     public static byte? OfFile(string name, SplitPolicy policy) =>
         policy.Kind == SplitKind.Given && policy.Column is null
             ? DatasetSplits.OfFileName(name) ?? throw Unknown(name)

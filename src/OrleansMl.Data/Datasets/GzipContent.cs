@@ -4,9 +4,8 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// Unpacks a gzip file of one or more members and notices when it is cut off, which <see cref="GZipStream"/> does not: it
-/// takes the end of its input for the end of the data. A member with known content is fed to it after the file's last byte;
-/// only behind whole members does that content come out at the end, where it is taken off again.
+/// Decompresses a gzip file of one or more members and detects truncation, which <see cref="GZipStream"/> treats as end of data. A sentinel
+/// member is appended to the input. Its content appears only after complete members and is stripped from the output.
 /// </summary>
 internal sealed class GzipContent : IDisposable
 {
@@ -25,7 +24,7 @@ internal sealed class GzipContent : IDisposable
         _unpacked = new GZipStream(new Followed(file, SentinelMember), CompressionMode.Decompress);
 
     /// <summary>Reads some of the content; 0 at its end.</summary>
-    /// <exception cref="InvalidDataException">The file is corrupt, cut off, or goes on after its last member.</exception>
+    /// <exception cref="InvalidDataException">The file is corrupt, truncated, or has trailing data.</exception>
     public int Read(Span<byte> buffer)
     {
         while (!_ended && _end - _start <= Sentinel.Length)
@@ -71,7 +70,7 @@ internal sealed class GzipContent : IDisposable
         return packed.ToArray();
     }
 
-    /// <summary>A stream's bytes, then some more.</summary>
+    /// <summary>A stream followed by a fixed suffix.</summary>
     private sealed class Followed(Stream first, byte[] then) : ForwardStream
     {
         private int _position;

@@ -8,19 +8,18 @@ internal interface IRowSource : IDisposable
     /// <summary>The columns; Nullable says whether the format can leave a value out, not whether a row does.</summary>
     IReadOnlyList<DatasetColumn> Schema { get; }
 
-    /// <summary>Whether the source names its test rows, so that the policy only trains and validates the rest.</summary>
+    /// <summary>Whether the source identifies its test rows, so that the policy splits only the rest into training and validation.</summary>
     bool GivesTest { get; }
 
-    /// <summary>Bytes of the sources, as they lie on disk.</summary>
+    /// <summary>The size of the source files on disk.</summary>
     long BytesTotal { get; }
 
-    /// <summary>Bytes of them read so far.</summary>
     long BytesRead { get; }
 
-    /// <summary>What was decided about the files, a sentence an entry, for people; whole when all rows are read.</summary>
+    /// <summary>One-sentence notes for the user on how the files were interpreted. Complete once all rows are read.</summary>
     IReadOnlyList<string> Reading => [];
 
-    /// <summary>The same as options, with which files that are appended later are read alike; null where a format leaves nothing to decide.</summary>
+    /// <summary>The detected format as options, so that appended files are read the same way; null if the format needs no detection.</summary>
     TableOptions? Form => null;
 
     /// <summary>The encoding and separator of a text file; null for other formats.</summary>
@@ -29,7 +28,7 @@ internal interface IRowSource : IDisposable
     /// <summary>The value of <see cref="DatasetShard.Units"/> for these rows.</summary>
     IReadOnlyDictionary<string, string>? Units => null;
 
-    /// <summary>All rows, once, a bounded batch at a time.</summary>
+    /// <summary>Streams all rows once, in bounded batches.</summary>
     /// <exception cref="Contracts.InvalidInputException">The source is malformed.</exception>
     IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken);
 }

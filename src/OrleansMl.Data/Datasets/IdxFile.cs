@@ -4,7 +4,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>An IDX file of unsigned bytes: header read and checked, rows read one after another.</summary>
+/// <summary>Validates the header of an unsigned-byte IDX file and reads its rows sequentially.</summary>
 internal sealed class IdxFile : IDisposable
 {
     private const byte UnsignedByte = 0x08;
@@ -30,7 +30,7 @@ internal sealed class IdxFile : IDisposable
 
     public string Name => _stream.Name;
 
-    /// <summary>Sizes, rows first: 1 of labels, 3 or 4 of images.</summary>
+    /// <summary>The dimensions, row count first: one for labels, three or four for images.</summary>
     public IReadOnlyList<int> Dimensions { get; }
 
     public int Rows { get; }
@@ -58,7 +58,7 @@ internal sealed class IdxFile : IDisposable
             throw Truncated();
     }
 
-    /// <summary>Refuses bytes after the last row: the header and the data disagree.</summary>
+    /// <summary>Rejects trailing bytes, which mean that the header and data disagree.</summary>
     public void CheckEnd()
     {
         Span<byte> more = stackalloc byte[1];

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>A file of images and the file of their labels; null: they have none.</summary>
+/// <summary>An image file and its optional label file.</summary>
 internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
 {
     public void Dispose()

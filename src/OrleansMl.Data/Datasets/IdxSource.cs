@@ -120,7 +120,7 @@ internal sealed class IdxSource : IRowSource
             pair.Dispose();
     }
 
-    // A test file is a test file under every policy; the rest is named by its file only when the policy says Given.
+    // Test files are honored under every policy; other splits come from file names only under Given.
     private static byte? SplitOf(IdxPair pair, SplitPolicy policy)
     {
         var split = DatasetSplits.OfFileName(pair.Images.Name);

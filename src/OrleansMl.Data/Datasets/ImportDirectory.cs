@@ -1,8 +1,8 @@
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// A folder for one import's shards, gone when disposed. A locked file beside it says that its import lives; the folders of
-/// processes that were killed are swept away by the next import.
+/// A temporary folder for one import's shards, deleted on disposal. An adjacent lock file marks it as in use; the next import removes folders
+/// left by killed processes.
 /// </summary>
 internal sealed class ImportDirectory : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class ImportDirectory : IDisposable
         Directory.CreateDirectory(parent);
         Sweep(parent);
         Path = System.IO.Path.Combine(parent, Prefix + System.IO.Path.GetRandomFileName());
-        // Locked before the folder is there, so that no sweep finds it unlocked.
+        // Lock before creating the folder, so that cleanup never finds it unlocked.
         _lock = Lock(Path);
         Directory.CreateDirectory(Path);
     }
@@ -40,7 +40,7 @@ internal sealed class ImportDirectory : IDisposable
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // Its import lives, or it is another user's: not ours to delete.
+                // The folder is in use or belongs to another user.
                 continue;
             }
         }

@@ -10,9 +10,8 @@ using OrleansMl.Data.Datasets.Tables;
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// The blocking part of one import, for a thread of its own: reads the source a batch at a time, splits and sums up its
-/// rows and writes shard files. Closed files are handed over through <see cref="Outputs"/>; with too many waiting, the
-/// thread waits.
+/// The blocking part of an import, run on a dedicated thread: reads batches, assigns splits, computes statistics and writes shards. Closed
+/// shards are passed through <see cref="Outputs"/>, with backpressure.
 /// </summary>
 internal sealed class ImportRun : IDisposable
 {
@@ -49,10 +48,10 @@ internal sealed class ImportRun : IDisposable
     /// <summary>The notes about skipped and duplicate images; complete when <see cref="Execute"/> has returned.</summary>
     public IReadOnlyList<string> ImageNotes { get; private set; } = [];
 
-    /// <summary>A shard is stored and its file gone: the next may be handed over.</summary>
+    /// <summary>Signals that a shard was stored and its file deleted, allowing the next one through.</summary>
     public void Taken() => _inFlight.Release();
 
-    /// <summary>Does it all; returns the columns and statistics of the whole version, and the source, which tells how it was read.</summary>
+    /// <summary>Runs the import. Returns the whole version's schema and statistics, and the source, which describes how it was read.</summary>
     public (
         IReadOnlyList<DatasetColumn> Schema,
         IReadOnlyList<SplitStatistics> Statistics,
@@ -102,7 +101,7 @@ internal sealed class ImportRun : IDisposable
     private bool RevealsPersonalData(Exception error) =>
         _request.PersonalData.ProtectsAny && PersonalText.Redact(error.Message) != error.Message;
 
-    // What was written of the first try is no part of the data set.
+    // Discards the output of the first pass.
     private void Forget(CancellationToken cancellationToken)
     {
         _writer?.Dispose();
@@ -141,7 +140,7 @@ internal sealed class ImportRun : IDisposable
     )
     {
         var splits = _request.Splits;
-        // The column that names the splits is about the rows, not of them.
+        // The split column is metadata, not data.
         var kept = source
             .Schema.Where(c => splits.Kind != SplitKind.Given || c.Name != splits.Column)
             .ToArray();
@@ -210,7 +209,7 @@ internal sealed class ImportRun : IDisposable
         );
     }
 
-    // Of numbers no values are counted: those of the whole numbers from before would pass for all.
+    // Float columns have no value counts. Drop the earlier integer counts, which would appear to cover all rows.
     internal static SplitStatistics Widened(
         SplitStatistics split,
         IReadOnlyList<DatasetColumn> schema

@@ -19,7 +19,6 @@ internal sealed class ResplitRun
     private readonly DatasetStatistics _statistics;
 
     /// <summary>Chooses the boundaries.</summary>
-    /// <param name="schema">The columns.</param>
     /// <param name="policy">The policy with the boundaries so far.</param>
     /// <param name="before">The parent's statistics; empty without a parent.</param>
     /// <param name="shards">The parent's shards if their splits can change, then the added ones.</param>

@@ -7,7 +7,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Hashes a row's content: the same values give the same hash wherever the row stands. Not thread-safe.</summary>
+/// <summary>Hashes a row's values, independently of its position. Not thread-safe.</summary>
 internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
 {
     private readonly int[] _widths = [.. schema.Select(ShardSchema.Width)];
@@ -24,7 +24,7 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
 
     private void Append(ColumnBatch values, ColumnKind kind, int width, int row)
     {
-        // A length before each value keeps ("ab", "c") and ("a", "bc") apart; -1 is a missing one.
+        // Length prefixes distinguish ("ab", "c") from ("a", "bc"); -1 marks a missing value.
         var missing = values.Missing is { } flags && flags[row];
         switch (kind)
         {

@@ -8,13 +8,10 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Opens the source of a request's format: the asked one, or what the files' first bytes say.</summary>
+/// <summary>Opens a row source in the requested format, or the format detected from the files' first bytes.</summary>
 internal static class RowSources
 {
-    /// <summary>Opens it.</summary>
-    /// <param name="request">What to import.</param>
-    /// <param name="options">The limits.</param>
-    /// <param name="isWhole">Whether all rows of text files are looked at before anything is decided.</param>
+    /// <param name="isWhole">Whether to scan all rows of text files before inferring types.</param>
     /// <param name="images">Receives the images that are embedded in the files; null reads them as missing values.</param>
     public static IRowSource Open(
         DatasetImportRequest request,

@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Finds each row's split: what its file says, what its split column says, or what the policy assigns.</summary>
+/// <summary>Determines each row's split from its file, its split column or the policy.</summary>
 internal sealed class RowSplitter
 {
     private readonly SplitPolicy _policy;
@@ -55,9 +55,9 @@ internal sealed class RowSplitter
             );
     }
 
-    /// <summary>A split a row, in an array that the next call fills again.</summary>
+    /// <summary>Returns one split per row, in an array that the next call reuses.</summary>
     /// <param name="batch">The source's rows.</param>
-    /// <param name="columns">Their columns in the order of the dataset's schema.</param>
+    /// <param name="columns">The batch's columns in dataset schema order.</param>
     public byte[] Split(SourceBatch batch, IReadOnlyList<ColumnBatch> columns)
     {
         if (_splits.Length < batch.Rows)

@@ -6,7 +6,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Reads the rows of a preview from the shards that hold them, on a thread of its own.</summary>
+/// <summary>Reads preview rows from their shards on a dedicated thread.</summary>
 internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
 {
     private const int MostRows = 100;

@@ -5,7 +5,7 @@ using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Scratch space of one read: levels, pointers and cached texts. Not thread-safe.</summary>
+/// <summary>Scratch buffers for one read: definition levels, pointers and cached strings. Not thread-safe.</summary>
 internal sealed class ShardReadBuffers(int rows)
 {
     private readonly short[] _levels = new short[rows];
@@ -64,7 +64,7 @@ internal sealed class ShardReadBuffers(int rows)
         return lines;
     }
 
-    /// <summary>The file of a row group's rows: a writer's batch, which is a row group, is of one.</summary>
+    /// <summary>Reads a row group's source file name. Each row group is one written batch and so comes from a single file.</summary>
     public static unsafe string ReadFile(RowGroupReader group, int ordinal)
     {
         using var reader = (ColumnReader<ByteArray>)group.Column(ordinal);
@@ -116,7 +116,7 @@ internal sealed class ShardReadBuffers(int rows)
         return (values, missing);
     }
 
-    // Reads the values that are there close together, then moves each to its row, last first.
+    // Reads the non-null values densely, then moves them to their rows, last first.
     private int ReadSpread<T>(ColumnReader<T> reader, T[] values, int rows)
         where T : unmanaged
     {
@@ -147,7 +147,7 @@ internal sealed class ShardReadBuffers(int rows)
         var values = new string?[rows];
         for (var read = 0; read < rows; )
         {
-            // The pointers stand until the next read, which may drop their page.
+            // The pointers are valid only until the next read, which may release their page.
             var got = Advance(
                 reader.ReadBatch(
                     rows - read,
@@ -183,7 +183,7 @@ internal sealed class ShardReadBuffers(int rows)
             var got = Advance(reader.ReadBatch(rows - read, _fixed.AsSpan(0, rows - read), out _));
             var target = values[(read * length)..];
             var first = (byte*)_fixed[0].Pointer;
-            // Values of a plain page lie one after the other: one copy takes them all.
+            // A plain page's values are contiguous, so one copy suffices.
             if ((byte*)_fixed[got - 1].Pointer - first == (long)(got - 1) * length)
                 new ReadOnlySpan<byte>(first, got * length).CopyTo(target);
             else

@@ -5,10 +5,13 @@ using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Reads shards with Parquet's physical readers: whole batches, no allocation for a row but new texts. Thread-safe: a read owns its file.</summary>
+/// <summary>
+/// Reads shards in batches with Parquet's physical readers, with no per-row allocation except for new strings. Thread-safe: each read opens its
+/// own file.
+/// </summary>
 internal sealed class ShardReader : IDatasetReader
 {
-    // As the writer's default row group: a batch is one decode of a column and bounds what a reader holds.
+    // Matches the writer's default row group, so a batch is one decode per column. Also bounds the reader's memory.
     private const int BatchRows = 8_192;
     private const long BatchBytes = 8L << 20;
 
@@ -61,7 +64,7 @@ internal sealed class ShardReader : IDatasetReader
         var lines = withLines ? FindLines(file) : null;
         var rowBytes = 16L * columns.Count + columns.Sum(c => (long)ShardSchema.FixedLength(c));
         var rows = (int)Math.Clamp(BatchBytes / Math.Max(1, rowBytes), 1, BatchRows);
-        // Buffers for a full batch go on the large object heap, which costs more than reading a small file.
+        // Full-batch buffers land on the large object heap, which costs more than reading a small file.
         var buffers = new ShardReadBuffers((int)Math.Clamp(file.FileMetaData.NumRows, 1, rows));
         for (var g = 0; g < file.FileMetaData.NumRowGroups && take > 0; g++)
         {
@@ -129,7 +132,7 @@ internal sealed class ShardReader : IDatasetReader
         };
     }
 
-    // A dataset's own columns of these names are optional.
+    // User columns with these names are distinguished by being optional.
     private static (int Line, int File)? FindLines(ParquetFileReader file)
     {
         var schema = file.FileMetaData.Schema;
@@ -170,7 +173,7 @@ internal sealed class ShardReader : IDatasetReader
             var found = schema.Column(i);
             if (found.Name != name)
                 continue;
-            // Whole numbers of a shard from before its column was widened are read as numbers.
+            // Shards written before the column was widened hold integers, which are read as doubles.
             if (type == PhysicalType.Double && found.PhysicalType == PhysicalType.Int64)
                 return i;
             if (found.PhysicalType != type || (length > 0 && found.TypeLength != length))

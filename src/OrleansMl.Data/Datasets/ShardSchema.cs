@@ -12,11 +12,11 @@ namespace OrleansMl.Data.Datasets;
 /// </summary>
 internal static class ShardSchema
 {
-    /// <summary>Elements of one value: pixels of an image, floats of a vector, else 1.</summary>
+    /// <summary>Returns the elements per value: an image's pixels, a vector's floats, otherwise 1.</summary>
     public static int Width(DatasetColumn column) =>
         column.Shape.Aggregate(1, (a, b) => checked(a * b));
 
-    /// <summary>Bytes of one value of fixed length; 0 of another.</summary>
+    /// <summary>Returns the byte length of a fixed-length value; 0 for other kinds.</summary>
     public static int FixedLength(DatasetColumn column) =>
         column.Kind switch
         {
@@ -40,7 +40,7 @@ internal static class ShardSchema
         return new GroupNode("schema", Repetition.Required, nodes);
     }
 
-    /// <summary>Dictionaries pay for repeated values alone; compression is chosen by measurement (ADR 0003); the artifact's hash is the checksum.</summary>
+    /// <summary>Uses dictionary encoding only where values repeat. The compression was chosen by measurement (ADR 0003); the artifact hash serves as the checksum.</summary>
     public static WriterProperties CreateProperties(
         IReadOnlyList<DatasetColumn> schema,
         bool withLines
@@ -48,7 +48,7 @@ internal static class ShardSchema
     {
         using var builder = new WriterPropertiesBuilder();
         builder.Compression(Compression.Lz4).DisableStatistics();
-        // A page an image or two would cost a call each; a page of 1 MiB holds a thousand.
+        // Pages of one or two images would each cost a call; a 1 MiB page holds a thousand.
         builder.DataPagesize(1 << 20);
         foreach (
             var column in schema.Where(c =>

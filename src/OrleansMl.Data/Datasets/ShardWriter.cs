@@ -5,7 +5,7 @@ using Utf8Encoding = System.Text.Encoding;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Writes one shard file, a row group a batch. Not thread-safe.</summary>
+/// <summary>Writes one shard file, one row group per batch. Not thread-safe.</summary>
 internal sealed class ShardWriter : IDisposable
 {
     private readonly IReadOnlyList<DatasetColumn> _schema;
@@ -15,13 +15,10 @@ internal sealed class ShardWriter : IDisposable
     private ByteArray[] _texts = [];
     private int[] _splits = [];
 
-    /// <summary>Begins a file.</summary>
-    /// <param name="path">Where.</param>
-    /// <param name="schema">The columns.</param>
-    /// <param name="withLines">Whether rows come with their lines and file, which are kept then.</param>
+    /// <param name="withLines">Whether to store each row's source file and line.</param>
     public ShardWriter(string path, IReadOnlyList<DatasetColumn> schema, bool withLines = false)
     {
-        // A dataset's own columns of these names come first.
+        // User columns with these names take precedence.
         _withLines =
             withLines
             && schema.All(c =>

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>A source file's bytes, unpacked when its first bytes say that it is gzip. Errors name the file as its owner knows it.</summary>
+/// <summary>Reads a source file, decompressing it if it has a gzip signature. Errors use the file's original name.</summary>
 internal sealed class SourceStream : IDisposable
 {
     private readonly FileStream _file;
@@ -56,7 +56,7 @@ internal sealed class SourceStream : IDisposable
     /// <summary>Bytes of content read so far.</summary>
     public long ContentRead { get; private set; }
 
-    /// <summary>Reads until the buffer is full or the content ends; says how much.</summary>
+    /// <summary>Reads until the buffer is full or the content ends, and returns the byte count.</summary>
     /// <exception cref="InvalidInputException">The gzip data is corrupt or cut off.</exception>
     public int Read(Span<byte> buffer)
     {

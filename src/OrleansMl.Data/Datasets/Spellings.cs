@@ -3,14 +3,12 @@ using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Finds values of a column that differ in spelling alone, and so count as several categories.</summary>
+/// <summary>Finds values that differ only in spelling and therefore count as separate categories.</summary>
 internal static class Spellings
 {
     private const int MostNotes = 10;
 
-    /// <summary>A sentence for each such column.</summary>
-    /// <param name="schema">The columns.</param>
-    /// <param name="statistics">Of each split.</param>
+    /// <summary>Returns one note per affected column.</summary>
     public static IEnumerable<string> Notes(
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<SplitStatistics> statistics
@@ -24,7 +22,7 @@ internal static class Spellings
     private static string? Note(string column, IReadOnlyList<SplitStatistics> statistics)
     {
         var found = statistics.SelectMany(s => s.Columns).Where(c => c.Column == column).ToList();
-        // Of more values than are counted, most are no categories.
+        // A column whose value counts were truncated is rarely categorical.
         if (found.Exists(c => c.ValuesTruncated))
             return null;
         var alike = found
@@ -42,7 +40,7 @@ internal static class Spellings
         return $"'{column}' has '{values[0].Value}' {Times(values[0].Count)} and '{values[1].Value}' {Times(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
-    // Letters of full width, a word processor's dashes and quotes, a last full stop and doubled spaces.
+    // Normalizes full-width letters, typographic dashes and quotes, trailing periods and double spaces.
     private static string Fold(string value) =>
         string.Concat(value.Select(Plain))
             .TrimEnd('.')

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Arrays for a bounded number of rows, filled again and again.</summary>
+/// <summary>Reusable arrays for a bounded number of rows.</summary>
 internal sealed class TableBuffer
 {
     public TableBuffer(IReadOnlyList<DatasetColumn> schema, int capacity)
@@ -16,10 +16,10 @@ internal sealed class TableBuffer
 
     public IReadOnlyList<ColumnBatch> Columns { get; }
 
-    /// <summary>Rows that keep within the options' bytes, at least one.</summary>
+    /// <summary>Returns the row count that fits the batch byte limit, at least 1.</summary>
     public static int CapacityFor(IReadOnlyList<DatasetColumn> schema, DataOptions options)
     {
-        // A text is a reference here; its characters are counted as they come.
+        // A string counts as a reference here; its characters are counted as they are read.
         var bytes = schema.Sum(c => (long)Math.Max(ShardSchema.FixedLength(c), sizeof(long)));
         return (int)
             Math.Clamp(options.MaxBytesPerBatch / Math.Max(1, bytes), 1, options.RowsPerBatch);

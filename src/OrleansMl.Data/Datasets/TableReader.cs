@@ -6,7 +6,7 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Opens files of rows outside an import.</summary>
+/// <summary>Opens tabular files outside an import.</summary>
 internal sealed class TableReader(IOptions<DataOptions> options) : ITableReader
 {
     public ITable Open(TableRequest request)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Gives repeated UTF-8 values the same string, so that a column of categories allocates each once. Not thread-safe.</summary>
+/// <summary>Interns repeated UTF-8 values, so that each category is allocated once. Not thread-safe.</summary>
 /// <param name="values">The number of values expected at a time. A small file does not need the full table, which is a large object.</param>
 internal sealed class TextCache(int values = int.MaxValue)
 {

@@ -2,14 +2,14 @@ using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets;
 
-/// <summary>Gives repeated short texts of a source the same string, up to a bounded number of them. Not thread-safe.</summary>
+/// <summary>Interns a bounded number of a source's short strings. Not thread-safe.</summary>
 /// <param name="isVerbatim">Whether strings keep their spelling instead of being normalized.</param>
 internal sealed class TextPool(bool isVerbatim = false)
 {
     private const int LongestKept = 64;
     private const int MostKept = 65_536;
 
-    // By the source's spelling, so that each is made plain once.
+    // Keyed by source spelling, so that each string is normalized once.
     private readonly Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _texts =
         new Dictionary<string, string>().GetAlternateLookup<ReadOnlySpan<char>>();
 

@@ -8,10 +8,10 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Data.Features;
 
-/// <summary>Reads a file in place. It is unmapped once nobody refers to it: a reader that still looks at a block keeps it, and pays nothing for that.</summary>
+/// <summary>A memory-mapped feature file. It is unmapped once unreferenced, so a reader of a block keeps it alive at no cost.</summary>
 internal sealed unsafe class FeatureFile : IFeatureFile
 {
-    // Its handle is what the runtime lets go of.
+    // The runtime unmaps the file when it finalizes this view's handle.
     private readonly MemoryMappedViewAccessor _view;
     private readonly byte* _bytes;
     private readonly (long At, ulong Mask)[] _tables;

@@ -9,15 +9,15 @@ using OrleansMl.Data.Datasets;
 
 namespace OrleansMl.Data.Features;
 
-/// <summary>Gathers events by part, then orders one part after the other, several at a time. The same events in the same order give the same file.</summary>
+/// <summary>Buffers events by partition, then sorts the partitions, several in parallel. The same events in the same order produce the same file.</summary>
 internal sealed class FeatureFileWriter : IFeatureFileWriter
 {
-    // A part's events and their order stay in a processor's own memory.
+    // Small enough for a partition's events and sort order to fit in the CPU cache.
     private const int PartEvents = 32_768;
     private const int MaxBits = 12;
     private const int ChunkSize = 64 << 10;
 
-    // Linux keeps what is written so in pages of that size, and readers of the mapped file wait for a fraction of them.
+    // Linux caches writes of this size in huge pages, so readers of the mapped file take far fewer page faults.
     private const int LargePage = 2 << 20;
 
     private readonly FeatureLayout _layout;
@@ -30,12 +30,10 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
     private readonly long _memory;
     private long _held;
 
-    /// <summary>Begins a file.</summary>
-    /// <param name="layout">Its events'.</param>
-    /// <param name="events">How many there will be, about.</param>
+    /// <param name="events">The approximate number of events.</param>
     /// <param name="byContent">See <see cref="FeatureEvents"/>.</param>
-    /// <param name="scratch">Takes a folder of its own.</param>
-    /// <param name="memory">Bytes that all parts together keep in memory before they write to disk.</param>
+    /// <param name="scratch">The directory in which to create a temporary folder.</param>
+    /// <param name="memory">The bytes that all partitions together may buffer before spilling to disk.</param>
     public FeatureFileWriter(
         FeatureLayout layout,
         long events,
@@ -160,7 +158,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         return newest > last ? newest : last;
     }
 
-    /// <summary>A table with more places than keys, a power of 2; gives how many.</summary>
+    /// <summary>Writes a hash table and returns its capacity, a power of 2 above the key count.</summary>
     private static long WriteTable(FileStream file, List<(ulong Hash, int At)> index, long start)
     {
         var places = BitOperations.RoundUpToPowerOf2((ulong)(index.Count * 3 / 2) + 1);
@@ -176,7 +174,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
         return (long)places;
     }
 
-    /// <summary>Writes by the buffer, which long pieces would go around.</summary>
+    /// <summary>Writes in chunks, since large writes would bypass the buffer.</summary>
     private static void Write(FileStream file, ReadOnlySpan<byte> bytes)
     {
         for (var at = 0; at < bytes.Length; at += ChunkSize)

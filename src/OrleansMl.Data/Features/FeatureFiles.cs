@@ -4,19 +4,18 @@ using OrleansMl.Core.Features;
 namespace OrleansMl.Data.Features;
 
 /// <summary>
-/// A feature file has parts, by the first bits of the keys' hashes. Each is its keys' blocks and a table of 16 bytes an entry, a hash and
-/// where its block begins, looked up from the hash's last bits on. Behind all parts stand where their tables are, the facts, and where these
-/// begin.
+/// A feature file is partitioned by the high bits of the key hash. Each partition holds its keys' blocks and a table of 16-byte entries (hash
+/// and block offset), probed from the hash's low bits. The footer holds the table offsets, the metadata and their own offset.
 /// </summary>
 internal sealed class FeatureFiles(IOptions<DataOptions> options) : IFeatureFiles
 {
-    /// <summary>At the file's beginning and end.</summary>
+    /// <summary>The magic bytes at the file's start and end.</summary>
     public static ReadOnlySpan<byte> Mark => "OMLFEAT1"u8;
 
     /// <summary>Bytes of a table's entry.</summary>
     public const int EntrySize = 2 * sizeof(ulong);
 
-    /// <summary>Bytes at the end: where the tables' places are, how many, the facts' length, the mark.</summary>
+    /// <summary>The trailer size: the table directory's offset and count, the metadata length, and the magic bytes.</summary>
     public const int EndSize = sizeof(long) + (2 * sizeof(int)) + 8;
 
     public IFeatureFileWriter Create(FeatureLayout layout, long events, bool byContent) =>
@@ -29,6 +28,6 @@ internal sealed class FeatureFiles(IOptions<DataOptions> options) : IFeatureFile
 
     public IFeatureFile Open(string path) => new FeatureFile(path);
 
-    /// <summary>The part of a hash.</summary>
+    /// <summary>Returns a hash's partition.</summary>
     public static int PartOf(ulong hash, int bits) => bits == 0 ? 0 : (int)(hash >> (64 - bits));
 }

@@ -4,15 +4,15 @@ using OrleansMl.Core.Protobuf;
 namespace OrleansMl.Engines.Onnx.Models;
 
 /// <summary>
-/// Finds tensors that a model keeps in other files. A version is one artifact, so these are brought into it at import; and ONNX Runtime
-/// would read any file beside a model that it names: other artifacts, whose bytes the model could then give away.
+/// Finds tensors stored in external files. They are inlined at import because a version is one artifact, and because ONNX Runtime would read
+/// any adjacent file that a model names, which could leak other artifacts.
 /// </summary>
 internal static class ExternalData
 {
     private const int MaxDepth = 100;
 
-    /// <summary>The tensors, in the order of the file. Passes over the weights.</summary>
-    /// <exception cref="InvalidDataException">The file is no protobuf message.</exception>
+    /// <summary>Lists the external tensors in file order, skipping over weight data.</summary>
+    /// <exception cref="InvalidDataException">The file is not a protobuf message.</exception>
     public static List<ExternalTensor> Find(ReadOnlySpan<byte> model)
     {
         var found = new List<ExternalTensor>();
@@ -20,9 +20,9 @@ internal static class ExternalData
         return found;
     }
 
-    /// <summary>Refuses a model that has such tensors.</summary>
-    /// <exception cref="InvalidInputException">It has.</exception>
-    /// <exception cref="InvalidDataException">The file is no protobuf message.</exception>
+    /// <summary>Rejects a model that has external tensors.</summary>
+    /// <exception cref="InvalidInputException">The model has external tensors.</exception>
+    /// <exception cref="InvalidDataException">The file is not a protobuf message.</exception>
     public static void Refuse(string name, ReadOnlySpan<byte> model)
     {
         if (Find(model) is [var first, ..])

@@ -4,15 +4,12 @@ using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>Where a tensor's bytes are, when a model keeps them in another file.</summary>
-/// <param name="Name">The tensor's.</param>
+/// <summary>The location of a tensor's data in an external file.</summary>
 /// <param name="Location">The file, as the model names it.</param>
-/// <param name="Offset">Where they begin in it.</param>
-/// <param name="Length">How many they are.</param>
 internal sealed record ExternalTensor(string Name, string Location, long Offset, long Length)
 {
-    /// <summary>Reads a tensor; null for one whose bytes are in the model.</summary>
-    /// <exception cref="InvalidDataException">It is malformed.</exception>
+    /// <summary>Parses a tensor; returns null if its data is inline.</summary>
+    /// <exception cref="InvalidDataException">The message is malformed.</exception>
     public static ExternalTensor? Read(ReadOnlySpan<byte> tensor)
     {
         var isExternal = false;

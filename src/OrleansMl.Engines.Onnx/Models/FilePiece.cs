@@ -1,8 +1,7 @@
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>A piece of a file that is put together.</summary>
-/// <param name="Path">The file that it is copied from; null: the model itself.</param>
-/// <param name="Offset">Where it begins there.</param>
-/// <param name="Length">Its bytes.</param>
-/// <param name="Literal">The bytes themselves, where they are in no file.</param>
+/// <summary>A segment of a file being assembled.</summary>
+/// <param name="Path">The source file; null for the model itself.</param>
+/// <param name="Offset">The offset in the source file.</param>
+/// <param name="Literal">The bytes to write, if they do not come from a file.</param>
 internal sealed record FilePiece(string? Path, long Offset, long Length, byte[]? Literal);

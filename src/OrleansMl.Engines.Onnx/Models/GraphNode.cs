@@ -3,10 +3,10 @@ using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>An operator of a graph, as far as it tells what a model knows and takes.</summary>
+/// <summary>The parts of a graph node that reveal which values a model knows and accepts.</summary>
 internal sealed class GraphNode
 {
-    // Enough to try a model with, and little to keep of a long vocabulary.
+    // Enough for probing without retaining a large vocabulary.
     private const int MostKnown = 200;
 
     private GraphNode() { }
@@ -17,10 +17,10 @@ internal sealed class GraphNode
 
     public List<string> Outputs { get; } = [];
 
-    /// <summary>Some texts of its lists.</summary>
+    /// <summary>A sample of the node's string attributes.</summary>
     public List<string> Texts { get; } = [];
 
-    /// <summary>Some numbers that it looks up.</summary>
+    /// <summary>A sample of the node's integer lookup keys.</summary>
     public List<long> Integers { get; } = [];
 
     /// <summary>All class labels of a classifier or a ZipMap.</summary>
@@ -37,7 +37,7 @@ internal sealed class GraphNode
         Inputs.Count > 0
         && Type is "Identity" or "Cast" or "Reshape" or "Flatten" or "Squeeze" or "Unsqueeze";
 
-    /// <summary>Whether it has a place for a missing value.</summary>
+    /// <summary>Whether the node handles missing values.</summary>
     public bool TakesMissing { get; private set; }
 
     /// <summary>Whether a missing value in its input is still missing in its output.</summary>
@@ -58,7 +58,7 @@ internal sealed class GraphNode
                 or "ArrayFeatureExtractor"
                 or "FeatureVectorizer";
 
-    /// <exception cref="InvalidDataException">It is malformed.</exception>
+    /// <exception cref="InvalidDataException">The message is malformed.</exception>
     public static GraphNode Read(ReadOnlySpan<byte> message)
     {
         var node = new GraphNode();
@@ -116,7 +116,7 @@ internal sealed class GraphNode
                 case OnnxFields.AttributeInts when name == "nodes_missing_value_tracks_true":
                     var tracks = new List<long>();
                     fields.AddTo(tracks, int.MaxValue);
-                    // All zero is what converters write for trees that never saw a missing value.
+                    // Converters write all zeros for trees that never saw a missing value.
                     TakesMissing |= tracks.Exists(track => track != 0);
                     break;
                 case OnnxFields.AttributeInts:
@@ -126,7 +126,7 @@ internal sealed class GraphNode
         }
         if (name is "keys_int64s" or "cats_int64s")
             Integers.AddRange(integers);
-        // Names of modes are no words that a caller would send.
+        // Mode names are not input values.
         if (name is "nodes_modes")
             Texts.Clear();
     }

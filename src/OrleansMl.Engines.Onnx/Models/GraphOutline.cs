@@ -4,7 +4,7 @@ using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>What a model's main graph tells that ONNX Runtime doesn't.</summary>
+/// <summary>Information from a model's main graph that ONNX Runtime does not expose.</summary>
 internal sealed class GraphOutline
 {
     private const int MostKnown = 500;
@@ -39,7 +39,7 @@ internal sealed class GraphOutline
     /// <summary>Whether the model is a converted scikit-learn estimator, tree ensemble or the like, as opposed to a neural network's export.</summary>
     public bool IsTabular => _importsMlOperators || Producer == "skl2onnx";
 
-    /// <summary>What the model can be tried with.</summary>
+    /// <summary>The metadata used for probing.</summary>
     public ModelFileMetadata Facts =>
         new(
             [.. _nodes.SelectMany(node => node.Texts).Take(MostKnown)],
@@ -68,14 +68,14 @@ internal sealed class GraphOutline
     /// <summary>Returns the node that computes a tensor; null for an input or a constant.</summary>
     public GraphNode? ProducerOf(string tensor) => _producers.GetValueOrDefault(tensor);
 
-    /// <summary>Whether the file declares a shape for an input or output; that of a scalar is one, too.</summary>
+    /// <summary>Checks whether the file declares a shape, including a scalar shape, for an input or output.</summary>
     public bool HasShape(string tensor) => _shaped.Contains(tensor);
 
-    /// <summary>Whether an input's elements come to an operator that has a place for missing ones.</summary>
+    /// <summary>Checks whether an input reaches an operator that handles missing values.</summary>
     public bool TakesMissing(string input)
     {
         var reached = new HashSet<string>() { input };
-        // Nodes are sorted by what they need.
+        // Nodes are in topological order.
         foreach (var node in _nodes)
         {
             if (!node.Inputs.Exists(reached.Contains))

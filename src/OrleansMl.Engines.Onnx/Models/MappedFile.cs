@@ -2,7 +2,7 @@ using System.IO.MemoryMappedFiles;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>A file's bytes in place; the system reads those that are looked at.</summary>
+/// <summary>A memory-mapped file, paged in on demand.</summary>
 internal sealed unsafe class MappedFile : IDisposable
 {
     private readonly MemoryMappedFile? _file;
@@ -28,7 +28,7 @@ internal sealed unsafe class MappedFile : IDisposable
         _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _bytes);
     }
 
-    /// <summary>All of it, until it is disposed.</summary>
+    /// <summary>The file's content, valid until disposal.</summary>
     public ReadOnlySpan<byte> Bytes => new(_bytes, _length);
 
     public void Dispose()

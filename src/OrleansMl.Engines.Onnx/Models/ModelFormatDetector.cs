@@ -5,7 +5,7 @@ using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
-/// <summary>Tells what a file is that people take for an ONNX model, and how to make one of it.</summary>
+/// <summary>Identifies a file mistaken for an ONNX model and explains how to convert it.</summary>
 internal static class ModelFormatDetector
 {
     private const int HeadBytes = 64 * 1024;
@@ -15,7 +15,7 @@ internal static class ModelFormatDetector
     private const string Keras =
         "convert it with tf2onnx: python -m tf2onnx.convert --keras model.h5 --output model.onnx";
 
-    /// <summary>A sentence's end, "it is a PyTorch file; …"; null: nothing that is known here.</summary>
+    /// <summary>Returns a sentence ending such as "it is a PyTorch file; …", or null if the format is unknown.</summary>
     public static string? Describe(string path, ReadOnlySpan<byte> file)
     {
         var head = file[..Math.Min(file.Length, HeadBytes)];
@@ -100,7 +100,7 @@ internal static class ModelFormatDetector
 
     private static string? Pickle(ReadOnlySpan<byte> head)
     {
-        // A number that PyTorch wrote at the beginning of its files before they were archives.
+        // The magic number of PyTorch's pre-ZIP format.
         ReadOnlySpan<byte> torch = [0x8A, 0x0A, 0x6C, 0xFC, 0x9C, 0x46, 0xF9, 0x20, 0x6A, 0xA8];
         if (head is not [0x80, >= 2 and <= 5, ..])
             return null;

@@ -16,13 +16,11 @@ internal sealed class ModelParts
         _others = files.Skip(1).ToDictionary(file => Normalise(file.Name));
     }
 
-    /// <summary>Writes the file.</summary>
-    /// <param name="files">The model and the others.</param>
+    /// <param name="files">The model file and its external data files.</param>
     /// <param name="model">The model's bytes.</param>
-    /// <param name="tensors">What it keeps in the others.</param>
-    /// <param name="target">Where to.</param>
-    /// <param name="maxBytes">The largest file that may come of it.</param>
-    /// <exception cref="InvalidInputException">A file is missing, outside the model's folder, or too short; or all is too large.</exception>
+    /// <param name="tensors">The external tensors.</param>
+    /// <param name="maxBytes">The maximum output size.</param>
+    /// <exception cref="InvalidInputException">A file is missing, outside the model's folder or too short, or the result is too large.</exception>
     public static void Write(
         IReadOnlyList<ModelSourceFile> files,
         ReadOnlySpan<byte> model,
@@ -91,7 +89,7 @@ internal sealed class ModelParts
         }
     }
 
-    // A message with all tensors in it, as pieces of the files; lengths are known before anything is written.
+    // Returns the message with all tensors inlined, as file segments, so that lengths are known before writing.
     private List<FilePiece> Rewrite(OnnxMessage message, ReadOnlySpan<byte> content, long offset)
     {
         if (message is OnnxMessage.Tensor)
@@ -181,7 +179,7 @@ internal sealed class ModelParts
         var name = Normalise(location);
         if (_others.TryGetValue(name, out var file))
             return file;
-        // Who sends files one by one has no folders to name: the last part will do where it is the only one.
+        // Individually uploaded files have no folders, so match by file name if it is unique.
         var last = name[(name.LastIndexOf('/') + 1)..];
         ModelSourceFile[] alike = [.. _others.Values.Where(other => Normalise(other.Name) == last)];
         return alike.Length == 1 ? alike[0] : null;

@@ -75,7 +75,7 @@ internal static class OnnxFields
             _ => OnnxMessage.Other,
         };
 
-    /// <summary>Bits of a tensor's element by its type's number; 0: of no fixed size.</summary>
+    /// <summary>Returns the bits per element for an ONNX type number; 0 if variable.</summary>
     public static int BitsOf(ulong type) =>
         type switch
         {

@@ -8,7 +8,7 @@ internal sealed class CallGate : IDisposable
     private int _inside = 1;
     private int _closed;
 
-    /// <summary>Enters, unless the gate is closed; every true needs one <see cref="Exit"/>.</summary>
+    /// <summary>Enters unless the gate is closed. Pair each success with one <see cref="Exit"/>.</summary>
     public bool TryEnter()
     {
         var inside = Volatile.Read(ref _inside);
@@ -28,7 +28,7 @@ internal sealed class CallGate : IDisposable
             _idle.Set();
     }
 
-    /// <summary>Closes the gate and waits until everyone has left; false when it was closed already.</summary>
+    /// <summary>Closes the gate and waits for in-flight calls. Returns false if it was already closed.</summary>
     public bool CloseAndWait()
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0)

@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>Does something once after a time, unless disposed before; after Dispose has returned it neither runs nor will.</summary>
+/// <summary>Runs an action once after a timeout. Once Dispose returns, the action is not running and never will.</summary>
 internal sealed class Deadline : IDisposable
 {
     private readonly Lock _lock = new();
@@ -19,7 +19,7 @@ internal sealed class Deadline : IDisposable
         );
     }
 
-    /// <summary>Whether the time was over.</summary>
+    /// <summary>Whether the timeout elapsed.</summary>
     public bool Passed { get; private set; }
 
     public void Dispose()
@@ -31,7 +31,7 @@ internal sealed class Deadline : IDisposable
 
     private void Fire()
     {
-        // Under the lock: what the action touches is freed once Dispose has returned.
+        // Run under the lock, because the action's resources are freed once Dispose returns.
         lock (_lock)
         {
             if (_ended)

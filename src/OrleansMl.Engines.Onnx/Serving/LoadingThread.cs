@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>A thread that loads models, and is kept for the next one.</summary>
+/// <summary>A reusable thread for loading models.</summary>
 /// <remarks>
-/// glibc takes memory from an arena of the thread that asks, and keeps up to 64 MiB of what is freed at its end. Loaded on a new thread each,
-/// versions that come and go would leave that in every arena, eight a processor; so the thread that loaded last loads next.
+/// glibc allocates from per-thread arenas (eight per core), each of which retains up to 64 MiB of freed memory. Loading each version on a new
+/// thread would leave that much in every arena, so the most recently used thread is reused.
 /// </remarks>
 internal sealed class LoadingThread
 {
@@ -23,7 +23,7 @@ internal sealed class LoadingThread
             Name = "oml-load",
         }.Start();
 
-    /// <summary>Does the work on such a thread and waits for it; as many run side by side as are asked for.</summary>
+    /// <summary>Runs a load on a loading thread and waits for it. Concurrency is unlimited.</summary>
     public static T Run<T>(Func<T> load)
     {
         if (!s_idle.TryPop(out var thread))

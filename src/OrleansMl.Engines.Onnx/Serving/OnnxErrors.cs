@@ -4,12 +4,12 @@ using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>ONNX Runtime's errors as ours.</summary>
+/// <summary>Translates ONNX Runtime errors to this project's exceptions.</summary>
 internal static class OnnxErrors
 {
     private const int MaxLength = 500;
 
-    /// <summary>A file that could not be made a session.</summary>
+    /// <summary>Translates a failure to create a session.</summary>
     public static Exception OfLoad(
         string file,
         string path,
@@ -23,11 +23,11 @@ internal static class OnnxErrors
                 error
             );
 
-    /// <summary>A file that is something else, or a part of a model.</summary>
+    /// <summary>Creates the error for a file that is not a complete ONNX model.</summary>
     public static InvalidInputException InvalidModel(string file, string why, Exception inner) =>
         new($"{file} cannot be loaded as an ONNX model: {why}.", inner);
 
-    /// <summary>Values that the model could not be run on.</summary>
+    /// <summary>Translates a failure to run the model.</summary>
     public static Exception OfRun(OnnxRuntimeException error) =>
         OutOfMemory(error) is { } memory
             ? memory

@@ -139,7 +139,7 @@ internal sealed partial class OnnxInferenceEngine
         return Open(path, original.Name, out _);
     }
 
-    // One file, as every version has it.
+    // Every version is stored as a single file.
     private string UniteFiles(IReadOnlyList<ModelSourceFile> files, string target)
     {
         CheckSize(files[0].Name, new FileInfo(files[0].Path));

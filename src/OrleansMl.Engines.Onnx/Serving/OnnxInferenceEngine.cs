@@ -11,7 +11,7 @@ using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>Loads models into ONNX Runtime, a session a version.</summary>
+/// <summary>Loads models into ONNX Runtime, one session per version.</summary>
 internal sealed partial class OnnxInferenceEngine : IInferenceEngine
 {
     private const string Cuda = "cuda";
@@ -82,8 +82,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         try
         {
             var call = WarmUp(loaded, outline.Facts);
-            // Batches cost less a row than a single one does, so what this allows is on the safe side.
-            // The cost of a photo or a long text cannot be told from the number of rows.
+            // The estimate is conservative, since batches cost less per row. The row count does not predict the cost of a photo or long text.
             loaded.InlineVolume =
                 _options.InlineThreshold == TimeSpan.Zero
                 || call is null
@@ -122,7 +121,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         using (var file = new MappedFile(path))
             outline = ReadOutline(path, name, file.Bytes);
         using var sessionOptions = CreateOptions();
-        // The runtime looks at the flag between the steps of loading, from another thread.
+        // The flag is set from another thread; the runtime checks it between loading steps.
         using var limit = new Deadline(
             _time,
             _options.LoadTimeout,
@@ -172,7 +171,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             EnableCpuMemArena = _options.UseMemoryArena,
             EnableMemoryPattern = _options.UseMemoryPattern,
             GraphOptimizationLevel = GraphOptimizationLevel.ORT_ENABLE_ALL,
-            // Errors come as exceptions; the native log would only repeat them on the process's error stream.
+            // Errors surface as exceptions; the native log would only repeat them on stderr.
             LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
         };
         try
@@ -195,13 +194,13 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     }
 
     /// <summary>
-    /// Full precision: by default the runtime rounds factors to TF32's 10 bits on newer GPUs. A model that was exported right
-    /// would fail its check against the trained network, or answer here otherwise than where it was checked.
+    /// Disables TF32, which by default rounds operands to 10 mantissa bits on newer GPUs. A correctly exported model would otherwise fail its
+    /// check against the trained network, or predict differently than where it was checked.
     /// </summary>
     internal static Dictionary<string, string> CudaOptions(int device) =>
         new() { ["device_id"] = device.ToString(), ["use_tf32"] = "0" };
 
-    /// <summary>Runs the model on zeros, checks what it gives, and times it: the median of some calls. Null for one that takes no made-up values.</summary>
+    /// <summary>Runs the model on zeros, checks the outputs and returns the median latency. Returns null if the model rejects synthetic inputs.</summary>
     private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileMetadata facts)
     {
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);

@@ -9,7 +9,7 @@ using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>A model version in ONNX Runtime; calls run on their callers' threads, side by side.</summary>
+/// <summary>A model version in ONNX Runtime. Calls run concurrently on their callers' threads.</summary>
 internal sealed class OnnxInferenceSession(
     InferenceSession session,
     ModelSignature signature,
@@ -36,7 +36,7 @@ internal sealed class OnnxInferenceSession(
 
     public long? InlineVolume { get; set; }
 
-    /// <summary>Makes the calls in flight, and all later ones, end with an error.</summary>
+    /// <summary>Fails all in-flight and future calls.</summary>
     public void Terminate() => _options.Terminate = true;
 
     public IReadOnlyList<InferenceTensor> Run(
@@ -156,7 +156,7 @@ internal sealed class OnnxInferenceSession(
             if (signature.Inputs[i].Optional)
                 continue;
             var name = signature.Inputs[i].Name;
-            // In the signature's order as a rule: then this looks at one name.
+            // Inputs are usually in signature order, so one comparison suffices.
             if ((i >= inputs.Count || inputs[i].Name != name) && !Contains(inputs, name))
                 throw new InvalidInputException($"the input '{name}' is missing.");
         }

@@ -7,7 +7,7 @@ using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>What a loaded session takes and gives.</summary>
+/// <summary>Derives a signature from a loaded session.</summary>
 internal static class OnnxSignature
 {
     /// <summary>The signature that callers see, in the graph's order; inputs that have a default come last.</summary>
@@ -36,13 +36,13 @@ internal static class OnnxSignature
             : graph;
     }
 
-    /// <summary>A signature whose outputs allow what a run gave, where the file declares something else: the engine only warns of that.</summary>
+    /// <summary>Relaxes output declarations that an actual run contradicted. The engine only warns about such mismatches.</summary>
     public static ModelSignature Correct(
         ModelSignature signature,
         IReadOnlyList<InferenceTensor> outputs
     ) => signature with { Outputs = [.. signature.Outputs.Zip(outputs, Correct)] };
 
-    /// <summary>Checks that what a version declares is what its graph has.</summary>
+    /// <summary>Checks a version's declared signature against its graph.</summary>
     public static void CheckDeclared(ModelSignature declared, ModelSignature graph)
     {
         Check("input", declared.Inputs, graph.Inputs);
@@ -99,7 +99,7 @@ internal static class OnnxSignature
             Datatype = datatype,
             Shape = [.. metadata.Dimensions.Select(d => d < 0 ? -1L : d)],
             Dimensions = [.. metadata.SymbolicDimensions.Select(d => d ?? "")],
-            // The engine tells a scalar and no shape alike.
+            // The engine reports a scalar and an undeclared shape identically.
             AnyRank = metadata.Dimensions.Length == 0 && !outline.HasShape(name),
         };
     }

@@ -8,7 +8,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>Tensors between the wire's bytes and ONNX Runtime's values.</summary>
+/// <summary>Converts tensors between wire bytes and ONNX Runtime values.</summary>
 internal static class OnnxTensors
 {
     private const int LengthBytes = sizeof(uint);
@@ -135,7 +135,7 @@ internal static class OnnxTensors
     )
     {
         CheckSize(name, size, maxBytes);
-        // A tensor without elements may have no memory to look at.
+        // An empty tensor may have no buffer.
         if (size == 0)
             return default;
         var data = Rent((int)size, memory);
@@ -176,7 +176,7 @@ internal static class OnnxTensors
     {
         var elements = CountElements(tensor);
         var data = tensor.Data.Span;
-        // Checked before anything is allocated: a shape alone could ask for two billion texts.
+        // Check before allocating: the shape alone could demand two billion strings.
         if (data.Length < elements * LengthBytes)
             throw Malformed(tensor, elements);
         var value = OrtValue.CreateTensorWithEmptyStrings(

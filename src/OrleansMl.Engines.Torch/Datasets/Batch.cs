@@ -2,10 +2,9 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Rows on their way through the network.</summary>
-/// <param name="Rows">How many.</param>
-/// <param name="Features">A tensor a group, twice as long where each row is there in two altered pictures: image float N×H×W×C, category int64 N, dense float N×W.</param>
-/// <param name="Targets">A tensor a head: category int64 N, binary float N, number float N, scaled.</param>
+/// <summary>A batch of rows as tensors.</summary>
+/// <param name="Features">One tensor per input group: image float N×H×W×C, category int64 N, dense float N×W. N doubles when each row has two augmented views.</param>
+/// <param name="Targets">One tensor per head: category int64 N, binary float N, number float N (scaled).</param>
 internal sealed record Batch(
     int Rows,
     IReadOnlyList<torch.Tensor> Features,
@@ -36,7 +35,7 @@ internal sealed record Batch(
             Probabilities = [.. Probabilities.Select(tensor => tensor?.narrow(0, start, rows))],
         };
 
-    /// <summary>The batch on another device; itself on the processor.</summary>
+    /// <summary>Copies the batch to a device; returns this instance for the CPU.</summary>
     public Batch To(torch.Device device) =>
         device.type == DeviceType.CPU
             ? this

@@ -6,10 +6,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>
-/// Gathers rows of a table into tensors, images converted on the way: one pass over the rows, into the same memory for
-/// every batch of a size. A batch is valid until the next one of its size.
-/// </summary>
+/// <summary>Gathers table rows into tensors in one pass, converting images. Buffers are reused, so a batch is valid only until the next one of the same size.</summary>
 internal sealed class BatchAssembler : IDisposable
 {
     /// <summary>How many rows ahead of the one that is copied are prefetched.</summary>
@@ -22,11 +19,7 @@ internal sealed class BatchAssembler : IDisposable
     private readonly Dictionary<int, Batch> _batches = [];
     private readonly int _pictures;
 
-    /// <summary>Prepares for a table.</summary>
-    /// <param name="table">Where rows come from.</param>
-    /// <param name="plan">Whose table it is.</param>
-    /// <param name="augmentation">How to change images; null: not at all. Who learns from pairs gets each row twice, the second ones behind all first ones.</param>
-    /// <param name="seed">The run's.</param>
+    /// <param name="augmentation">The optional image augmentation. Contrastive training gets each row twice: all first views, then all second views.</param>
     public BatchAssembler(
         SplitTable table,
         ModelPlan plan,
@@ -60,9 +53,8 @@ internal sealed class BatchAssembler : IDisposable
         _batches.Clear();
     }
 
-    /// <summary>Gathers rows.</summary>
-    /// <param name="rows">Their indices.</param>
-    /// <param name="step">What augmentation depends on.</param>
+    /// <param name="rows">The row indices.</param>
+    /// <param name="step">The step, which seeds augmentation.</param>
     public Batch Assemble(ReadOnlySpan<int> rows, long step = 0)
     {
         ref var batch = ref CollectionsMarshal.GetValueRefOrAddDefault(
@@ -181,7 +173,7 @@ internal sealed class BatchAssembler : IDisposable
 
     private Batch Allocate(int rows)
     {
-        // Outside every scope: they live as long as the assembler.
+        // The tensors are detached from all dispose scopes and live as long as the assembler.
         using var scope = torch.NewDisposeScope();
         var batch = new Batch(
             rows,

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>What one tensor of a batch is made of: an image, a category, or features side by side in floats.</summary>
+/// <summary>The data behind one tensor of a batch: an image, a category or concatenated float features.</summary>
 internal abstract record FeatureColumn
 {
     private protected FeatureColumn() { }
@@ -18,7 +18,7 @@ internal abstract record FeatureColumn
             _ => ((Dense)this).Values,
         };
 
-    /// <summary>The same column's rows of two splits.</summary>
+    /// <summary>Concatenates this column's rows from two splits.</summary>
     public FeatureColumn Then(FeatureColumn more) =>
         (this, more) switch
         {
@@ -28,7 +28,7 @@ internal abstract record FeatureColumn
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
         };
 
-    /// <summary>The first rows, in the same memory.</summary>
+    /// <summary>Returns a view of the first rows.</summary>
     public FeatureColumn First(int rows) =>
         this switch
         {
@@ -37,7 +37,7 @@ internal abstract record FeatureColumn
             _ => new Dense(((Dense)this).Values.First(rows)),
         };
 
-    /// <summary>Copies of some rows.</summary>
+    /// <summary>Copies the given rows.</summary>
     public FeatureColumn Take(int[] rows) =>
         this switch
         {
@@ -81,6 +81,6 @@ internal abstract record FeatureColumn
     /// <summary>Positions in a vocabulary, 0 for unknown or missing.</summary>
     public sealed record Category(RowStore<int> Index) : FeatureColumn;
 
-    /// <summary>Numbers, flags and vectors, filled and scaled.</summary>
+    /// <summary>Numbers, booleans and vectors, imputed and scaled.</summary>
     public sealed record Dense(RowStore<float> Values) : FeatureColumn;
 }

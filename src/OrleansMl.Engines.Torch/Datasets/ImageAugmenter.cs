@@ -5,8 +5,8 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>
-/// Changes training images at random: mirrored, moved (padding by zeros, then a crop), brighter or darker, a rectangle
-/// blanked (Zhong et al. 2020). What a step does is a pure function of the seed and the step.
+/// Augments training images with random flips, zero-padded crops, brightness changes and random erasing (Zhong et al. 2020). The result is a
+/// pure function of the seed and step.
 /// </summary>
 internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform image, long seed)
 {
@@ -14,24 +14,23 @@ internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform i
     private const double LargestErased = 0.33;
     private const double LargestAspect = 3.3;
 
-    /// <summary>Steps never come near it, so that several image inputs draw apart.</summary>
+    /// <summary>A stride far above any step count, so that each image input gets its own random stream.</summary>
     private const long StepsPerInput = 1L << 48;
 
     private readonly byte[] _changed = new byte[image.Height * image.Width * image.Channels];
     private SplitMix64 _random;
 
-    /// <summary>Begins a batch.</summary>
-    /// <param name="step">Steps done before it.</param>
-    /// <param name="input">Which image input.</param>
+    /// <param name="step">The zero-based step.</param>
+    /// <param name="input">The index of the image input.</param>
     public void Begin(long step, int input) =>
         _random = SplitMix64.For(seed, RandomPurpose.Augmentation, step + (input * StepsPerInput));
 
-    /// <summary>The batch's next image, changed; overwritten by the next call.</summary>
+    /// <summary>Augments the batch's next image. The next call overwrites the result.</summary>
     /// <param name="source">Height × width × channels.</param>
-    /// <param name="brightness">What to multiply the pixels by.</param>
+    /// <param name="brightness">The factor to multiply the pixels by.</param>
     public ReadOnlySpan<byte> Next(ReadOnlySpan<byte> source, out float brightness)
     {
-        // Every image takes as many numbers, whatever is switched on.
+        // Every image consumes the same number of random draws, whichever augmentations are enabled.
         var mirror = _random.NextDouble() < 0.5 && config.HorizontalFlip;
         var down = (int)_random.NextBelow((2 * config.CropPadding) + 1) - config.CropPadding;
         var right = (int)_random.NextBelow((2 * config.CropPadding) + 1) - config.CropPadding;
@@ -71,7 +70,7 @@ internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform i
             row.Reverse();
             if (image.Channels == 1)
                 continue;
-            // The pixels are in order now and each pixel's channels are not.
+            // Reversing the row also reversed each pixel's channels, so restore them.
             for (var x = 0; x < rowBytes; x += image.Channels)
                 row.Slice(x, image.Channels).Reverse();
         }

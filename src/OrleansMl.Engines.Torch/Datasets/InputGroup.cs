@@ -4,22 +4,22 @@ using OrleansMl.Core.Training.FineTuning;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>
-/// Inputs that share one tensor of a batch: one image, one category, one dense input with an encoder of its own, or a
-/// run of dense inputs without encoders, which the combiner takes side by side anyway.
+/// Inputs that share one tensor of a batch: an image, a category, a dense input with its own encoder, or consecutive dense inputs without
+/// encoders, which the combiner concatenates anyway.
 /// </summary>
 /// <param name="Inputs">One or more, in the plan's order.</param>
 internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
 {
-    /// <summary>Floats of a row, when the group is dense.</summary>
+    /// <summary>The floats per row of a dense group.</summary>
     public int DenseWidth =>
         Inputs.Sum(input =>
             input.Transform is CategoryTransform && IsForTrees ? 1 : DenseWidthOf(input.Transform)
         );
 
-    /// <summary>Whether trees learn from it, to which a category is a number like others.</summary>
+    /// <summary>Whether the group feeds trees, which take a category as a single number.</summary>
     public bool IsForTrees { get; init; }
 
-    /// <summary>A plan's inputs in groups; in order, none left out.</summary>
+    /// <summary>Groups all of a plan's inputs, preserving their order.</summary>
     public static IReadOnlyList<InputGroup> Of(ModelPlan plan)
     {
         if (plan.Trees is not null)
@@ -62,7 +62,7 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             .First(group => group.Item.Inputs.Any(member => member.Name == input.Name))
             .Index;
 
-    /// <summary>Floats that a transform gives; 0 when it gives an image or an index.</summary>
+    /// <summary>Returns a transform's output width; 0 for an image or index.</summary>
     public static int DenseWidthOf(InputTransform transform) =>
         transform switch
         {

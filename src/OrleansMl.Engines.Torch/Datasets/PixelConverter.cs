@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Bytes of an image to normalized floats in one pass: (x / 255 − mean) / deviation as x·scale + offset.</summary>
+/// <summary>Converts image bytes to normalized floats in one pass, computing (x / 255 − mean) / deviation as x·scale + offset.</summary>
 internal sealed class PixelConverter
 {
     private readonly float[] _scales;
@@ -25,10 +25,9 @@ internal sealed class PixelConverter
         _uniform = _scales.Distinct().Count() == 1 && _offsets.Distinct().Count() == 1;
     }
 
-    /// <summary>Converts an image.</summary>
     /// <param name="pixels">Height × width × channels.</param>
     /// <param name="brightness">Multiplies the pixels first; the product stays within a byte's range.</param>
-    /// <param name="destination">As many floats.</param>
+    /// <param name="destination">Receives one float per byte.</param>
     public void Convert(ReadOnlySpan<byte> pixels, float brightness, Span<float> destination)
     {
         if (_uniform && brightness == 1)

@@ -22,10 +22,9 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
         : plan.Graph is null ? most
         : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, most);
 
-    /// <summary>Whether it has all the rows that it wants.</summary>
+    /// <summary>Whether enough rows have been recorded.</summary>
     public bool Full => _recorded >= rows;
 
-    /// <summary>Adds a row.</summary>
     public void Add(IReadOnlyList<ColumnBatch> columns, int row)
     {
         for (var i = 0; i < _data.Count; i++)

@@ -3,19 +3,18 @@ using OrleansMl.Core.Training.Architectures;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>
-/// An epoch of new rows and of some of before. New ones come once. Of the others so many come of each class, some several times, that
-/// all together have the shares of the whole dataset: a class that no new row has is learnt as often as it is there.
+/// Builds an epoch of new and replayed rows. New rows appear once. Old rows are repeated as needed to match the whole dataset's class
+/// proportions, so a class absent from the new rows keeps its frequency.
 /// </summary>
 internal static class Rehearsal
 {
-    /// <summary>Rows of before come at most so many times as often as rows were read.</summary>
+    /// <summary>Caps the replayed rows at this multiple of the rows loaded.</summary>
     private const int Most = 10;
 
-    /// <summary>The rows of an epoch, in no order: places in the new rows followed by those of before.</summary>
+    /// <summary>Returns an epoch's unshuffled rows, as indices into the new rows followed by the old ones.</summary>
     /// <param name="fresh">New rows.</param>
-    /// <param name="earlier">Rows of before.</param>
+    /// <param name="earlier">Old rows.</param>
     /// <param name="classes">Training rows of the whole dataset by class of the first output.</param>
-    /// <param name="plan">Whose rows they are.</param>
     public static int[] Order(
         SplitTable fresh,
         SplitTable earlier,
@@ -25,7 +24,7 @@ internal static class Rehearsal
     {
         var freshCounts = RowsOf(fresh, plan).ToDictionary(c => c.Key, c => (long)c.Value.Count);
         var rows = (long)fresh.Rows + earlier.Rows;
-        // As large that no class has more new rows than it should have.
+        // Large enough that no class's new rows exceed its target count.
         var scale = Math.Max(
             (double)rows / Math.Max(1, classes.Values.Sum()),
             freshCounts.Max(c => (double)c.Value / classes[c.Key])

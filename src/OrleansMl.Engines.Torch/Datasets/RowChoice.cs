@@ -7,13 +7,10 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>
-/// Which rows of a dataset a training keeps. Of the training rows of before its start, it draws some by the seed, as many of each class;
-/// the first output's column alone is read for that.
-/// </summary>
+/// <summary>Selects the rows to train on. Samples rows that predate the base version by seed, equally per class, reading only the first output's column.</summary>
 internal sealed class RowChoice
 {
-    /// <summary>Rows of before that are looked at where none is learnt again.</summary>
+    /// <summary>The number of old rows to sample when replay is off.</summary>
     private const int Sample = 1_000;
 
     private readonly int _since;
@@ -27,25 +24,25 @@ internal sealed class RowChoice
         New = newRows;
     }
 
-    /// <summary>Training rows that are new.</summary>
+    /// <summary>The number of new training rows.</summary>
     public long New { get; }
 
-    /// <summary>Training rows of before that are kept.</summary>
+    /// <summary>The number of old training rows kept.</summary>
     public int Earlier => _drawn.Count;
 
     /// <summary>Training rows by class, kept or not; a single class where a number is predicted.</summary>
     public IReadOnlyDictionary<string, long> Classes { get; private init; } =
         new Dictionary<string, long>();
 
-    /// <summary>Whether a training row is kept, and whether it is one of before.</summary>
-    /// <param name="version">The dataset version that brought it.</param>
-    /// <param name="place">Its place among all rows.</param>
+    /// <summary>Returns whether a training row is kept and whether it is old.</summary>
+    /// <param name="version">The dataset version that added the row.</param>
+    /// <param name="place">The row's index in the dataset.</param>
     public (bool Kept, bool Earlier) Of(int version, long place) =>
         version > _since || _heldOutBefore?[(int)place] == true
             ? (true, false)
             : (_drawn.Contains(place), true);
 
-    /// <summary>Chooses; null where all rows are learnt from.</summary>
+    /// <summary>Selects the rows; returns null if all are used.</summary>
     public static RowChoice? Choose(
         IDatasetReader reader,
         ModelPlan plan,
@@ -74,7 +71,7 @@ internal sealed class RowChoice
             shards,
             stop
         );
-        // Without labels any column counts the rows.
+        // Without labels, any column serves to count the rows.
         var column = plan.Predicting() is [var first, ..] ? first.Column : plan.Inputs[0].Column;
         for (var i = 0; i < shards.Count; i++)
         {
@@ -108,7 +105,7 @@ internal sealed class RowChoice
         {
             if (!earlier.TryGetValue(label, out var drawn))
                 earlier[label] = drawn = new();
-            // The rows with the largest numbers stay: whatever comes later, the choice among those so far is the same.
+            // Keep the rows with the largest random keys, so that later rows do not change the ranking of earlier ones.
             var number = SplitMix64.For(seed, RandomPurpose.Replay, row).Next();
             if (drawn.Count < most)
                 drawn.Enqueue(row, number);
@@ -117,7 +114,7 @@ internal sealed class RowChoice
         }
     }
 
-    /// <summary>The class of a row as the first output sees it.</summary>
+    /// <summary>Returns a row's class for the first output.</summary>
     public static string ClassOf(HeadPlan head, ColumnBatch column, int row) =>
         head.Type switch
         {
@@ -137,7 +134,7 @@ internal sealed class RowChoice
             _ => "",
         };
 
-    /// <summary>As many of each class; what a rare one lacks, the others have more.</summary>
+    /// <summary>Samples equally per class, giving a rare class's unused quota to the others.</summary>
     private void Draw(Dictionary<string, PriorityQueue<long, ulong>> earlier, int most)
     {
         var left = most;

@@ -1,7 +1,4 @@
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Rows of a table that one dataset version brought.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Start">The first.</param>
-/// <param name="Rows">How many.</param>
+/// <summary>The range of a table's rows added by one dataset version.</summary>
 internal sealed record RowPart(int Version, int Start, int Rows);

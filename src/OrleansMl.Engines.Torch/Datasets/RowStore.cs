@@ -5,7 +5,6 @@ using System.Runtime.Intrinsics.X86;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>Rows of the same width: in memory, in pieces so that no array nears the runtime's limit, or in a file.</summary>
-/// <typeparam name="T">An element.</typeparam>
 internal sealed class RowStore<T> : IRowStore
     where T : unmanaged
 {
@@ -18,7 +17,7 @@ internal sealed class RowStore<T> : IRowStore
     private readonly RowStore<T>? _more;
     private readonly SpillFile? _file;
 
-    /// <summary>Makes zeros.</summary>
+    /// <summary>Creates a zero-filled store.</summary>
     /// <param name="rows">0 or more.</param>
     /// <param name="width">Elements of a row, 1 or more.</param>
     /// <param name="spill">Where to store the rows; null: in memory.</param>
@@ -61,10 +60,8 @@ internal sealed class RowStore<T> : IRowStore
         Rows = first.Rows + more.Rows;
     }
 
-    /// <summary>Elements of a row.</summary>
     public int Width { get; }
 
-    /// <summary>How many rows.</summary>
     public long Rows { get; }
 
     /// <inheritdoc/>
@@ -87,10 +84,10 @@ internal sealed class RowStore<T> : IRowStore
             .Where(piece => piece.Length > 0)
             .Concat(_more?.Pieces ?? []);
 
-    /// <summary>The first rows, in the same memory.</summary>
+    /// <summary>Returns a view of the first rows.</summary>
     public RowStore<T> First(int rows) => rows == Rows ? this : new(this, rows);
 
-    /// <summary>Copies of some rows, in the order in which they are named.</summary>
+    /// <summary>Copies the given rows in the given order.</summary>
     public RowStore<T> Take(ReadOnlySpan<int> rows)
     {
         var taken = new RowStore<T>(rows.Length, Width, Spill);
@@ -149,6 +146,6 @@ internal sealed class RowStore<T> : IRowStore
             _more!.CopyTo(first + own - (int)_own, count - own, target, targetRow + own);
     }
 
-    /// <summary>These rows and then <paramref name="more"/>, in the same memory. Only a store that was made of zeros can be followed.</summary>
+    /// <summary>Returns a view of these rows followed by <paramref name="more"/>. This store must not itself be a view.</summary>
     public RowStore<T> Then(RowStore<T> more) => new(this, more);
 }

@@ -4,9 +4,8 @@ namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>All rows of one split, in memory or on disk.</summary>
 /// <param name="Split"><c>train</c>, <c>validation</c> or <c>test</c>.</param>
-/// <param name="Rows">How many.</param>
-/// <param name="Features">A column a group of the network's inputs.</param>
-/// <param name="Targets">A column a head.</param>
+/// <param name="Features">One column per input group.</param>
+/// <param name="Targets">One column per head.</param>
 internal sealed record SplitTable(
     string Split,
     int Rows,
@@ -14,7 +13,7 @@ internal sealed record SplitTable(
     IReadOnlyList<TargetColumn> Targets
 )
 {
-    /// <summary>The dataset versions that brought them, one after the other.</summary>
+    /// <summary>The consecutive row ranges added by each dataset version.</summary>
     public IReadOnlyList<RowPart> Parts { get; init; } = [];
 
     /// <summary>Each row's time, negative infinity if missing; null without a time column.</summary>
@@ -69,7 +68,7 @@ internal sealed record SplitTable(
             ],
         };
 
-    /// <summary>The first rows, in the same memory: others were counted on, and lacked what is to be predicted.</summary>
+    /// <summary>Returns a view of the first rows, dropping the space reserved for rows that had no target.</summary>
     public SplitTable First(int rows) =>
         this with
         {
@@ -80,7 +79,7 @@ internal sealed record SplitTable(
             Groups = Groups?.First(rows),
         };
 
-    /// <summary>Copies of some rows.</summary>
+    /// <summary>Copies the given rows.</summary>
     public SplitTable Take(int[] rows) =>
         new(
             Split,
@@ -116,7 +115,7 @@ internal sealed record SplitTable(
             Array.BinarySearch(rows, row) is var place && place < 0 ? ~place : place;
     }
 
-    /// <summary>These rows and then those of <paramref name="more"/>, in the same memory.</summary>
+    /// <summary>Returns a view of these rows followed by those of <paramref name="more"/>.</summary>
     public SplitTable Then(SplitTable more) =>
         new(
             Split,

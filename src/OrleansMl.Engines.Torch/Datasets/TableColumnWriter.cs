@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Puts values of a dataset's batch into a table's column: missing ones filled, numbers scaled, texts looked up.</summary>
+/// <summary>Writes dataset values to a table column: imputes missing values, scales numbers and looks up strings.</summary>
 internal static class TableColumnWriter
 {
     /// <summary>A number as it was imported; NaN where missing.</summary>
@@ -21,7 +21,7 @@ internal static class TableColumnWriter
             : 0;
     }
 
-    /// <summary>A whole number or moment as it was imported; long.MinValue where missing.</summary>
+    /// <summary>An integer or timestamp as imported; long.MinValue if missing.</summary>
     public static long RawInteger(ColumnBatch column, int row) =>
         IsMissing(column, row) ? long.MinValue : column.Integers![row];
 
@@ -85,14 +85,14 @@ internal static class TableColumnWriter
         }
     }
 
-    /// <summary>Whether a row is true as an output sees it.</summary>
+    /// <summary>Checks whether a row is positive for a head.</summary>
     public static bool IsTrue(HeadPlan head, ColumnBatch column, int row, long place) =>
         head.Tag is { } tag
             ? tag.IsIn(column.Texts![row]!)
             : RequiredNumber(head, column, row, place) != 0;
 
     /// <summary>Returns a target that must be present, less its output's offset.</summary>
-    /// <exception cref="InvalidInputException">It is missing or not finite.</exception>
+    /// <exception cref="InvalidInputException">The value is missing or not finite.</exception>
     public static float RequiredNumber(HeadPlan head, ColumnBatch column, int row, long place)
     {
         var value = (float)(RawNumber(column, row) - (head.TargetOffset ?? 0));

@@ -28,13 +28,10 @@ internal sealed class TableFiller
     private readonly List<(int Version, int Start)>[] _parts;
     private long _place = -1;
 
-    /// <summary>Begins.</summary>
-    /// <param name="plan">What becomes of the columns.</param>
-    /// <param name="dataset">Whose rows come.</param>
-    /// <param name="tables">One a split, and one for training rows of before; with room for what is kept.</param>
+    /// <param name="tables">One table per split, plus one for old training rows, each sized for the rows kept.</param>
     /// <param name="counted">Rows of each split, by the dataset's statistics.</param>
     /// <param name="choice">Which training rows are kept; null: all.</param>
-    /// <param name="part">Which of those are this slot's.</param>
+    /// <param name="part">This slot's partition of the kept rows.</param>
     /// <param name="probabilities">Loads the probabilistic labels, if there are any.</param>
     public TableFiller(
         ModelPlan plan,
@@ -76,17 +73,17 @@ internal sealed class TableFiller
         ];
     }
 
-    /// <summary>The columns that come behind those of the inputs, each once: many outputs may be about one.</summary>
+    /// <summary>Lists the distinct target columns, which follow the input columns. Several outputs may share one.</summary>
     public static List<string> TargetColumns(ModelPlan plan) =>
         [.. plan.Predicting().Select(head => head.Column).Distinct()];
 
-    /// <summary>The dataset version that brought the rows that come next.</summary>
+    /// <summary>The dataset version that added the next rows.</summary>
     public int Version { get; set; }
 
     /// <summary>The dataset's image files, if the plan reads any.</summary>
     public IImageFiles? Images { get; init; }
 
-    /// <summary>Adds a row of a batch; the number of its table, or -1 when it lacks a value that is to be predicted, or isn't among those chosen, and was left out.</summary>
+    /// <summary>Adds a row and returns its table's index, or -1 if it lacks a target or was not selected.</summary>
     public int Add(DatasetBatch batch, int row)
     {
         var split = batch.Splits[row];
@@ -117,7 +114,7 @@ internal sealed class TableFiller
             if (_part.Of > 1)
                 RecordClasses(batch, row, earlier);
         }
-        // Dealt like cards, new rows and earlier ones apart.
+        // Assign round-robin, separately for new and old rows.
         if (split == 0 && _dealt[number == 0 ? 0 : 1]++ % _part.Of != _part.Place)
             return -1;
         var table = _tables[number];
@@ -138,7 +135,7 @@ internal sealed class TableFiller
         return number;
     }
 
-    /// <summary>The tables with the rows that they got, when every split had those that the manifest counts.</summary>
+    /// <summary>Returns the filled tables after checking each split's row count against the manifest.</summary>
     public IReadOnlyList<SplitTable> Complete()
     {
         for (var i = 0; i < _counted.Count; i++)
@@ -256,7 +253,7 @@ internal sealed class TableFiller
         }
     }
 
-    /// <summary>A category's place in its vocabulary.</summary>
+    /// <summary>Returns a category's vocabulary index.</summary>
     private int IndexOf(int input, ColumnBatch column, int row) =>
         _vocabularies[input]!.GetValueOrDefault(
             CategoryText.Of(_plan.Inputs[input].Source, column, row) ?? ""

@@ -33,14 +33,11 @@ internal sealed class TableLoader(
     /// <summary>The dataset's image files.</summary>
     public IImageFiles? Images { get; init; }
 
-    /// <summary>Reads.</summary>
-    /// <param name="plan">Which columns, and what becomes of them.</param>
     /// <param name="dataset">Schema and rows of each split.</param>
-    /// <param name="shards">Local paths of its shards, in order.</param>
-    /// <param name="stop">Looked at between batches.</param>
-    /// <param name="continuation">What the training goes on from; null: it begins with nothing.</param>
-    /// <param name="seed">The run's.</param>
-    /// <param name="part">Which training rows; who doesn't lead needs no others.</param>
+    /// <param name="shards">The local shard paths, in order.</param>
+    /// <param name="stop">Checked between batches.</param>
+    /// <param name="continuation">The fine-tuning plan; null to train from scratch.</param>
+    /// <param name="part">This slot's partition of the training rows. Followers need no other rows.</param>
     /// <param name="keys">The time and group columns to load; null: none.</param>
     /// <exception cref="InvalidInputException">The rows neither fit in memory nor can be streamed, a target is missing or unknown, or the shards aren't what the manifest says.</exception>
     public TrainingTables Load(
@@ -146,7 +143,7 @@ internal sealed class TableLoader(
         };
     }
 
-    /// <summary>As <see cref="Load"/>, of rows that are there already; null when none has a value of every output, or a class that is known.</summary>
+    /// <summary>Like <see cref="Load"/>, for rows already in memory. Returns null if no row has all targets with known classes.</summary>
     public TrainingTables? LoadKnown(ModelPlan plan, DatasetManifest rows, CancellationToken stop)
     {
         try
@@ -159,7 +156,7 @@ internal sealed class TableLoader(
         }
     }
 
-    /// <summary>Nothing, yet.</summary>
+    /// <summary>Creates empty tables.</summary>
     public static TrainingTables None(ModelPlan plan)
     {
         var none = Splits.Select(split => Allocate(plan, split, 0)).ToArray();
@@ -173,7 +170,7 @@ internal sealed class TableLoader(
         pulse?.Invoke();
     }
 
-    /// <summary>Rows of each split that have what is to be predicted, by the output that lacks most.</summary>
+    /// <summary>Counts each split's labeled rows, using the output with the most missing values.</summary>
     private static long[] Known(ModelPlan plan, DatasetManifest dataset, long[] rows) =>
         [
             .. Splits.Select(

@@ -4,13 +4,13 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>What a model without inputs would learn of the rows that are trained on.</summary>
+/// <summary>Fits constant baselines to the training targets.</summary>
 internal static class TargetBaselines
 {
     /// <summary>The quantile of more streamed rows is estimated from this many, evenly spaced.</summary>
     private const int MaxSortedRows = 1_000_000;
 
-    /// <summary>A baseline a head.</summary>
+    /// <summary>Returns one baseline per head.</summary>
     public static IReadOnlyList<OutputBaseline> Of(
         IReadOnlyList<HeadPlan> heads,
         SplitTable train

@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>What a head is to predict.</summary>
+/// <summary>A head's target values.</summary>
 internal abstract record TargetColumn
 {
     private protected TargetColumn() { }
@@ -26,7 +26,7 @@ internal abstract record TargetColumn
             _ => ((Number)this).Values[row][0],
         };
 
-    /// <summary>The same column's rows of two splits.</summary>
+    /// <summary>Concatenates this column's rows from two splits.</summary>
     public TargetColumn Then(TargetColumn more) =>
         (this, more) switch
         {
@@ -39,7 +39,7 @@ internal abstract record TargetColumn
             Probabilities = Probabilities?.Then(more.Probabilities!),
         };
 
-    /// <summary>The first rows, in the same memory.</summary>
+    /// <summary>Returns a view of the first rows.</summary>
     public TargetColumn First(int rows) =>
         this switch
         {
@@ -51,7 +51,7 @@ internal abstract record TargetColumn
             Probabilities = Probabilities?.First(rows),
         };
 
-    /// <summary>Copies of some rows.</summary>
+    /// <summary>Copies the given rows.</summary>
     public TargetColumn Take(int[] rows) =>
         this switch
         {
@@ -63,10 +63,10 @@ internal abstract record TargetColumn
             Probabilities = Probabilities?.Take(rows),
         };
 
-    /// <summary>A class index a row.</summary>
+    /// <summary>One class index per row.</summary>
     public sealed record Category(RowStore<int> Classes) : TargetColumn;
 
-    /// <summary>0 or 1 a row.</summary>
+    /// <summary>0 or 1 per row.</summary>
     public sealed record Binary(RowStore<float> Flags) : TargetColumn;
 
     /// <summary>A value a row in its own unit, less the output's offset.</summary>

@@ -3,14 +3,14 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>What a plan learns from beside its inputs.</summary>
+/// <summary>Describes a plan's training targets.</summary>
 internal static class TargetColumns
 {
     /// <summary>The heads that predict a column: all but a representation.</summary>
     public static IReadOnlyList<HeadPlan> Predicting(this ModelPlan plan) =>
         [.. plan.Heads.Where(head => head.Type is not FeatureType.Representation)];
 
-    /// <summary>Whether it learns from two altered pictures of each row.</summary>
+    /// <summary>Checks whether training uses two augmented views of each row.</summary>
     public static bool LearnsFromPairs(this ModelPlan plan) =>
         plan.Heads.Any(head => head.Type is FeatureType.Representation);
 }

@@ -3,11 +3,11 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>The rows of a training, by split.</summary>
-/// <param name="Train">Rows to learn from; never empty.</param>
-/// <param name="Validation">Rows that early stopping looks at; may be empty.</param>
-/// <param name="Test">Rows that nothing looks at until the end; may be empty.</param>
+/// <param name="Train">The training rows; never empty.</param>
+/// <param name="Validation">The rows used for early stopping; may be empty.</param>
+/// <param name="Test">The rows reserved for the final evaluation; may be empty.</param>
 /// <param name="RawInputs">The model's inputs as they were imported, for the first rows of <paramref name="RawSplit"/>.</param>
-/// <param name="RawSplit">Whose they are.</param>
+/// <param name="RawSplit">The split that the raw inputs come from.</param>
 internal sealed record TrainingTables(
     SplitTable Train,
     SplitTable Validation,
@@ -16,10 +16,10 @@ internal sealed record TrainingTables(
     SplitTable RawSplit
 )
 {
-    /// <summary>Training rows of before the start of a training that goes on: those that it learns again, or looks at.</summary>
+    /// <summary>When fine-tuning, the training rows that predate the base version and are replayed or inspected.</summary>
     public SplitTable? Earlier { get; init; }
 
-    /// <summary>The training rows of an epoch, some of them several times; null: each once.</summary>
+    /// <summary>An epoch's training rows, possibly with repeats; null to use each row once.</summary>
     public int[]? Order { get; init; }
 
     /// <summary>For each output, the classes in the training rows of all slots; set only if a distributed run trains on new rows.</summary>
@@ -34,7 +34,7 @@ internal sealed record TrainingTables(
     /// <summary>The training rows that are scored.</summary>
     public SplitTable ScoredTrain => TrainSample ?? Train;
 
-    /// <summary>The rows that judge the model: those of the test, else of the validation; null: there are none.</summary>
+    /// <summary>The evaluation rows: the test split, else the validation split; null if both are empty.</summary>
     public SplitTable? Judge =>
         Test.Rows > 0 ? Test
         : Validation.Rows > 0 ? Validation

@@ -7,7 +7,7 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Distributed;
 
-/// <summary>The side of a slot that doesn't lead: begins each round with the leader's weights, and sends what its own steps changed.</summary>
+/// <summary>A follower in distributed training. Starts each round from the leader's weights and sends its local update.</summary>
 internal sealed class FollowedRounds(
     ITrainingRounds rounds,
     NetworkParameters parameters,
@@ -18,12 +18,11 @@ internal sealed class FollowedRounds(
 {
     private readonly SharedWeights _weights = new(parameters, config);
 
-    /// <summary>Takes part until the training is over.</summary>
-    /// <param name="learn">Takes the round's steps; gives the examples that were learnt from.</param>
-    /// <param name="stop">Ends the wait for a round.</param>
+    /// <summary>Participates in rounds until training ends.</summary>
+    /// <param name="learn">Runs a round's steps and returns the number of examples trained on.</param>
     public void Run(Func<RoundStart, long> learn, CancellationToken stop)
     {
-        // What one change rounds off goes into the next.
+        // Error feedback: each update's quantization error is carried into the next.
         var residual = new float[_weights.Layout.Elements];
         for (var after = 0; rounds.Next(after, stop) is { } round; after = round.Round)
         {
@@ -48,7 +47,7 @@ internal sealed class FollowedRounds(
         }
     }
 
-    /// <summary>Writes a change as it is sent.</summary>
+    /// <summary>Writes an update in its wire encoding.</summary>
     public static void Save(
         UpdateLayout layout,
         IUpdateCodec codec,

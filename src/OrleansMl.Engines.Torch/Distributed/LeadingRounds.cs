@@ -10,13 +10,10 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Engines.Torch.Distributed;
 
-/// <summary>
-/// The leader's side of a training on several slots: sums what all changed in a round, in whole numbers, so that the order in which they
-/// came has no say, and goes on from the mean with some of the speed of earlier rounds.
-/// </summary>
+/// <summary>The leader in distributed training. Sums each round's updates in integers, so that arrival order has no effect, and applies their mean with momentum.</summary>
 internal sealed class LeadingRounds
 {
-    /// <summary>The slot of checkpoints with the speed.</summary>
+    /// <summary>The checkpoint slot that holds the outer velocity.</summary>
     public const string Slot = "rounds";
 
     private readonly ITrainingRounds _rounds;
@@ -54,18 +51,17 @@ internal sealed class LeadingRounds
         _bits = FixedPointScale.Bits(1, FixedPointScale.UsualValue, WorkersConfig.Most);
     }
 
-    /// <summary>The speed, an array a trained parameter.</summary>
+    /// <summary>Returns the outer velocity, one array per trainable parameter.</summary>
     public IReadOnlyList<float[]> ReadVelocity() =>
         [.. Parts().Where(part => part.Trained).Select(part => _velocity[part.Range])];
 
-    /// <summary>Overwrites the speed.</summary>
     public void WriteVelocity(IReadOnlyList<float[]> values)
     {
         foreach (var (part, array) in Parts().Where(part => part.Trained).Zip(values))
             array.CopyTo(_velocity, part.Range.Start.Value);
     }
 
-    /// <summary>Slots whose changes were in the last round, this one included; null: none has ended.</summary>
+    /// <summary>The number of slots, including this one, that contributed to the last round; null before the first has ended.</summary>
     public int? Slots { get; private set; }
 
     /// <summary>Returns the places of the followers whose changes were not in the last round.</summary>
@@ -79,7 +75,7 @@ internal sealed class LeadingRounds
                 .Take(workers - (Slots ?? workers)),
         ];
 
-    /// <summary>Begins a round with the network as it is.</summary>
+    /// <summary>Opens a round from the current weights.</summary>
     public void Open(long step, long until)
     {
         _base = _weights.Read();
@@ -88,9 +84,8 @@ internal sealed class LeadingRounds
         _rounds.Open(new RoundStart(_round, step, until, path));
     }
 
-    /// <summary>Ends the round: the network then has what all have learnt.</summary>
-    /// <param name="examples">That this slot learnt from.</param>
-    /// <param name="stop">Ends the wait for the others.</param>
+    /// <summary>Closes the round and applies the aggregated update to the network.</summary>
+    /// <param name="examples">The number of examples that this slot trained on.</param>
     public void Close(long examples, CancellationToken stop)
     {
         var own = _weights.Read();
@@ -168,7 +163,7 @@ internal sealed class LeadingRounds
                         }
                     );
                 else
-                    // Running statistics are no direction that one could go on in: a variance would end below 0.
+                    // Running statistics get no momentum, which could make a variance negative.
                     for (var i = 0; i < count; i++)
                         values[i] += (float)mean[i];
                 for (var i = 0; i < count; i++)

@@ -7,10 +7,10 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Distributed;
 
-/// <summary>A network's arrays one after the other, as slots exchange them.</summary>
+/// <summary>A network's arrays, flattened for exchange between slots.</summary>
 internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig config)
 {
-    /// <summary>Says in a change's file how many examples it was learnt from.</summary>
+    /// <summary>The metadata key for the number of examples behind an update.</summary>
     public const string ExamplesKey = "examples";
 
     /// <summary>The metadata key of the sender's place in a change's file. Release 0.2.0 does not write it.</summary>
@@ -20,10 +20,9 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
     public UpdateLayout Layout { get; } =
         UpdateLayout.Of([.. parameters.All.Select(parameter => parameter.Spec)]);
 
-    /// <summary>How changes are written.</summary>
+    /// <summary>The codec for updates.</summary>
     public IUpdateCodec Codec { get; } = CodecOf(config);
 
-    /// <summary>How a configuration has changes written.</summary>
     public static IUpdateCodec CodecOf(WorkersConfig config) =>
         UpdateCodecs.Create(
             new DeviceEncoding
@@ -33,7 +32,7 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
             }
         );
 
-    /// <summary>A copy of the numbers.</summary>
+    /// <summary>Returns a flat copy of the weights.</summary>
     public float[] Read()
     {
         var all = new float[Layout.Elements];
@@ -47,7 +46,7 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
         return all;
     }
 
-    /// <summary>Overwrites the numbers.</summary>
+    /// <summary>Overwrites the weights.</summary>
     public void Write(ReadOnlySpan<float> values)
     {
         foreach (var parameter in parameters.All)
@@ -58,7 +57,7 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
         }
     }
 
-    /// <summary>Writes all numbers into a file.</summary>
+    /// <summary>Saves flat weights to a file.</summary>
     public void Save(string path, ReadOnlySpan<float> values)
     {
         var tensors = new List<SafetensorsTensor>();
@@ -70,7 +69,7 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
         Write(path, new SafetensorsFile(tensors, Unique()));
     }
 
-    /// <summary>Reads a file with all numbers.</summary>
+    /// <summary>Loads flat weights from a file.</summary>
     public float[] Load(string path)
     {
         var file = SafetensorsFile.Read(path);
@@ -84,13 +83,13 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
         return all;
     }
 
-    /// <summary>Nobody else's file has the same bytes, so that whoever is done with it may delete it. It needs no flush: after a power cut nobody asks for it.</summary>
+    /// <summary>Writes a file with unique content, so that its consumer may delete it. No flush is needed, since it is never read after a power loss.</summary>
     public static void Write(string path, SafetensorsFile file)
     {
         using var stream = File.Create(path);
         SafetensorsWriter.Write(stream, file);
     }
 
-    /// <summary>What makes a file unlike any other.</summary>
+    /// <summary>Returns metadata that makes a file's content unique.</summary>
     public static Dictionary<string, string> Unique() => new() { ["id"] = $"{Guid.NewGuid():N}" };
 }

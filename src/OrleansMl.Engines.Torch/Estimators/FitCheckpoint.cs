@@ -6,33 +6,33 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>What a training that isn't one network's goes on from: answers to the parts that are done, and trees under way.</summary>
+/// <summary>The checkpoint of a run that is not a single network: predictions of the completed folds, and trees in progress.</summary>
 internal sealed record FitCheckpoint
 {
     private const string MetadataKey = "orleansml.fit";
 
-    /// <summary>What ties it to its run.</summary>
+    /// <summary>Ties the checkpoint to its run.</summary>
     public required string Fingerprint { get; init; }
 
-    /// <summary>Parts of a cross-validation that are done.</summary>
+    /// <summary>The number of completed cross-validation folds.</summary>
     public int Folds { get; init; }
 
-    /// <summary>How long each model learnt, part after part.</summary>
+    /// <summary>Each model's training length, fold by fold.</summary>
     public IReadOnlyList<double> Lengths { get; init; } = [];
 
     /// <summary>For each entry of <see cref="Lengths"/>, the boosting rounds by output. Checkpoints of release 0.2.0 have none.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Rounds { get; init; } = [];
 
-    /// <summary>Whether the last trees are still being learnt.</summary>
+    /// <summary>Whether the last output's trees are still being trained.</summary>
     public bool IsUnderWay { get; init; }
 
-    /// <summary>Their best loss.</summary>
+    /// <summary>The best loss of the trees in progress.</summary>
     public double? Best { get; init; }
 
-    /// <summary>Their iterations up to there.</summary>
+    /// <summary>The iteration count at the best loss.</summary>
     public int BestIterations { get; init; }
 
-    /// <summary>Writes it, whole or not at all.</summary>
+    /// <summary>Writes the checkpoint atomically.</summary>
     public void Write(string path, OutOfFoldPredictions? answers, TreesState? trees) =>
         new SafetensorsFile(
             [
@@ -42,8 +42,7 @@ internal sealed record FitCheckpoint
             new Dictionary<string, string> { [MetadataKey] = JsonSerializer.Serialize(this) }
         ).Write(path);
 
-    /// <summary>Reads one.</summary>
-    /// <exception cref="InvalidInputException">It belongs to another run.</exception>
+    /// <exception cref="InvalidInputException">The checkpoint belongs to another run.</exception>
     public static (FitCheckpoint Checkpoint, SafetensorsFile File) Read(
         string path,
         string fingerprint

@@ -7,7 +7,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>A network that has learnt.</summary>
+/// <summary>A trained network.</summary>
 internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : IFittedModel
 {
     private const int BatchRows = 1_024;

@@ -15,10 +15,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>
-/// Trains whatever isn't one network on the rows that are set aside for it: trees, several models whose answers are averaged, and any of them
-/// judged by all rows.
-/// </summary>
+/// <summary>Trains anything other than a single network with a hold-out split: trees, ensembles, and any model with cross-validation.</summary>
 internal sealed class FittedTraining : ITrainingAttempt
 {
     private readonly AttemptInput _job;
@@ -46,12 +43,8 @@ internal sealed class FittedTraining : ITrainingAttempt
     private int _done;
     private long _lastCheckpoint;
 
-    /// <summary>Prepares.</summary>
-    /// <param name="job">What to train.</param>
-    /// <param name="plan">Its plan.</param>
-    /// <param name="load">Reads the rows as a model takes them.</param>
-    /// <param name="observer">Who is told.</param>
-    /// <param name="time">For seconds of training and between checkpoints.</param>
+    /// <param name="load">Loads the rows as encoded for a model.</param>
+    /// <param name="time">Measures training time and checkpoint intervals.</param>
     /// <param name="batcher">Opens the device; called only if a network is trained.</param>
     /// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
     /// <param name="cache">Keeps the folds and their bins for the next trial.</param>
@@ -120,7 +113,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public ModelPlan Model => _plan.Model;
 
-    /// <summary>Whether it ended where the job says that it is to pause.</summary>
+    /// <summary>Whether the attempt stopped at a requested pause.</summary>
     public bool IsPaused { get; private set; }
 
     /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
@@ -142,7 +135,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             ? _lengths.Lengths.Average()
             : 0;
 
-    /// <summary>Whether it is nothing but trees, which go on in the middle.</summary>
+    /// <summary>Whether this is a single tree model, which can resume mid-training.</summary>
     private bool IsTreesAlone => _folds is null && _members.Count == 1;
 
     /// <inheritdoc/>
@@ -189,7 +182,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         var evaluations = new List<Evaluation>();
         foreach (var split in _tables[0].Filled.Select(table => table.Split))
         {
-            // Who was judged by all rows has learnt those of the validation.
+            // With cross-validation, the final model was also trained on the validation split.
             if (split == _tables[0].Validation.Split && _held is not null)
                 continue;
             var evaluation = _clock.Pause(() => Score(split));
@@ -234,7 +227,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             model.Dispose();
     }
 
-    /// <summary>All rows that a model learns from in the end.</summary>
+    /// <summary>Returns the rows that a member's final model trains on.</summary>
     private SplitTable LearntRows(int member) =>
         _plan.CrossValidation is null || _tables[member].Validation.Rows == 0
             ? _tables[member].Train
@@ -291,7 +284,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         return _folds is null || !StopsEarly(plan) ? plan : _lengths.ApplyTo(plan, member);
     }
 
-    /// <summary>Learns trees, with checkpoints between them.</summary>
+    /// <summary>Grows the trees, checkpointing between iterations.</summary>
     private bool Grow()
     {
         var tables = _tables[0];

@@ -4,15 +4,15 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>A model that has learnt, of whatever kind.</summary>
+/// <summary>A trained model of any kind.</summary>
 internal interface IFittedModel : IDisposable
 {
-    /// <summary>How long it learnt: trees a class, or epochs.</summary>
+    /// <summary>The training length: trees per class, or epochs.</summary>
     double Length { get; }
 
-    /// <summary>What an exported graph is made of.</summary>
+    /// <summary>The parameters to export.</summary>
     TrainedModelParameters Trained { get; }
 
-    /// <summary>Answers some rows of a table that was loaded for its plan, an output after the other.</summary>
+    /// <summary>Predicts a range of rows from a table loaded for the model's plan. Returns one prediction per head.</summary>
     IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows);
 }

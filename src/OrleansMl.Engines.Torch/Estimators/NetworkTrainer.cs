@@ -14,7 +14,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Lets models learn as parts of a training.</summary>
+/// <summary>Fits the component models of a training run.</summary>
 internal sealed class NetworkTrainer(
     AttemptInput job,
     ITrainingObserver observer,
@@ -46,10 +46,7 @@ internal sealed class NetworkTrainer(
         && rows.Rows * rows.Features.Sum(column => (long)column.Store.RowBytes)
             < ManyValues * sizeof(float);
 
-    /// <summary>Lets one learn.</summary>
-    /// <param name="plan">What it is, and how it learns.</param>
-    /// <param name="rows">Learnt from.</param>
-    /// <param name="judge">Rows that tell when it is enough.</param>
+    /// <param name="judge">The rows used for early stopping.</param>
     /// <param name="fold">See <see cref="TreeTrainer.Fold"/>.</param>
     public IFittedModel Learn(
         TrainingPlan plan,
@@ -91,7 +88,7 @@ internal sealed class NetworkTrainer(
             }
         );
 
-    /// <summary>Threads that trees learn with: the same comes of it on any number.</summary>
+    /// <summary>Returns the thread count for training trees. It does not affect the result.</summary>
     public int ThreadsOf(SplitTable rows) =>
         (long)rows.Rows * ((FeatureColumn.Dense)rows.Features[0]).Values.Width < ManyValues
             ? 1

@@ -8,10 +8,10 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Answers to all rows of a table, each by a model that hadn't learnt it, as far as they are there.</summary>
+/// <summary>The out-of-fold predictions collected so far for a table's rows.</summary>
 internal sealed class OutOfFoldPredictions
 {
-    /// <summary>The split that their scores are of.</summary>
+    /// <summary>The split name under which the scores are reported.</summary>
     public const string Split = "cross_validation";
 
     /// <summary>Metrics that come out as 0 or 1 for a fold with one class, whatever the model's quality.</summary>
@@ -43,7 +43,7 @@ internal sealed class OutOfFoldPredictions
             values.AsSpan().Fill(float.NaN);
     }
 
-    /// <summary>Puts in the answers to one part.</summary>
+    /// <summary>Adds one fold's predictions.</summary>
     public void Add(int fold, IReadOnlyList<HeadPrediction> answers)
     {
         var rows = _folds.HeldOut(fold);
@@ -57,7 +57,7 @@ internal sealed class OutOfFoldPredictions
         }
     }
 
-    /// <summary>The scores of one part.</summary>
+    /// <summary>Scores one fold.</summary>
     public IReadOnlyDictionary<string, double> ScoresOf(int fold)
     {
         var metrics = new ModelMetrics(_heads);
@@ -128,7 +128,7 @@ internal sealed class OutOfFoldPredictions
             .Select(head => NoteOn(head, folds))
             .OfType<string>();
 
-    /// <summary>The answers as arrays; NaN where there is none.</summary>
+    /// <summary>Returns the predictions as arrays, with NaN for rows not yet predicted.</summary>
     public IEnumerable<SafetensorsTensor> ToArrays() =>
         _heads.Select(
             (head, i) =>
@@ -139,7 +139,7 @@ internal sealed class OutOfFoldPredictions
                 )
         );
 
-    /// <summary>What is true, as arrays: a class, 0 or 1, or a number.</summary>
+    /// <summary>Returns the ground truth as arrays: a class, 0 or 1, or a number.</summary>
     public IEnumerable<SafetensorsTensor> TruthsToArrays() =>
         _heads.Select(
             (head, i) =>
@@ -161,7 +161,7 @@ internal sealed class OutOfFoldPredictions
                 )
         );
 
-    /// <summary>Takes over the arrays of <see cref="ToArrays"/>.</summary>
+    /// <summary>Restores the output of <see cref="ToArrays"/>.</summary>
     public void Restore(SafetensorsFile file)
     {
         for (var i = 0; i < _heads.Count; i++)

@@ -6,17 +6,15 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Scores answers by what is true.</summary>
+/// <summary>Scores predictions against ground truth.</summary>
 internal static class PredictionScorer
 {
     private const double Least = 1e-15;
 
-    /// <summary>Adds the answers to some rows of a table.</summary>
-    /// <param name="heads">The outputs.</param>
-    /// <param name="answers">To the rows, an output after the other.</param>
-    /// <param name="table">Whose rows.</param>
-    /// <param name="first">The first of them.</param>
-    /// <param name="into">What they are added to.</param>
+    /// <summary>Scores the predictions for a range of rows.</summary>
+    /// <param name="answers">One prediction per head.</param>
+    /// <param name="first">The index of the first row.</param>
+    /// <param name="into">The accumulators to update.</param>
     public static void Add(
         IReadOnlyList<HeadPlan> heads,
         IReadOnlyList<HeadPrediction> answers,
@@ -68,7 +66,7 @@ internal static class PredictionScorer
             Enumerable.Range(first, count).Select(truth);
     }
 
-    /// <summary>The mean loss of an output's answers to the rows from <paramref name="first"/> on.</summary>
+    /// <summary>Returns a head's mean loss on the rows starting at <paramref name="first"/>.</summary>
     public static double Loss(HeadPlan head, HeadPrediction answer, TargetColumn target, int first)
     {
         var rows = target is TargetColumn.Category ? answer.Classes.Length : answer.Values.Length;

@@ -3,7 +3,7 @@ using OrleansMl.Core.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Lets a training that is a part of another one tell only that it lives; it ends before the other looks whether the silo leaves.</summary>
+/// <summary>Forwards only liveness from a nested training. The outer run checks for hand-over after the nested one ends.</summary>
 internal sealed class QuietObserver(ITrainingObserver observer, Func<TrainingProgress> progress)
     : ITrainingObserver
 {

@@ -6,18 +6,18 @@ using static OrleansMl.Core.Graphs.GraphWriter;
 namespace OrleansMl.Engines.Torch.Export;
 
 /// <summary>
-/// Writes a moment's features as ONNX operators on whole numbers: what <see cref="DateTransform.Write"/> does with .NET's
-/// calendar. The months are those of Howard Hinnant's days_from_civil, which counts years from March.
+/// Exports the features of <see cref="DateTransform.Write"/> as integer ONNX operators. Months follow Howard Hinnant's days_from_civil, whose
+/// years start in March.
 /// </summary>
 internal sealed class DateExporter(GraphWriter graph)
 {
     private const long DaysToEpoch = 719_468;
     private const long DaysOfEra = 146_097;
 
-    /// <summary>A Thursday, the day of 1970-01-01, counted from Monday.</summary>
+    /// <summary>The weekday of 1970-01-01, a Thursday, with Monday as 0.</summary>
     private const long FirstWeekday = 3;
 
-    /// <summary>A place that no list has: one_hot gives zeros for it.</summary>
+    /// <summary>An out-of-range index, which one-hot encodes as all zeros.</summary>
     private const long Nowhere = 1_000;
 
     private static readonly AttributeProto ToFloat = To(TensorProto.Types.DataType.Float);

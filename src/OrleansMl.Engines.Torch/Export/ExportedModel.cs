@@ -3,6 +3,5 @@ using OrleansMl.Core.Graphs;
 namespace OrleansMl.Engines.Torch.Export;
 
 /// <summary>A served model that is not written yet.</summary>
-/// <param name="Model">The model.</param>
 /// <param name="Scores">By head, the tensor with its logits or its scaled value; empty for an ensemble.</param>
 internal sealed record ExportedModel(OnnxModel Model, IReadOnlyDictionary<string, string> Scores);

@@ -10,7 +10,6 @@ namespace OrleansMl.Engines.Torch.Export;
 /// <summary>Writes a fine-tuned graph: the imported nodes with the trained values in their initializers, followed by the heads.</summary>
 internal static class GraphExporter
 {
-    /// <summary>Writes the model.</summary>
     /// <exception cref="InvalidInputException">The model does not fit into one ONNX file.</exception>
     public static void Write(TrainedModelParameters trained, Stream destination) =>
         Write(Build(trained).Model, destination);

@@ -8,7 +8,7 @@ using static OrleansMl.Core.Graphs.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;
 
-/// <summary>Writes the way from a head's logits or value to the outputs that callers read.</summary>
+/// <summary>Exports the conversion from a head's logits or value to the model's outputs.</summary>
 internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> heads)
 {
     private readonly IReadOnlyList<int[]> _quantileGroups = QuantileGroups.Of(heads);
@@ -17,7 +17,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
     /// <summary>By head, the tensor that <see cref="Write"/> was given.</summary>
     public Dictionary<string, string> Scores { get; } = [];
 
-    /// <summary>Writes the outputs of <paramref name="head"/>, of which the last layer gave <paramref name="x"/>; a representation is what its first one gets.</summary>
+    /// <summary>Writes the outputs of <paramref name="head"/>. <paramref name="x"/> is its last layer's output or, for a representation, its first layer's input.</summary>
     public void Write(HeadPlan head, string x)
     {
         Scores[head.Name] = x;
@@ -49,7 +49,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
         }
     }
 
-    /// <summary>What models agree on by their mean: probabilities, or a number.</summary>
+    /// <summary>Writes the value that an ensemble averages: probabilities or a number.</summary>
     public string Answer(HeadPlan head, string x) =>
         head.Type switch
         {
@@ -120,7 +120,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
         graph.Node("Add", [wide, graph.Double(offset)], output: head.Name);
     }
 
-    /// <summary>The label of the largest score, or of classes that have an order, the middle of the probabilities, as <see cref="HeadPlan.ClassOf"/> has it.</summary>
+    /// <summary>Writes the highest-scoring label, or the median for ordinal classes, matching <see cref="HeadPlan.ClassOf"/>.</summary>
     private void WriteLabel(HeadPlan head, string scores)
     {
         if (head.Threshold is { PositiveIndex: var positive })

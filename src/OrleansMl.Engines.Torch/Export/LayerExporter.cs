@@ -13,7 +13,7 @@ internal sealed class LayerExporter(
     bool withDropout = false
 )
 {
-    /// <summary>Writes the layers one after the other; <paramref name="prefix"/> begins the names of their parameters.</summary>
+    /// <summary>Writes the layers in sequence. Their parameter names start with <paramref name="prefix"/>.</summary>
     public string Write(IReadOnlyList<Layer> layers, string x, string prefix)
     {
         for (var i = 0; i < layers.Count; i++)
@@ -111,7 +111,7 @@ internal sealed class LayerExporter(
             ),
         };
 
-    /// <summary>x · ½ · (1 + erf(x / √2)): the operator Gelu itself came with opset 20.</summary>
+    /// <summary>Writes x · ½ · (1 + erf(x / √2)), since the Gelu operator requires opset 20.</summary>
     private string Gelu(string x)
     {
         var erf = graph.Node("Erf", [graph.Node("Mul", [x, graph.Floats([], 1 / MathF.Sqrt(2))])]);

@@ -18,7 +18,7 @@ namespace OrleansMl.Engines.Torch.Export;
 /// </summary>
 internal static class OnnxExporter
 {
-    /// <summary>Most bytes of parameters in one file: protobuf ends at 2 GiB, and some of it is graph.</summary>
+    /// <summary>The maximum parameter bytes per file: protobuf's 2 GiB limit, less space for the graph.</summary>
     public const long MaxParameterBytes = 1_900_000_000;
 
     /// <summary>The version of the classical-ML operators in a model without trees.</summary>
@@ -27,13 +27,12 @@ internal static class OnnxExporter
     private const long IrVersion = 8;
     private const long Opset = EncoderGraphs.ExportOpset;
 
-    /// <summary>From which on trees decide in double precision, and by sets of categories.</summary>
+    /// <summary>The first opset whose trees support double precision and categorical set splits.</summary>
     private const long TreesOpset = 5;
 
     /// <summary>Writes a network.</summary>
-    /// <param name="plan">What was trained.</param>
-    /// <param name="parameters">Every parameter and buffer of it, by name.</param>
-    /// <param name="destination">Written once, forwards.</param>
+    /// <param name="parameters">All parameters and buffers, by name.</param>
+    /// <param name="destination">Written sequentially, without seeking.</param>
     /// <exception cref="InvalidInputException">The parameters take more than <see cref="MaxParameterBytes"/>.</exception>
     /// <exception cref="ArgumentException">A parameter is missing.</exception>
     public static void Write(
@@ -42,9 +41,9 @@ internal static class OnnxExporter
         Stream destination
     ) => Write([new TrainedModelParameters(plan, [.. parameters])], destination);
 
-    /// <summary>Writes a model, or several whose answers are averaged.</summary>
-    /// <param name="models">What they learnt; inputs and outputs are the same.</param>
-    /// <param name="destination">Written once, forwards.</param>
+    /// <summary>Writes a single model or an averaging ensemble.</summary>
+    /// <param name="models">The trained models, which share inputs and outputs.</param>
+    /// <param name="destination">Written sequentially, without seeking.</param>
     /// <param name="encoderOf">Returns the graph of an input's pretrained encoder, or null if it has none.</param>
     /// <exception cref="InvalidInputException">The parameters take more than <see cref="MaxParameterBytes"/>.</exception>
     /// <exception cref="ArgumentException">A parameter is missing.</exception>
@@ -137,7 +136,7 @@ internal static class OnnxExporter
             WriteNodes(models[0], "", graph, heads.Write, withDropout);
         else
             WriteMean(models, graph, heads);
-        // Of several there is no network that a training could go on from.
+        // An ensemble has no single network to fine-tune.
         if (models.Count == 1)
             model.MetadataProps.Add(
                 new StringStringEntryProto { Key = PlanFile.Key, Value = PlanFile.Write(plan) }

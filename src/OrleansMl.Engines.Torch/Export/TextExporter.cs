@@ -5,7 +5,10 @@ using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 
-/// <summary>Writes the way from a text to the places of its words, as <see cref="TextTransform.Write"/> goes it. ONNX has no operator that parts or hashes texts; ONNX Runtime has.</summary>
+/// <summary>
+/// Exports the tokenization and feature hashing of <see cref="TextTransform.Write"/>. Uses ONNX Runtime's operators, since standard ONNX has
+/// none for these.
+/// </summary>
 internal sealed class TextExporter(GraphWriter graph)
 {
     /// <summary>The domain of ONNX Runtime's own operators.</summary>
@@ -14,7 +17,7 @@ internal sealed class TextExporter(GraphWriter graph)
     /// <summary>Writes the features of the graph input <paramref name="x"/>.</summary>
     public string Write(TextTransform text, string x)
     {
-        // Its locale C knows the capitals of ASCII alone, and is on every machine.
+        // The C locale lowercases only ASCII but exists on every machine.
         var lower = graph.Node(
             "StringNormalizer",
             [graph.Node("Reshape", [x, graph.Integers(-1)])],
@@ -144,7 +147,7 @@ internal sealed class TextExporter(GraphWriter graph)
     private string Cast(string x, DataType type) =>
         graph.Node("Cast", [x], [Integer("to", (long)type)]);
 
-    /// <summary>The place of each hash. That of nothing is 0: what fills up shorter texts goes to a place of its own, which is cut off.</summary>
+    /// <summary>Maps hashes to buckets. Padding hashes to 0 and goes to an extra bucket that is dropped.</summary>
     private string Place(string hash, string last, int width) =>
         graph.Node(
             "Where",
@@ -165,7 +168,7 @@ internal sealed class TextExporter(GraphWriter graph)
             graph.Node("Reshape", [x, graph.Integers(-1)]),
             TagTexts.Pattern(tags.Separator)
         );
-        // What fills up shorter lists is no tag, and goes with unknown ones to a place that is cut off.
+        // Padding and unknown tags go to an extra index that is dropped.
         var places = graph.Node(
             "LabelEncoder",
             [found],
@@ -182,7 +185,7 @@ internal sealed class TextExporter(GraphWriter graph)
         return Mark(places, tags.Values.Count);
     }
 
-    /// <summary>The parts of N texts that match a pattern: N × the most of them.</summary>
+    /// <summary>Tokenizes N strings by a pattern, padded to the longest result.</summary>
     private string Part(string texts, string pattern) =>
         graph.Node(
             "Tokenizer",

@@ -4,8 +4,7 @@ using OrleansMl.Core.Training.Trees;
 
 namespace OrleansMl.Engines.Torch.Export;
 
-/// <summary>What a model has learnt.</summary>
-/// <param name="Plan">What it is.</param>
+/// <summary>A trained model's parameters.</summary>
 /// <param name="Parameters">Arrays of a network.</param>
 internal sealed record TrainedModelParameters(
     ModelPlan Plan,
@@ -19,10 +18,10 @@ internal sealed record TrainedModelParameters(
     /// <summary>The imported graph that the arrays belong to; null for a configured model.</summary>
     public TrainableGraph? Graph { get; init; }
 
-    /// <summary>How much its answers count beside those of others.</summary>
+    /// <summary>The model's weight in an ensemble.</summary>
     public double Weight { get; init; } = 1;
 
-    /// <summary>What the names of a model's arrays begin with: nothing for an only one.</summary>
+    /// <summary>Returns the name prefix of an ensemble member's arrays; empty for a single model.</summary>
     public static string PrefixOf(IReadOnlyList<TrainedModelParameters> models, int index) =>
         models.Count == 1 ? "" : $"members.{index}.";
 }

@@ -22,7 +22,6 @@ internal sealed class CompiledGraph : IDisposable
     public IEnumerable<string> Operations => _program.Operations;
 
     /// <summary>Compiles the nodes between some tensors of a model's graph.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="inputs">The tensors that each run is given; graph inputs or intermediate tensors.</param>
     /// <param name="outputs">The tensors that each run returns.</param>
     /// <param name="parameters">The caller's tensors by initializer name, on <paramref name="device"/>. All other initializers are constants.</param>

@@ -14,10 +14,7 @@ internal sealed class HeadLoss : IDisposable
     private readonly IReadOnlyList<torch.Tensor?> _classWeights;
     private readonly IReadOnlyList<(torch.Tensor Classes, torch.Tensor Places)?> _occurring;
 
-    /// <summary>Prepares for a plan's heads.</summary>
-    /// <param name="heads">The heads.</param>
-    /// <param name="device">Where they are.</param>
-    /// <param name="occurring">For each head the classes that its rows have, where some are lacking: the loss is among those. Null: all are there.</param>
+    /// <param name="occurring">Per head, the classes present in the rows, to which the loss is restricted; null if all are present.</param>
     public HeadLoss(
         IReadOnlyList<HeadPlan> heads,
         torch.Device device,
@@ -186,7 +183,7 @@ internal sealed class HeadLoss : IDisposable
         return binary_cross_entropy_with_logits(output, target, weight);
     }
 
-    /// <summary>The classes that occur, and for every class its place among them.</summary>
+    /// <summary>Returns the present classes and each class's index among them.</summary>
     private static (torch.Tensor, torch.Tensor)? Places(
         HeadPlan head,
         long[]? occurring,
@@ -204,13 +201,13 @@ internal sealed class HeadLoss : IDisposable
         );
     }
 
-    /// <summary>What lies above the answer costs its share, what lies below the rest.</summary>
+    /// <summary>Computes the pinball loss: underprediction is weighted by q, overprediction by 1 − q.</summary>
     private static torch.Tensor Quantile(torch.Tensor error, float share) =>
         torch.maximum(error * share, error * (share - 1)).mean();
 
     private static torch.Tensor Binary(HeadPlan head, torch.Tensor output, torch.Tensor target)
     {
-        // By the true class: smoothing below changes what is learned, not how much a row counts.
+        // Weight by the true class: label smoothing changes the target, not the row's weight.
         var weight = head.ClassWeights is [var negative, var positive]
             ? target.mul(positive - negative).add(negative)
             : null;

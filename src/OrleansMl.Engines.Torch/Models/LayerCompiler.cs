@@ -5,7 +5,7 @@ using static TorchSharp.torch.nn.functional;
 
 namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>Makes what runs from the specification that the exporter reads too.</summary>
+/// <summary>Compiles the layer specification, which the exporter also reads, to executable steps.</summary>
 internal sealed class LayerCompiler(
     NetworkParameters parameters,
     ActivationObserver? activations = null,
@@ -24,7 +24,7 @@ internal sealed class LayerCompiler(
     public LayerStep Compile(string list, IReadOnlyList<Layer> layers)
     {
         var steps = new List<LayerStep>();
-        // Whether nothing but the next layer will read the value before it: then an activation may overwrite it.
+        // Whether only the next layer reads the current value, so that an activation may run in place.
         var fresh = false;
         for (var i = 0; i < layers.Count; i++)
         {
@@ -75,8 +75,8 @@ internal sealed class LayerCompiler(
                 var (kernel, shift) = Affine(name);
                 long[] stride = [conv.Stride, conv.Stride];
                 long[] padding = [conv.Padding, conv.Padding];
-                // oneDNN's gradient of such a layer writes behind its memory on processors without AVX-512 (uxlfoundation/oneDNN#6035). With
-                // a kernel of one pixel, those that the stride passes over can be left out before.
+                // oneDNN's gradient for such a layer writes out of bounds on CPUs without AVX-512 (uxlfoundation/oneDNN#6035). With a 1×1
+                // kernel, subsampling the input first is equivalent.
                 if (conv is { InputChannels: < 8, KernelSize: 1, Stride: > 1, Padding: 0 })
                 {
                     var every = torch.TensorIndex.Slice(step: conv.Stride);
@@ -95,7 +95,7 @@ internal sealed class LayerCompiler(
                 var variance = parameters[
                     ParameterNames.Parameter(name, ParameterNames.RunningVariance)
                 ];
-                // Of a frozen layer the statistics stay as they are, too.
+                // A frozen layer's running statistics are frozen too.
                 return (x, training) =>
                     batch_norm(
                         x,

@@ -2,5 +2,5 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>One step of a network: x, and whether it trains, to y.</summary>
+/// <summary>The forward function of a layer.</summary>
 internal delegate torch.Tensor LayerStep(torch.Tensor x, bool training);

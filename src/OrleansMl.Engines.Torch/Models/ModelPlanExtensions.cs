@@ -3,10 +3,9 @@ using OrleansMl.Core.Training.Architectures.Layers;
 
 namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>Questions about a plan.</summary>
 internal static class ModelPlanExtensions
 {
-    /// <summary>Whether training it draws random numbers.</summary>
+    /// <summary>Checks whether the plan uses dropout and so draws random numbers in training.</summary>
     public static bool HasDropout(this ModelPlan plan) =>
         LayersOf(plan).Any(layer => layer is DropoutLayer { Probability: > 0 });
 

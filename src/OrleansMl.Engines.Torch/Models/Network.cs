@@ -77,7 +77,7 @@ internal sealed class Network : TrainableModel
         for (var i = 0; i < encoded.Length; i++)
         {
             var (encoder, image) = _groups[i];
-            // A view: convolutions see the pixels' own order, channels last, and keep it in what they give.
+            // A view: the memory stays channels-last, and convolutions preserve that layout.
             var x = image ? batch.Features[i].permute(0, 3, 1, 2) : batch.Features[i];
             encoded[i] = encoder(x, training);
         }

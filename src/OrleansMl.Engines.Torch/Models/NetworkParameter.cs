@@ -5,7 +5,6 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Models;
 
 /// <summary>One array of a network's state.</summary>
-/// <param name="Spec">Its name and shape.</param>
 /// <param name="Tensor">Contiguous; a leaf that takes gradients when it is trained.</param>
 internal sealed record NetworkParameter(ParameterSpec Spec, torch.Tensor Tensor)
 {

@@ -18,10 +18,9 @@ internal sealed class NetworkParameters : IDisposable
         _byName = all.ToDictionary(parameter => parameter.Spec.Name);
     }
 
-    /// <summary>Every array.</summary>
     public IReadOnlyList<NetworkParameter> All { get; }
 
-    /// <summary>Those that the optimizer changes.</summary>
+    /// <summary>The trainable parameters.</summary>
     public IReadOnlyList<NetworkParameter> Trained { get; }
 
     /// <summary>An array's tensor.</summary>
@@ -31,8 +30,8 @@ internal sealed class NetworkParameters : IDisposable
     public torch.Tensor? Find(string name) => _byName.GetValueOrDefault(name)?.Tensor;
 
     /// <summary>
-    /// Makes a network's first state from a seed: weights and biases of linear layers and convolutions uniform within
-    /// ±1/√inputs (torch's default), embeddings normal, normalizations 1 and 0.
+    /// Initializes a network from a seed: linear and convolution weights and biases uniform within ±1/√inputs (torch's default), embeddings
+    /// normal, normalizations 1 and 0.
     /// </summary>
     /// <param name="plan">The model.</param>
     /// <param name="seed">The run's seed.</param>

@@ -12,9 +12,8 @@ namespace OrleansMl.Engines.Torch.Models;
 internal static class NeutralValues
 {
     /// <summary>Changes the weights of such values.</summary>
-    /// <param name="network">Whose weights.</param>
     /// <param name="train">The training rows.</param>
-    /// <param name="isWhole">Whether they are all; else other slots may have seen what isn't among them.</param>
+    /// <param name="isWhole">Whether these are all the training rows. Otherwise other slots may have seen values that are absent here.</param>
     /// <param name="inherited">The weights that a warm start reused, which were trained on other rows too; null without a warm start.</param>
     public static void Set(
         TrainableModel network,
@@ -72,7 +71,7 @@ internal static class NeutralValues
         return shares;
     }
 
-    /// <summary>The arrays that hold weights for a value: where the first place's begin, the way to the next weight of the same place, and the way to the next place.</summary>
+    /// <summary>Lists the arrays with per-category weights: the first category's offset, the stride within a category, and the stride between categories.</summary>
     private static IEnumerable<(string Name, int First, int Step, int Next)> Places(
         ModelPlan plan,
         InputPlan input,
@@ -107,7 +106,7 @@ internal static class NeutralValues
     {
         var parameter = parameters.All.Single(array => array.Spec.Name == name);
         var values = parameter.ToArray();
-        // Of an embedding one row is a place, of a linear layer one column.
+        // A category is a row of an embedding, or a column of a linear layer.
         var count = step == 1 ? next : values.Length / step;
         for (var i = 0; i < count; i++)
         {

@@ -5,23 +5,23 @@ using static TorchSharp.torch.nn.functional;
 namespace OrleansMl.Engines.Torch.Models;
 
 /// <summary>
-/// Compares two altered pictures of each row of a batch with each other and with those of all other rows, by the angle between them
-/// (NT-Xent, Chen et al. 2020). Its tensors are 2N×W: one picture of each row, then the other of each.
+/// The NT-Xent contrastive loss (Chen et al. 2020): compares each row's two augmented views with each other and with all other views by cosine
+/// similarity. Tensors are 2N×W: all first views, then all second views.
 /// </summary>
 internal static class PairLoss
 {
-    /// <summary>The mean over all pictures of how unlikely the other one of the same row is among the others; a scalar.</summary>
+    /// <summary>Returns the mean cross-entropy of identifying each view's partner, as a scalar.</summary>
     public static torch.Tensor Of(HeadPlan head, torch.Tensor output) =>
         cross_entropy(Likeness(output).div(head.Temperature ?? 1), Others(output));
 
-    /// <summary>Rows whose pictures are nearest to each other; half a row where that holds for one of the two.</summary>
+    /// <summary>Counts rows whose views are each other's nearest neighbors. A one-way match counts as half.</summary>
     public static double Matched(torch.Tensor output)
     {
         using var scope = torch.NewDisposeScope();
         return Likeness(output).argmax(1).eq(Others(output)).sum().item<long>() / 2.0;
     }
 
-    /// <summary>2N×2N from -1 to 1; a picture is never like itself.</summary>
+    /// <summary>Returns the 2N×2N cosine similarities with the diagonal masked.</summary>
     private static torch.Tensor Likeness(torch.Tensor output)
     {
         var directions = normalize(output, 2, 1);
@@ -32,7 +32,7 @@ internal static class PairLoss
         );
     }
 
-    /// <summary>For each picture the place of the other one of the same row.</summary>
+    /// <summary>Returns the index of each view's partner.</summary>
     private static torch.Tensor Others(torch.Tensor output)
     {
         var rows = output.shape[0] / 2;

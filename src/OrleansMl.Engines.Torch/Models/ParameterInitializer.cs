@@ -5,12 +5,12 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>How each array of a network begins.</summary>
+/// <summary>Initializes a network's arrays.</summary>
 internal sealed class ParameterInitializer
 {
     private readonly Dictionary<string, Func<long[], torch.Tensor>> _byLayer = [];
 
-    /// <summary>Notes every layer of a plan.</summary>
+    /// <summary>Registers every layer of a plan.</summary>
     public void Add(ModelPlan plan)
     {
         foreach (var input in plan.Inputs)
@@ -20,7 +20,7 @@ internal sealed class ParameterInitializer
             Add(ParameterNames.Head(head.Name), head.Layers);
     }
 
-    /// <summary>A parameter's first values, drawn from torch's generator.</summary>
+    /// <summary>Draws a parameter's initial values from torch's generator.</summary>
     public torch.Tensor Make(ParameterSpec spec)
     {
         var dot = spec.Name.LastIndexOf('.');

@@ -9,8 +9,8 @@ using OrleansMl.Engines.Torch.Datasets;
 namespace OrleansMl.Engines.Torch.Online;
 
 /// <summary>
-/// Events as rows of the dataset that they are like. What an event lacks, or has in another form, is a missing value; the latter are
-/// counted, as somebody should hear of them. An event with a label that the model doesn't know has none, and is not learnt from.
+/// Reads events as rows of a dataset's schema. Absent or malformed fields become missing values, and malformed ones are counted for reporting.
+/// An event with an unknown label is treated as unlabeled and skipped.
 /// </summary>
 internal sealed class EventRows(
     IReadOnlyList<string> events,
@@ -33,7 +33,7 @@ internal sealed class EventRows(
     /// <summary>A description of the first unparsable value, or null if there was none.</summary>
     public string? FirstUnread => _values.FirstUnread ?? _firstInvalid;
 
-    /// <summary>A manifest of these rows, all to be learnt from.</summary>
+    /// <summary>Creates a manifest with all these rows in the training split.</summary>
     public DatasetManifest Like(DatasetManifest dataset) =>
         dataset with
         {
@@ -88,7 +88,7 @@ internal sealed class EventRows(
         && row.TryGetProperty(column, out var value)
         && value.ValueKind is not JsonValueKind.Null;
 
-    /// <summary>Takes the label away of rows that can't be learnt from. Inputs come before outputs.</summary>
+    /// <summary>Clears the labels of rows that cannot be trained on. Inputs are checked before outputs.</summary>
     private ColumnBatch Check(string name, ColumnBatch values)
     {
         foreach (var (row, value) in filter.FindInvalid(name, values, events.Count))

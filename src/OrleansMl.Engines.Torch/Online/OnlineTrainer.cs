@@ -15,8 +15,8 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Online;
 
 /// <summary>
-/// Learns from events as they come; each is judged before it is learnt from. The position in the topic is in the same checkpoint as the
-/// weights: whoever goes on from it has learnt from every event before it and from none after.
+/// Trains on events as they arrive, scoring each before training on it. The topic position is checkpointed with the weights, so a resumed model
+/// has seen exactly the events before that position.
 /// </summary>
 internal sealed class OnlineTrainer : TrainingAttempt
 {
@@ -86,7 +86,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         {
             Observer.Stop.ThrowIfCancellationRequested();
             var (every, events) = (_config.VersionEvery, _config.Events ?? long.MaxValue);
-            // A version comes after the same events whatever interrupted: its run then knows it again.
+            // Publish at the same event counts regardless of interruptions, so that the run recognizes a repeated version.
             var most = Math.Min(every - (_learnt % every), events - _learnt);
             most = Math.Min(most, _config.Window - (_learnt % _config.Window));
             var came = _events.Next(_position, (int)Math.Min(MostAtOnce, most), Observer.Stop);
@@ -94,7 +94,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Learn(came.Rows);
             _position = came.Next;
             _gone += came.Gone;
-            // No checkpoint here: whoever went on from it would have no event left to check the model's file by.
+            // No checkpoint here: an attempt resumed from it would have no events left to verify the exported model with.
             if (_learnt == events)
                 return true;
             if (came.Rows.Count > 0 && _learnt % every == 0)
@@ -109,7 +109,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         }
     }
 
-    /// <summary>What became of the events.</summary>
+    /// <summary>Describes how the events were used.</summary>
     public override IReadOnlyList<string> Notes =>
         [
             Judged == _learnt
@@ -138,7 +138,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .. _baseline.NotesOn(Evaluate()[0]),
         ];
 
-    /// <summary>The scores of all events, each judged before it was learnt from.</summary>
+    /// <summary>Returns the prequential scores: each event is scored before it is trained on.</summary>
     public override IReadOnlyList<Evaluation> Evaluate() =>
         [
             _baseline.AddTo(
@@ -152,7 +152,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         ];
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidInputException">No event taught anything.</exception>
+    /// <exception cref="InvalidInputException">No event could be trained on.</exception>
     public override void Write(ModelFiles files)
     {
         if (Judged == 0)
@@ -162,7 +162,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         files.Write(Network, _tables, Batcher);
     }
 
-    /// <summary>Events that were judged and learnt from.</summary>
+    /// <summary>The number of events scored and trained on.</summary>
     private long Judged => _meter.Epoch.Rows + _meter.Interval.Rows;
 
     private string Labels =>
@@ -195,7 +195,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private void Learn(IReadOnlyList<string> events)
     {
         var rows = new EventRows(events, _plan.Model.Heads, _filter);
-        // Counted though nothing can be learnt from it: the position goes past it too.
+        // Count unusable events too, since the position advances past them.
         _learnt += events.Count;
         var loaded = new TableLoader(rows).LoadKnown(
             _plan.Model,
@@ -253,7 +253,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         Clock.Count(batch.Rows);
     }
 
-    /// <summary>The first events teach most. Later the model moves less with each, but never so little that it couldn't follow a change.</summary>
+    /// <summary>Returns the learning rate multiplier, which decays to a floor so that the model can still follow drift.</summary>
     private static double Share(long step) => Math.Max(0.1, 1 / Math.Sqrt(1 + (step / FirstSteps)));
 
     private void Publish()

@@ -5,16 +5,15 @@ using OrleansMl.Engines.Torch.Models;
 namespace OrleansMl.Engines.Torch.Online;
 
 /// <summary>
-/// The weights with which events were predicted best. When the score falls, they are tried on the events of the same window: where they
-/// would have been clearly better, what was learnt since was wrong, and they are taken again. Where they are no better any more, the world
-/// has changed, and after some windows they are forgotten.
+/// Keeps the best weights seen in online learning. When the score drops, they are evaluated on the same window and restored if clearly better.
+/// If they are no better, the data has drifted, and they are discarded after several windows.
 /// </summary>
 internal sealed class PastWeights(TrainableModel network, Func<SplitTable, ModelMetrics> evaluate)
 {
-    /// <summary>Standard errors by which a window must be worse: chance alone gives so much in one of some hundred.</summary>
+    /// <summary>The standard errors by which a window must be worse. Noise alone exceeds this in less than 1% of windows.</summary>
     private const double Errors = 2.5;
 
-    /// <summary>Windows in which the past was no better, until it is forgotten.</summary>
+    /// <summary>The number of windows without an advantage after which the saved weights are discarded.</summary>
     private const int Patience = 5;
 
     private readonly List<SplitTable> _rows = [];
@@ -25,7 +24,7 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
     private double _mean;
     private double _squares;
 
-    /// <summary>A step's loss, of rows that were not learnt from yet.</summary>
+    /// <summary>Adds a step's loss, measured before training on its rows.</summary>
     public void Add(double loss)
     {
         var before = loss - _mean;
@@ -33,10 +32,10 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
         _squares += before * (loss - _mean);
     }
 
-    /// <summary>The rows of such steps.</summary>
+    /// <summary>Adds rows to the current window.</summary>
     public void Add(SplitTable rows) => _rows.Add(rows);
 
-    /// <summary>Ends a window; whether the network now has its best weights again.</summary>
+    /// <summary>Ends a window. Returns true if the best weights were restored.</summary>
     public bool EndWindow()
     {
         var (loss, least) = (_mean, Errors * Math.Sqrt(_squares / _steps / _steps));

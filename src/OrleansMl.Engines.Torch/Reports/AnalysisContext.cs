@@ -104,7 +104,6 @@ internal sealed class AnalysisContext
         Encode(rows, plan with { Heads = [] });
 
     /// <summary>Encodes rows as training does, in their order. They must have their label column.</summary>
-    /// <param name="rows">The rows.</param>
     /// <param name="plan">The model to encode them for.</param>
     public SplitTable Encode(ReportRows rows, ModelPlan plan)
     {

@@ -7,7 +7,6 @@ namespace OrleansMl.Engines.Torch.Solvers;
 /// The weights of the category values and their gradient during a pass, with all classes of a value side by side. One vector addition
 /// then serves eight classes. Every sum has the same order as without it.
 /// </summary>
-/// <param name="rows">The rows.</param>
 /// <param name="outputs">The number of classes.</param>
 internal sealed class CategoryWeights(DesignRows rows, int outputs)
 {

@@ -5,8 +5,8 @@ using OrleansMl.Engines.Torch.Datasets;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// A table's rows as a linear model weighs them, some at a time: numbers side by side in double precision, and the
-/// places of the ones among a category's zeros. However wide a category is, a row costs one place for it.
+/// A linear model's design matrix, loaded in chunks: dense features as doubles, and one-hot categories as indices. A category costs one index
+/// per row regardless of its cardinality.
 /// </summary>
 internal sealed class DesignRows
 {
@@ -19,15 +19,14 @@ internal sealed class DesignRows
     private readonly float[] _pixels;
     private readonly Lazy<SparseNumbers?> _sparse;
 
-    /// <summary>Prepares for a table.</summary>
     /// <param name="table">One or more rows.</param>
-    /// <param name="plan">Whose table it is: every input passes its features on or is one_hot.</param>
+    /// <param name="plan">The table's plan. Every input must be passthrough or one_hot.</param>
     public DesignRows(SplitTable table, ModelPlan plan)
     {
         _table = table;
         var places = new List<int>();
         var widths = InputGroup.Of(plan).Select(group => group.Inputs.Sum(i => i.Width)).ToList();
-        // Numbers first, padded so that vectors have no rest; then the categories.
+        // Dense features first, padded to whole vectors; then the categories.
         foreach (var (column, joined, width) in Columns(widths).Where(c => !IsCategory(c.Column)))
         {
             var image = (column as FeatureColumn.Image)?.Transform;
@@ -49,25 +48,24 @@ internal sealed class DesignRows
         _sparse = new(() => SparseNumbers.TryCreate(this, hasTfIdf));
     }
 
-    /// <summary>Rows in all.</summary>
     public int Rows => _table.Rows;
 
     /// <summary>Where the rows are stored if they are on disk.</summary>
     public SpillDirectory? Spill => _table.Spill;
 
-    /// <summary>Numbers of a row, padding included; the places after them are those of categories.</summary>
+    /// <summary>The dense features per row, including padding. Category columns follow them.</summary>
     public int Numbers { get; }
 
-    /// <summary>Ones of a row.</summary>
+    /// <summary>The number of one-hot entries per row.</summary>
     public int MarksOfRow => _marked.Count;
 
-    /// <summary>The place among the network's joined features of each number and category value; −1: padding.</summary>
+    /// <summary>Each column's index in the network's concatenated features; −1 for padding.</summary>
     public IReadOnlyList<int> Places { get; }
 
-    /// <summary>The loaded rows' numbers.</summary>
+    /// <summary>The loaded rows' dense features.</summary>
     public double[] Values { get; }
 
-    /// <summary>The loaded rows' places of ones.</summary>
+    /// <summary>The loaded rows' one-hot indices.</summary>
     public int[] Marks { get; }
 
     /// <summary>All rows' non-zero numbers; null unless most numbers are zero. The first use overwrites the loaded rows.</summary>

@@ -4,10 +4,10 @@ using System.Runtime.Intrinsics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>Sums over double arrays whose order doesn't depend on the processor: 512-bit vectors are .NET's own abstraction.</summary>
+/// <summary>Vector kernels on doubles with a CPU-independent summation order: .NET provides 512-bit vectors on any hardware.</summary>
 internal static class Kernels
 {
-    /// <summary>Doubles of a vector; lengths here are multiples of it.</summary>
+    /// <summary>The doubles per vector. All lengths are multiples of this.</summary>
     public const int Lanes = 8;
 
     /// <summary>Rounds a length up to a multiple of <see cref="Lanes"/>.</summary>

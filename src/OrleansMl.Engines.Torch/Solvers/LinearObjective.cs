@@ -4,8 +4,8 @@ using OrleansMl.Engines.Torch.Datasets;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// What is minimized over the weights of a linear model: all rows' losses, and half the squared weights times the penalty.
-/// Weights lie an output after the other, each by the places of <see cref="DesignRows"/> with the bias, which is free, at the end.
+/// A linear model's objective: the summed row losses plus the penalty times ½‖w‖². Weights are stored output by output, in the column order of
+/// <see cref="DesignRows"/>, with the unpenalized bias last.
 /// </summary>
 internal sealed class LinearObjective
 {
@@ -31,19 +31,18 @@ internal sealed class LinearObjective
         _squares = Squares();
     }
 
-    /// <summary>Weights of an output, its bias included.</summary>
+    /// <summary>The number of weights per output, including the bias.</summary>
     public int Stride { get; }
 
-    /// <summary>All weights.</summary>
+    /// <summary>The total number of weights.</summary>
     public int Length => Stride * _loss.Outputs;
 
-    /// <summary>Rows that it sums over.</summary>
     public int Rows => _rows.Rows;
 
-    /// <summary>Whether one step solves it.</summary>
+    /// <summary>Whether one Newton step solves the objective.</summary>
     public bool IsQuadratic => _loss.IsQuadratic;
 
-    /// <summary>The value at <paramref name="weights"/>; its slope goes to <paramref name="gradient"/>.</summary>
+    /// <summary>Returns the objective at <paramref name="weights"/> and fills <paramref name="gradient"/>.</summary>
     public double Evaluate(double[] weights, double[] gradient)
     {
         var sum = 0.0;
@@ -52,7 +51,7 @@ internal sealed class LinearObjective
         return sum + (AddPenalty(weights, gradient) / 2);
     }
 
-    /// <summary>The change of the slope along <paramref name="direction"/>, where <see cref="Evaluate"/> was last.</summary>
+    /// <summary>Multiplies <paramref name="direction"/> by the Hessian at the last point passed to <see cref="Evaluate"/>.</summary>
     public void Curve(double[] direction, double[] result)
     {
         Array.Clear(result);
@@ -76,7 +75,7 @@ internal sealed class LinearObjective
         return _blocks;
     }
 
-    /// <summary>About the second derivative by each weight alone, where <see cref="Evaluate"/> was last.</summary>
+    /// <summary>Approximates the Hessian's diagonal at the last point passed to <see cref="Evaluate"/>.</summary>
     public double[] Diagonal()
     {
         var curvature = MeanCurvature();
@@ -112,7 +111,7 @@ internal sealed class LinearObjective
         return sum;
     }
 
-    /// <summary>One pass over the rows: scores by <paramref name="weights"/>, something made of them, and that weighed by the row's features.</summary>
+    /// <summary>Makes one pass over the rows: scores each with <paramref name="weights"/>, transforms the scores, and accumulates them times the row's features.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {

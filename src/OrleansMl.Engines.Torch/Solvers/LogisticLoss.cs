@@ -2,7 +2,7 @@ using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>The logistic loss of two classes by one score.</summary>
+/// <summary>The binary logistic loss on a single score.</summary>
 /// <param name="shares">Returns the weight that a row gives to each of the two classes.</param>
 internal sealed class LogisticLoss(Func<int, double[]> shares) : RowLoss
 {

@@ -1,14 +1,14 @@
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982): the Hessian is not needed, so that thousands of
-/// columns and millions of rows fit, and columns that are each other's sums do no harm.
+/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982). It never forms the Hessian, so it handles thousands of
+/// columns, millions of rows and collinear features.
 /// </summary>
 /// <param name="objective">Convex.</param>
 /// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
 internal sealed class NewtonStep(LinearObjective objective, Action pulse)
 {
-    /// <summary>What a step may still win, a row, when the weights count as solved: an error of a millionth of the target's deviation.</summary>
+    /// <summary>The convergence threshold on the remaining gain per row: an error of one millionth of the target's standard deviation.</summary>
     private const double Tolerance = 1e-12;
 
     private const double SufficientShare = 1e-4;
@@ -18,10 +18,10 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     private readonly double[] _gradient = new double[objective.Length];
     private readonly double[] _other = new double[objective.Length];
 
-    /// <summary>The mean loss where the last step began.</summary>
+    /// <summary>The mean loss before the last step.</summary>
     public double Loss { get; private set; }
 
-    /// <summary>Takes a step; false, and nothing changed, when the weights are solved.</summary>
+    /// <summary>Takes a step. Returns false, leaving the weights unchanged, if they have converged.</summary>
     public bool Take(double[] weights)
     {
         pulse();
@@ -41,7 +41,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         return true;
     }
 
-    /// <summary>The direction in which the parabola that fits here is lowest.</summary>
+    /// <summary>Returns the Newton direction, which minimizes the local quadratic model.</summary>
     private double[] Solve()
     {
         var diagonal = objective.Diagonal();
@@ -56,7 +56,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
 
         void Divide(double[] vector, double[] result)
         {
-            // Padding and values that no row has: nothing pulls them.
+            // Padding and unused categories have no gradient.
             for (var i = 0; i < vector.Length; i++)
                 result[i] = diagonal[i] > 0 ? vector[i] / diagonal[i] : 0;
         }
@@ -73,7 +73,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         var scaled = new double[rest.Length];
         precondition(_gradient, scaled);
         var slope = Math.Sqrt(Dot(_gradient, scaled));
-        // Near the solution each direction must be more exact; a parabola is solved at once.
+        // Tighten the tolerance near the solution; a quadratic is solved in one step.
         var accuracy = objective.IsQuadratic
             ? 1e-9
             : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
@@ -116,7 +116,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         return sum;
     }
 
-    /// <summary>The share of the direction that lowers the value enough; 0 when rounding leaves none.</summary>
+    /// <summary>Finds a step length with sufficient decrease; 0 if rounding prevents any.</summary>
     private double FindLength(double[] weights, double[] direction, double value, double gain)
     {
         var there = new double[weights.Length];

@@ -9,9 +9,8 @@ using OrleansMl.Engines.Torch.Training;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// Solves linear and logistic models. Between steps the weights are those that a checkpoint holds, each as the sum of two
-/// 32-bit floats, so that a resumed run ends in the same bits. Nothing is chosen by the validation rows: once they have judged the
-/// solution of the training rows, the model learns from them too.
+/// Fits linear and logistic models. Between steps each weight is rounded to its checkpoint form, a sum of two floats, so a resumed run is
+/// bit-identical. The validation rows select nothing, so after evaluation the model is refitted to include them.
 /// </summary>
 internal sealed class NewtonTrainer : TrainingAttempt
 {
@@ -40,7 +39,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
     {
         _plan = plan;
         _heads = HeadsOf(tables.Train);
-        // The solution doesn't depend on where it is looked for: no seed has a say.
+        // The solution is independent of the starting point, so the seed has no effect.
         _weights = [.. Network.Parameters.All.Select(array => new float[array.Spec.Elements])];
         _remainders = [.. _weights.Select(array => new float[array.Length])];
         if (job.ResumeFrom is not { } path)
@@ -87,7 +86,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
     protected override ModelMetrics Score(SplitTable table) =>
         table == Tables.Validation && _validation is not null ? _validation : Evaluate(table);
 
-    /// <summary>Goes on from the solution; who is interrupted begins again from there, and so ends in the same bits.</summary>
+    /// <summary>Refits from the training solution with the validation rows added. An interrupted attempt restarts from that solution, so the result is bit-identical.</summary>
     private bool SolveWithValidation()
     {
         var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
@@ -179,7 +178,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
         }
     }
 
-    /// <summary>Tells that it lives, and looks whether it should stop.</summary>
+    /// <summary>Reports liveness and checks for cancellation.</summary>
     private void Pulse()
     {
         Observer.Stop.ThrowIfCancellationRequested();

@@ -1,20 +1,20 @@
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>A row's loss as a function of its scores, one an output, with what Newton's method needs of it.</summary>
+/// <summary>A row's loss as a function of its per-output scores, with the derivatives for Newton's method.</summary>
 internal abstract class RowLoss
 {
-    /// <summary>Scores of a row.</summary>
+    /// <summary>The number of scores per row.</summary>
     public abstract int Outputs { get; }
 
-    /// <summary>Whether the loss is a parabola: one step then solves it.</summary>
+    /// <summary>Whether the loss is quadratic, so that one step solves it.</summary>
     public virtual bool IsQuadratic => false;
 
-    /// <summary>The loss; <paramref name="scores"/> become its slopes, <paramref name="state"/> what <see cref="Curve"/> reads.</summary>
+    /// <summary>Returns the loss, replaces <paramref name="scores"/> with their gradient, and fills <paramref name="state"/> for <see cref="Curve"/>.</summary>
     public abstract double Slope(int row, Span<double> scores, Span<double> state);
 
-    /// <summary>Turns a change of the scores into the change of the slopes.</summary>
+    /// <summary>Multiplies a score change by the row's Hessian, in place.</summary>
     public abstract void Curve(int row, Span<double> change, ReadOnlySpan<double> state);
 
-    /// <summary>Adds the second derivative by each score alone.</summary>
+    /// <summary>Adds the diagonal of the row's Hessian.</summary>
     public abstract void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums);
 }

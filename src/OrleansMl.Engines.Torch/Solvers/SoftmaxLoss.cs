@@ -3,7 +3,7 @@ using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>The cross-entropy of several classes, a score each.</summary>
+/// <summary>The multiclass cross-entropy, with one score per class.</summary>
 /// <param name="classes">The number of classes.</param>
 /// <param name="shares">Returns the weight that a row gives to each class.</param>
 /// <param name="totals">Returns the sum of those weights.</param>

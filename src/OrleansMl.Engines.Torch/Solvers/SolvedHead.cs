@@ -5,10 +5,10 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>One output of a linear model on its way to the solution. Its state is the network's own two arrays, in doubles.</summary>
+/// <summary>Solves one output of a linear model. Its state is the network's weight and bias arrays, as doubles.</summary>
 internal sealed class SolvedHead
 {
-    /// <summary>The logit of a class that no training row has: as good as impossible.</summary>
+    /// <summary>The logit of a class absent from the training rows, making it practically impossible.</summary>
     private const double Impossible = -30;
 
     private readonly DesignRows _rows;
@@ -40,18 +40,18 @@ internal sealed class SolvedHead
                     .Order(),
             ]
             : [0];
-        // Two classes are one question: half of its score for the one, half against the other.
+        // Two classes share one score s, with logits ±s/2.
         _paired = _outputs == 2 && _present.Length == 2;
         _objective = new LinearObjective(rows, LossOf(head, target), penalty);
         _newton = new NewtonStep(_objective, pulse);
     }
 
-    /// <summary>The mean loss where the last step began.</summary>
+    /// <summary>The mean loss before the last step.</summary>
     public double Loss => _newton.Loss;
 
-    /// <summary>Takes a step from the arrays; false, and nothing changed, when they are the solution.</summary>
+    /// <summary>Takes a step. Returns false, leaving the arrays unchanged, if they have converged.</summary>
     /// <param name="weight">Outputs × joined features.</param>
-    /// <param name="bias">An output each.</param>
+    /// <param name="bias">One value per output.</param>
     public bool Step(double[] weight, double[] bias)
     {
         var weights = new double[_objective.Length];
@@ -131,7 +131,7 @@ internal sealed class SolvedHead
         }
     }
 
-    /// <summary>What a row of each class gives to all of them: its weight, some of it spread when labels are smoothed.</summary>
+    /// <summary>Returns each true class's weighted target distribution, with label smoothing applied.</summary>
     private static double[][] Shares(HeadPlan head, int[] classes) =>
         [
             .. classes.Select(truth =>

@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Adam's numbers for one step; worked out in doubles.</summary>
+/// <summary>Adam's coefficients for one step, computed in double precision.</summary>
 internal readonly record struct AdamStep(
     float Beta1,
     float OneMinusBeta1,
@@ -13,10 +13,8 @@ internal readonly record struct AdamStep(
     float InverseRootCorrection2
 )
 {
-    /// <summary>For a step.</summary>
-    /// <param name="config">The optimizer.</param>
     /// <param name="rate">The learning rate.</param>
-    /// <param name="number">From 1.</param>
+    /// <param name="number">The one-based step.</param>
     public static AdamStep At(OptimizerConfig config, double rate, long number)
     {
         var correction1 = 1 - Math.Pow(config.Beta1, number);

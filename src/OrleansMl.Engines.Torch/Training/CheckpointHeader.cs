@@ -3,21 +3,20 @@ using OrleansMl.Engines.Torch.Distributed;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>What a checkpoint says in its metadata.</summary>
+/// <summary>A checkpoint's metadata.</summary>
 internal sealed record CheckpointHeader
 {
-    /// <summary>The layout's version that is written; others are refused.</summary>
+    /// <summary>The current format version. Others are rejected.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>The layout's version.</summary>
     public required int Format { get; init; }
 
     /// <summary>SHA-256 of the configuration and the dataset's identity.</summary>
     public required string Fingerprint { get; init; }
 
     /// <summary>
-    /// Steps done. With the seed it is the position in the data and the random state too: order, augmentation and dropout
-    /// are drawn anew for every epoch or step.
+    /// The steps completed. With the seed, this also determines the data position and random state, since order, augmentation and dropout are
+    /// reseeded per epoch or step.
     /// </summary>
     public required long Step { get; init; }
 
@@ -30,19 +29,19 @@ internal sealed record CheckpointHeader
     /// <summary>Sums since the epoch began.</summary>
     public required StepSums Epoch { get; init; }
 
-    /// <summary>Of a model that learns from events: where the next ones begin.</summary>
+    /// <summary>Online learning: the topic position of the next event.</summary>
     public string? Position { get; init; }
 
-    /// <summary>Events before that.</summary>
+    /// <summary>The number of events consumed.</summary>
     public long Events { get; init; }
 
-    /// <summary>Events that the topic had deleted before the model came to them.</summary>
+    /// <summary>The number of events that the topic deleted before they were read.</summary>
     public long Gone { get; init; }
 
-    /// <summary>Values of events that could not be read.</summary>
+    /// <summary>The number of unreadable event values.</summary>
     public long Unread { get; init; }
 
-    /// <summary>The first of those, for people.</summary>
+    /// <summary>A description of the first unreadable value.</summary>
     public string? FirstUnread { get; init; }
 
     /// <summary>The number of events in which an input was absent or null, by column.</summary>

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Watches a validation metric, remembers the best weights and says when to give up.</summary>
+/// <summary>Tracks a validation metric, keeps the best weights and decides when to stop.</summary>
 internal sealed class EarlyStopping(EarlyStoppingConfig config)
 {
     private readonly bool _higherIsBetter = MetricNames.HigherIsBetter(config.Metric);
@@ -18,13 +18,11 @@ internal sealed class EarlyStopping(EarlyStoppingConfig config)
     /// <summary>The weights that gave the best; null before the first.</summary>
     public IReadOnlyList<float[]>? BestWeights { get; private set; }
 
-    /// <summary>Whether the patience is at its end.</summary>
+    /// <summary>Whether the patience is exhausted.</summary>
     public bool Ended => EpochsWithout >= config.Patience;
 
-    /// <summary>Looks at an epoch's validation.</summary>
-    /// <param name="metrics">By name.</param>
     /// <param name="weights">Makes a copy of the weights; called only when they are the best.</param>
-    /// <exception cref="InvalidInputException">The metric isn't among them.</exception>
+    /// <exception cref="InvalidInputException">The monitored metric is missing.</exception>
     public void Observe(
         IReadOnlyDictionary<string, double> metrics,
         Func<IReadOnlyList<float[]>> weights
@@ -44,7 +42,7 @@ internal sealed class EarlyStopping(EarlyStoppingConfig config)
         EpochsWithout = 0;
     }
 
-    /// <summary>Goes on from a checkpoint.</summary>
+    /// <summary>Restores state from a checkpoint.</summary>
     public void Restore(double? best, int epochsWithout, IReadOnlyList<float[]>? bestWeights)
     {
         Best = best;

@@ -4,12 +4,12 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Passes on what an observer is told, and keeps the epochs' training losses.</summary>
+/// <summary>Forwards reports to an observer and records each epoch's training loss.</summary>
 internal sealed class EpochLossRecorder(ITrainingObserver observer) : ITrainingObserver
 {
     private readonly List<double> _losses = [];
 
-    /// <summary>In order; of epochs of this attempt.</summary>
+    /// <summary>The losses of this attempt's epochs, in order.</summary>
     public IReadOnlyList<double> Losses => _losses;
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Scores a network as the exported model answers: labels by the largest logit, probabilities, numbers in their own unit.</summary>
+/// <summary>Scores a network with the exported model's semantics: labels by the largest logit, probabilities, and numbers in their original unit.</summary>
 internal sealed class Evaluator(
     TrainableModel network,
     HeadLoss loss,
@@ -20,7 +20,7 @@ internal sealed class Evaluator(
 {
     /// <summary>Scores all rows of a table.</summary>
     /// <param name="table">One or more rows.</param>
-    /// <param name="stop">Looked at between batches.</param>
+    /// <param name="stop">Checked between batches.</param>
     public ModelMetrics Evaluate(SplitTable table, CancellationToken stop)
     {
         var metrics = new ModelMetrics(network.Plan.Heads, baselines);
@@ -29,11 +29,8 @@ internal sealed class Evaluator(
     }
 
     /// <summary>Scores some rows of a table.</summary>
-    /// <param name="table">Whose.</param>
-    /// <param name="first">The first.</param>
-    /// <param name="rows">How many.</param>
-    /// <param name="into">What they are added to.</param>
-    /// <param name="stop">Looked at between batches.</param>
+    /// <param name="into">The accumulators to update.</param>
+    /// <param name="stop">Checked between batches.</param>
     public void Evaluate(
         SplitTable table,
         int first,
@@ -46,7 +43,7 @@ internal sealed class Evaluator(
         using var assembler = network.Plan.LearnsFromPairs()
             ? new BatchAssembler(table, network.Plan, config.Augmentation, config.Seed)
             : new BatchAssembler(table, network.Plan);
-        // Among more rows it is harder to tell each from the others: only batches of one size compare.
+        // Contrastive matching is harder in larger batches, so scores are comparable only at one batch size.
         var batchSize = network.Plan.LearnsFromPairs()
             ? config.BatchSize
             : config.EvaluationBatchSize;

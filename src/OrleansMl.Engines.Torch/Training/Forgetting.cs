@@ -5,10 +5,10 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>What a training that went on from a version lost of what that version could.</summary>
+/// <summary>Measures how much a fine-tuned model forgot relative to its base version.</summary>
 internal static class Forgetting
 {
-    /// <summary>By how much the score of each output is worse on rows of before; nothing where there are none.</summary>
+    /// <summary>Returns each output's score drop on the old rows; empty if there are none.</summary>
     public static Dictionary<string, double> Of(
         ModelPlan plan,
         IReadOnlyList<RowPart> parts,
@@ -37,7 +37,7 @@ internal static class Forgetting
         return lost;
     }
 
-    /// <summary>The share of each class's rows that was given right.</summary>
+    /// <summary>Returns the recall of each class.</summary>
     public static Dictionary<string, double> RecallOf(Evaluation evaluation) =>
         evaluation
             .Labels.Select(

@@ -7,7 +7,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>What a head says of some rows, as the exported graph says it.</summary>
+/// <summary>A head's predictions for some rows, matching the exported graph.</summary>
 /// <param name="Values">Category: probabilities, rows × classes. Binary: the probability of true. Number: the value in its own unit, less <see cref="HeadPlan.TargetOffset"/>. Representation: rows × width.</param>
 /// <param name="Classes">Category: the class of the largest logit; else empty.</param>
 internal sealed record HeadPrediction(float[] Values, int[] Classes)
@@ -43,7 +43,7 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
         return sorted;
     }
 
-    /// <summary>From a head's output.</summary>
+    /// <summary>Converts a head's raw output.</summary>
     public static HeadPrediction Of(HeadPlan head, torch.Tensor output)
     {
         using var scope = torch.NewDisposeScope();
@@ -71,7 +71,7 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
         }
     }
 
-    /// <summary>From probabilities or numbers.</summary>
+    /// <summary>Creates a prediction from probabilities or numbers.</summary>
     public static HeadPrediction Of(HeadPlan head, float[] values) =>
         new(
             values,
@@ -80,7 +80,7 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
                 : []
         );
 
-    /// <summary>The weighted mean of several models' answers.</summary>
+    /// <summary>Returns the weighted mean of several models' predictions.</summary>
     public static HeadPrediction Mean(
         HeadPlan head,
         IReadOnlyList<(double Weight, HeadPrediction Answer)> answers

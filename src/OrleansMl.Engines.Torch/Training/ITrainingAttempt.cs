@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>One attempt at a training, whatever learns.</summary>
+/// <summary>One training attempt, for any model type.</summary>
 internal interface ITrainingAttempt : IDisposable
 {
     /// <summary>Steps done and to do.</summary>
@@ -13,7 +13,7 @@ internal interface ITrainingAttempt : IDisposable
     /// <summary>Seconds of training, earlier attempts included.</summary>
     double Seconds { get; }
 
-    /// <summary>What the person who asked should hear of the course of the training.</summary>
+    /// <summary>Notes for the user about how training went.</summary>
     IReadOnlyList<string> Notes { get; }
 
     /// <summary>The model's plan. After <see cref="Evaluate"/> its decision thresholds are tuned.</summary>
@@ -42,6 +42,5 @@ internal interface ITrainingAttempt : IDisposable
     /// <summary>Scores the model on every split that has rows.</summary>
     IReadOnlyList<Evaluation> Evaluate();
 
-    /// <summary>Writes the model.</summary>
     void Write(ModelFiles files);
 }

@@ -16,10 +16,10 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>What a finished training leaves in its folder: the ONNX model, the weights, and the golden sample to check the one against the other.</summary>
+/// <summary>Writes a finished run's files: the ONNX model, the weights, and the golden sample that verifies the export.</summary>
 internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>? encoders = null)
 {
-    /// <summary>Nearest that two classes may be for a golden label: below it rounding may choose either.</summary>
+    /// <summary>The minimum margin between classes for a golden label. Below it, rounding may pick either.</summary>
     private const float SmallestMargin = 1e-3f;
 
     /// <summary>The exported model.</summary>
@@ -31,14 +31,13 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     /// <summary>Raw inputs and the network's outputs.</summary>
     public string GoldenPath { get; } = Path.Combine(folder, "golden.json");
 
-    /// <summary>Where a cross-validated training puts its answers to all rows, each by a model that hadn't learnt it.</summary>
+    /// <summary>The out-of-fold predictions of a cross-validated run.</summary>
     public string HeldOutPath { get; } = Path.Combine(folder, "held-out.safetensors");
 
-    /// <summary>Writes all three.</summary>
-    /// <param name="network">The model.</param>
+    /// <summary>Writes a network's ONNX model, weights and golden sample.</summary>
     /// <param name="tables">Where the golden rows come from.</param>
     /// <param name="batcher">Runs the network on its device.</param>
-    /// <param name="kept">Arrays beside the weights, and what is said of them.</param>
+    /// <param name="kept">Extra arrays and their metadata to store with the weights.</param>
     public void Write(
         TrainableModel network,
         TrainingTables tables,
@@ -59,11 +58,11 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
         );
     }
 
-    /// <summary>Writes all three of one model, or of several whose answers are averaged.</summary>
-    /// <param name="models">What they learnt; inputs and outputs are the same.</param>
-    /// <param name="inputs">Raw ones of some rows.</param>
-    /// <param name="answers">To these rows, an output after the other.</param>
-    /// <param name="kept">Arrays beside the weights, and what is said of them.</param>
+    /// <summary>Writes the ONNX model, weights and golden sample of a single model or an ensemble.</summary>
+    /// <param name="models">The trained models, which share inputs and outputs.</param>
+    /// <param name="inputs">The raw inputs of the golden rows.</param>
+    /// <param name="answers">The predictions for those rows, one per head.</param>
+    /// <param name="kept">Extra arrays and their metadata to store with the weights.</param>
     public void Write(
         IReadOnlyList<TrainedModelParameters> models,
         IReadOnlyList<InferenceTensor> inputs,

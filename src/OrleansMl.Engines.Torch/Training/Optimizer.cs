@@ -4,7 +4,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Changes the trained parameters by their gradients. Which step it is and the rate are given, so its only state is what <see cref="Slots"/> names.</summary>
+/// <summary>Updates the trainable parameters from their gradients. The caller supplies the step and rate, so the only state is in <see cref="Slots"/>.</summary>
 internal abstract class Optimizer : IDisposable
 {
     /// <summary>Adam's first moment.</summary>
@@ -31,25 +31,22 @@ internal abstract class Optimizer : IDisposable
         };
     }
 
-    /// <summary>Its arrays' names; each has the trained parameters' shapes.</summary>
+    /// <summary>The names of the state arrays, each shaped like the trainable parameters.</summary>
     public IReadOnlyList<string> Slots { get; }
 
-    /// <summary>Clipping.</summary>
     protected TrainerConfig Trainer { get; }
 
-    /// <summary>The rule.</summary>
     protected OptimizerConfig Config { get; }
 
-    /// <summary>What it changes.</summary>
     protected IReadOnlyList<NetworkParameter> Trained { get; }
 
-    /// <summary>The share of the learning rate that each has.</summary>
+    /// <summary>Each parameter's learning rate multiplier.</summary>
     protected double[] Shares { get; }
 
     /// <summary>The steps that each parameter misses while it is frozen.</summary>
     protected long[] Delays { get; }
 
-    /// <summary>Gives each parameter a share of the learning rate; with 0 it stays as it is, and no gradient of it is worked out.</summary>
+    /// <summary>Sets the learning rate multipliers. A multiplier of 0 freezes a parameter and disables its gradient.</summary>
     public void SetShares(Func<string, double> shareOf)
     {
         for (var i = 0; i < Shares.Length; i++)
@@ -66,7 +63,7 @@ internal abstract class Optimizer : IDisposable
             Delays[i] = Math.Max(0, delayOf(Trained[i].Spec.Name));
     }
 
-    /// <summary>Makes the fastest one for a device.</summary>
+    /// <summary>Creates the fastest implementation for a device.</summary>
     public static Optimizer Create(
         TrainerConfig trainer,
         NetworkParameters parameters,
@@ -81,7 +78,7 @@ internal abstract class Optimizer : IDisposable
     /// <param name="number">The step, from 1.</param>
     public abstract void Step(double rate, long number);
 
-    /// <summary>Forgets what it kept of earlier steps.</summary>
+    /// <summary>Zeroes the optimizer state.</summary>
     public void Reset()
     {
         float[][] zeros = [.. Trained.Select(parameter => new float[parameter.Spec.Elements])];
@@ -89,7 +86,7 @@ internal abstract class Optimizer : IDisposable
             Write(slot, zeros);
     }
 
-    /// <summary>A slot's values, an array a trained parameter.</summary>
+    /// <summary>Reads a slot, one array per trainable parameter.</summary>
     public abstract IReadOnlyList<float[]> Read(string slot);
 
     /// <summary>Overwrites a slot.</summary>
@@ -97,7 +94,7 @@ internal abstract class Optimizer : IDisposable
 
     public abstract void Dispose();
 
-    /// <summary>Weight decay as it enters: a penalty in the gradient, or a factor on the weights (AdamW).</summary>
+    /// <summary>Returns weight decay as a gradient penalty or, for AdamW, a factor on the weights.</summary>
     protected (double Penalty, double Shrink) Decay(double rate) =>
         Config.Kind is OptimizerKind.AdamW
             ? (0, 1 - (rate * Config.WeightDecay))

@@ -6,16 +6,13 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>The scores of the rows that judge a model, by the dataset versions that brought them, and beside the version that the training went on from.</summary>
+/// <summary>Breaks evaluation scores down by the dataset version that added the rows, and compares them with the base model.</summary>
 internal static class PerVersionEvaluation
 {
-    /// <summary>Scores a table.</summary>
     /// <param name="table">One or more rows.</param>
-    /// <param name="plan">Of the model.</param>
-    /// <param name="continuation">How it went on from a version; null: it began with nothing.</param>
-    /// <param name="dataset">Where the rows are from.</param>
-    /// <param name="now">Scores the model, rows up to a version apart.</param>
-    /// <param name="before">Scores what it went on from.</param>
+    /// <param name="continuation">The fine-tuning plan; null if trained from scratch.</param>
+    /// <param name="now">Scores the model, separating the rows up to the given version.</param>
+    /// <param name="before">Scores the base model.</param>
     /// <param name="warnings">Receives a warning for each way in which a warm start ended worse.</param>
     public static Evaluation Of(
         SplitTable table,
@@ -37,7 +34,7 @@ internal static class PerVersionEvaluation
             warnings.AddRange(WarmStartWarnings.AgainstBaseline(plan, continuation, evaluation));
             warnings.AddRange(WarmStartWarnings.OfNewClasses(plan, continuation, evaluation));
         }
-        // A model whose outputs are all new never answered before.
+        // The base model has no predictions for new outputs.
         if (continuation?.Weights.Heads.Count != plan.Heads.Count)
             return evaluation with { Parts = after.ToParts(null), Since = since };
         var then = before(since);

@@ -5,10 +5,7 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>
-/// A split's scores by the dataset versions that brought its rows: each for itself, and, where a training went on from an earlier one,
-/// those of before and since together.
-/// </summary>
+/// <summary>A split's scores per dataset version that added its rows. When fine-tuning, also aggregated over old and new rows.</summary>
 internal sealed class PerVersionScores
 {
     /// <summary>The maximum number of separate scores. Older versions are scored together, because every run and model version stores the scores.</summary>
@@ -21,11 +18,9 @@ internal sealed class PerVersionScores
     /// <summary>Scores of all rows.</summary>
     public ModelMetrics All { get; }
 
-    /// <summary>Scores a table.</summary>
     /// <param name="table">One or more rows.</param>
-    /// <param name="plan">The network's.</param>
-    /// <param name="since">The dataset version that a training went on from; null: none.</param>
-    /// <param name="baselines">What is scored beside the network.</param>
+    /// <param name="since">The base model's dataset version, if any.</param>
+    /// <param name="baselines">The baselines to compare with.</param>
     /// <param name="evaluate">Adds the scores of a part of the rows.</param>
     public static PerVersionScores Of(
         SplitTable table,
@@ -74,12 +69,11 @@ internal sealed class PerVersionScores
         return scores;
     }
 
-    /// <summary>The scores of the rows that some versions brought, or null.</summary>
+    /// <summary>Returns the scores of the rows added by a range of versions, or null.</summary>
     public IReadOnlyDictionary<string, double>? Find(int from, int until) =>
         _parts.FirstOrDefault(part => part.From == from && part.Until == until).Metrics?.Compute();
 
-    /// <summary>All parts.</summary>
-    /// <param name="before">The same of an earlier version; null: there was none.</param>
+    /// <param name="before">The base model's scores, if any.</param>
     public IReadOnlyList<EvaluationPart> ToParts(PerVersionScores? before) =>
         [
             .. _parts
@@ -115,7 +109,7 @@ internal sealed class PerVersionScores
             _parts.Add((first, last, new ModelMetrics(plan.Heads)));
     }
 
-    /// <summary>JSON knows no infinity.</summary>
+    /// <summary>Drops non-finite values, which JSON cannot represent.</summary>
     private static Dictionary<string, double> Finite(IReadOnlyDictionary<string, double> metrics) =>
         metrics.Where(metric => double.IsFinite(metric.Value)).ToDictionary();
 }

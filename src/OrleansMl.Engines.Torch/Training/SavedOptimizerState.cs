@@ -6,12 +6,12 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>An optimizer's state beside a version's weights, in the same file.</summary>
+/// <summary>Stores optimizer state in a version's weights file.</summary>
 internal static class SavedOptimizerState
 {
     private const string StepsKey = "optimizer_steps";
 
-    /// <summary>Its arrays, and the steps that led to them as metadata.</summary>
+    /// <summary>Returns the state arrays, and the step count as metadata.</summary>
     public static (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> Steps) Write(
         Optimizer optimizer,
         NetworkParameters parameters,
@@ -32,8 +32,8 @@ internal static class SavedOptimizerState
             new(StepsKey, steps.ToString(CultureInfo.InvariantCulture))
         );
 
-    /// <summary>Goes on from what a version has; new places begin with 0.</summary>
-    /// <returns>The steps that led to it; 0 where the version has none for this optimizer.</returns>
+    /// <summary>Restores a version's optimizer state. New entries start at 0.</summary>
+    /// <returns>The saved step count; 0 if the version has no state for this optimizer.</returns>
     public static long Read(
         Optimizer optimizer,
         NetworkParameters parameters,

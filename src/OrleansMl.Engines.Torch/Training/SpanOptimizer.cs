@@ -6,7 +6,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>The optimizer on the processor: works in the parameters' own memory, its state in plain arrays.</summary>
+/// <summary>The CPU optimizer. Updates parameters in place and keeps its state in plain arrays.</summary>
 internal sealed class SpanOptimizer : Optimizer
 {
     private readonly Dictionary<string, float[][]> _state;

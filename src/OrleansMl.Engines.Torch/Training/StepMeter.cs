@@ -14,17 +14,17 @@ namespace OrleansMl.Engines.Torch.Training;
 /// <summary>Adds up the loss and scores of every training step, so that a GPU reports the same metrics as a CPU.</summary>
 internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
 {
-    /// <summary>Since the last step metrics.</summary>
+    /// <summary>The sums since the last step metrics.</summary>
     public StepSums Interval { get; private set; } = StepSums.Empty(heads.Count);
 
-    /// <summary>Since the epoch began; <see cref="Interval"/> is added when it ends.</summary>
+    /// <summary>The sums since the epoch began. <see cref="Interval"/> is added when it ends.</summary>
     public StepSums Epoch { get; private set; } = StepSums.Empty(heads.Count);
 
     /// <summary>Adds a step.</summary>
-    /// <param name="step">Its number, from 1.</param>
+    /// <param name="step">The one-based step.</param>
     /// <param name="loss">A scalar.</param>
-    /// <param name="outputs">A tensor a head.</param>
-    /// <param name="batch">What they are for, on the processor.</param>
+    /// <param name="outputs">One tensor per head.</param>
+    /// <param name="batch">The corresponding batch, on the CPU.</param>
     /// <exception cref="InvalidInputException">The loss is not finite.</exception>
     public void Add(long step, torch.Tensor loss, IReadOnlyList<torch.Tensor> outputs, Batch batch)
     {
@@ -51,7 +51,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         Interval.ScoredRows += batch.Rows;
     }
 
-    /// <summary>Ends the interval: its metrics, by name.</summary>
+    /// <summary>Ends the interval and returns its metrics.</summary>
     public Dictionary<string, double> EndInterval()
     {
         var metrics = Metrics(Interval);
@@ -60,7 +60,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         return metrics;
     }
 
-    /// <summary>Ends the epoch: its metrics, by name. The interval goes on.</summary>
+    /// <summary>Ends the epoch, including the current interval, and returns its metrics.</summary>
     public Dictionary<string, double> EndEpoch()
     {
         EndInterval();
@@ -69,7 +69,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         return metrics;
     }
 
-    /// <summary>The metrics of all steps since the epoch began, by name; nothing ends.</summary>
+    /// <summary>Returns the metrics since the epoch began, without resetting them.</summary>
     public Dictionary<string, double> Whole()
     {
         var whole = StepSums.Empty(heads.Count);
@@ -78,7 +78,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         return Metrics(whole);
     }
 
-    /// <summary>Goes on from a checkpoint.</summary>
+    /// <summary>Restores state from a checkpoint.</summary>
     public void Restore(StepSums interval, StepSums epoch)
     {
         Interval = interval;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>What some training steps added up to; part of a checkpoint, so that a resumed epoch reports all of its steps.</summary>
+/// <summary>Metric sums over training steps. Checkpointed, so that a resumed epoch reports all its steps.</summary>
 internal sealed record StepSums
 {
     /// <summary>Σ mean loss × rows.</summary>
@@ -9,16 +9,14 @@ internal sealed record StepSums
     /// <summary>Rows in the loss.</summary>
     public long Rows { get; set; }
 
-    /// <summary>A head: rows predicted right (category, binary) or matched (representation), or Σ |error| in the target's unit (number).</summary>
+    /// <summary>Per head: rows classified correctly (category, binary) or matched (representation), or Σ |error| in the target's unit (number).</summary>
     public required double[] Scores { get; init; }
 
     /// <summary>Rows in the scores.</summary>
     public long ScoredRows { get; set; }
 
-    /// <summary>Nothing yet, for so many heads.</summary>
     public static StepSums Empty(int heads) => new() { Scores = new double[heads] };
 
-    /// <summary>Adds another's.</summary>
     public void Add(StepSums other)
     {
         Loss += other.Loss;

@@ -20,8 +20,8 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>
-/// The training loop of one attempt. Whatever is random (order, dropout, augmentation) is a pure function of the seed
-/// and the epoch or step, so the weights after a step depend on nothing but the weights before it.
+/// The training loop of one attempt. All randomness (order, dropout, augmentation) is a pure function of the seed and the epoch or step, so
+/// every step is deterministic.
 /// </summary>
 internal sealed class Trainer : TrainingAttempt
 {
@@ -138,7 +138,7 @@ internal sealed class Trainer : TrainingAttempt
     public override TrainingProgress Progress =>
         new()
         {
-            // Steps of all slots: their number may change when the training is resumed.
+            // Report steps over all slots, since the slot count may change on resume.
             Step = _step * _part.Of,
             TotalSteps = _length.TotalSteps * _part.Of,
             Epoch = _length.EpochOf(Math.Max(0, _step - 1)),
@@ -314,7 +314,7 @@ internal sealed class Trainer : TrainingAttempt
     {
         if (_rounds is null || _step >= _length.TotalSteps)
             return;
-        // Each epoch ends with a sum: it is scored by it.
+        // Each epoch ends with an aggregation, whose result is evaluated.
         var epochEnd = ((_step / _length.StepsPerEpoch) + 1) * _length.StepsPerEpoch;
         _until = Math.Min(
             Math.Min(_step + _workers!.StepsOf(_length.TotalSteps), epochEnd),
@@ -324,7 +324,7 @@ internal sealed class Trainer : TrainingAttempt
         _rounds.Open(_step, _until);
     }
 
-    /// <summary>Ends a round that is due; whether the network is now what all have learnt.</summary>
+    /// <summary>Ends the round if it is due. Returns whether the network now holds the aggregated weights.</summary>
     private bool EndRound()
     {
         if (_rounds is null)
@@ -339,7 +339,7 @@ internal sealed class Trainer : TrainingAttempt
         return true;
     }
 
-    /// <summary>What checkpoints keep beside the weights.</summary>
+    /// <summary>The state slots checkpointed with the weights.</summary>
     private IReadOnlyList<string> Slots =>
         _rounds is null ? _optimizer.Slots : [.. _optimizer.Slots, LeadingRounds.Slot];
 

@@ -12,7 +12,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>One attempt at a training: what all ways to find a network's weights share, from the first weights to the model's files.</summary>
+/// <summary>The base of a network's training attempt: the logic that all fitting methods share, from initialization to export.</summary>
 internal abstract class TrainingAttempt : ITrainingAttempt
 {
     private readonly AttemptInput _job;
@@ -63,34 +63,27 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>Seconds of training, earlier attempts included.</summary>
     public double Seconds => Clock.Seconds;
 
-    /// <summary>How to train.</summary>
     public TrainerConfig Config { get; }
 
-    /// <summary>The rows.</summary>
     protected TrainingTables Tables { get; }
 
-    /// <summary>Who is told.</summary>
     protected ITrainingObserver Observer { get; }
 
-    /// <summary>Where the network is.</summary>
     public torch.Device Device => Batcher.Device;
 
     /// <summary>Runs batches through the network.</summary>
     public MicroBatcher Batcher { get; }
 
-    /// <summary>What is trained.</summary>
     public TrainableModel Network { get; }
 
     /// <inheritdoc/>
     public ModelPlan Model => Network.Plan;
 
-    /// <summary>What is minimized.</summary>
     protected HeadLoss Loss { get; }
 
-    /// <summary>Seconds and speed.</summary>
     protected TrainingClock Clock { get; }
 
-    /// <summary>What ties checkpoints to this run.</summary>
+    /// <summary>Ties checkpoints to this run.</summary>
     protected string Fingerprint { get; }
 
     /// <summary>Trains to the end; false when it stopped after a checkpoint because the silo leaves.</summary>
@@ -120,10 +113,9 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         return evaluations;
     }
 
-    /// <summary>What the person who asked should hear of the course of the training.</summary>
+    /// <summary>Notes for the user about how training went.</summary>
     public virtual IReadOnlyList<string> Notes => _warnings;
 
-    /// <summary>Writes the model.</summary>
     public virtual void Write(ModelFiles files) => files.Write(Network, Tables, Batcher);
 
     public virtual void Dispose()
@@ -166,7 +158,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         }
     }
 
-    /// <summary>A split's scores for the record: of a network that didn't learn from it.</summary>
+    /// <summary>Returns a split's reported scores, from weights that were not trained on it.</summary>
     protected virtual ModelMetrics Score(SplitTable table) => Evaluate(table);
 
     /// <summary>Scores the network as it is.</summary>
@@ -183,12 +175,12 @@ internal abstract class TrainingAttempt : ITrainingAttempt
             Epoch = Progress.Epoch,
             Series = series,
             ElapsedSeconds = Clock.Seconds,
-            // JSON and charts know no infinity; a metric that isn't a number is left out.
+            // JSON and charts cannot represent non-finite values.
             Values = values.Where(pair => double.IsFinite(pair.Value)).ToDictionary(),
         };
 
-    /// <summary>Whether the configuration wants a checkpoint after this step.</summary>
-    /// <param name="steps">Steps since this was last asked.</param>
+    /// <summary>Checks whether a checkpoint is due after this step.</summary>
+    /// <param name="steps">The steps since the last check.</param>
     protected bool CheckpointIsDue(long steps = 1) =>
         (_checkpoints.EverySteps is { } every && Progress.Step % every < steps)
         || (

@@ -9,9 +9,8 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>
-/// All that a run needs to go on as if nothing had happened, in one safetensors file: weights and buffers under
-/// <c>model.</c>, the optimizer's arrays under <c>optimizer.{slot}.</c>, the best weights under <c>best.</c>, the rest in
-/// the metadata.
+/// Everything needed to resume a run exactly, in one safetensors file: weights and buffers under <c>model.</c>, optimizer state under
+/// <c>optimizer.{slot}.</c>, the best weights under <c>best.</c>, and the rest in the metadata.
 /// </summary>
 internal sealed record TrainingCheckpoint
 {
@@ -25,13 +24,13 @@ internal sealed record TrainingCheckpoint
     /// <summary>Every array of the network, in the plan's order.</summary>
     public required IReadOnlyList<float[]> Model { get; init; }
 
-    /// <summary>The optimizer's arrays by slot, a trained parameter each.</summary>
+    /// <summary>The optimizer state by slot, one array per trainable parameter.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<float[]>> Optimizer { get; init; }
 
     /// <summary>Early stopping's best weights.</summary>
     public IReadOnlyList<float[]>? Best { get; init; }
 
-    /// <summary>What ties a checkpoint to its run: another configuration or dataset can't go on from it.</summary>
+    /// <summary>Computes the fingerprint that prevents resuming with a different configuration or dataset.</summary>
     public static string FingerprintOf(AttemptInput job)
     {
         var shards = string.Join('\n', job.Dataset.Shards.Select(shard => shard.Artifact));
@@ -43,7 +42,7 @@ internal sealed record TrainingCheckpoint
         );
     }
 
-    /// <summary>Writes the file, whole or not at all.</summary>
+    /// <summary>Writes the checkpoint atomically.</summary>
     public void Write(string path, ModelPlan plan)
     {
         var specs = ParameterNames.Of(plan);
@@ -58,13 +57,11 @@ internal sealed record TrainingCheckpoint
         ).Write(path);
     }
 
-    /// <summary>Reads a file.</summary>
-    /// <param name="path">Where.</param>
-    /// <param name="plan">What it must fit.</param>
+    /// <param name="plan">The plan that the checkpoint must match.</param>
     /// <param name="slots">The optimizer's arrays.</param>
-    /// <param name="fingerprint">Of the job that goes on from it.</param>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
-    /// <exception cref="InvalidInputException">It belongs to another run or was written by another version.</exception>
+    /// <param name="fingerprint">The resuming job's fingerprint.</param>
+    /// <exception cref="InvalidDataException">The file is corrupt.</exception>
+    /// <exception cref="InvalidInputException">The checkpoint belongs to another run or has another format version.</exception>
     public static TrainingCheckpoint Read(
         string path,
         ModelPlan plan,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>Seconds of a run and examples a second of an attempt.</summary>
+/// <summary>Measures a run's duration and an attempt's throughput.</summary>
 internal sealed class TrainingClock(TimeProvider time, double secondsBefore)
 {
     private readonly long _start = time.GetTimestamp();
@@ -10,7 +10,7 @@ internal sealed class TrainingClock(TimeProvider time, double secondsBefore)
     /// <summary>Seconds of training, earlier attempts included.</summary>
     public double Seconds => secondsBefore + AttemptSeconds;
 
-    /// <summary>Training examples a second in this attempt; evaluation and checkpoints left out.</summary>
+    /// <summary>This attempt's training throughput, excluding evaluation and checkpoints.</summary>
     public double ExamplesPerSecond
     {
         get
@@ -25,7 +25,7 @@ internal sealed class TrainingClock(TimeProvider time, double secondsBefore)
     /// <summary>Counts a step's examples.</summary>
     public void Count(int examples) => _examples += examples;
 
-    /// <summary>Does something that is no training.</summary>
+    /// <summary>Runs an action that is excluded from the throughput.</summary>
     public T Pause<T>(Func<T> other)
     {
         var start = time.GetTimestamp();

@@ -5,8 +5,8 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>
-/// Optimizer steps over plain memory in one pass, where torch takes seven. 512-bit vectors are .NET's own abstraction: it
-/// falls back to narrower ones with the same element-wise results, so weights don't depend on the processor.
+/// Fused optimizer steps that take one pass over memory where torch takes seven. .NET emulates 512-bit vectors on narrower hardware with
+/// identical element-wise results, so the weights do not depend on the CPU.
 /// </summary>
 internal static class UpdateKernels
 {
@@ -16,13 +16,12 @@ internal static class UpdateKernels
     private const float MinMoment = 1e-36f;
 
     /// <summary>Adam (Kingma and Ba 2015, algorithm 1), with decoupled decay when <paramref name="shrink"/> is below 1 (Loshchilov and Hutter 2019).</summary>
-    /// <param name="weights">Updated.</param>
-    /// <param name="gradient">As long.</param>
+    /// <param name="weights">Updated in place.</param>
+    /// <param name="gradient">The same length as the weights.</param>
     /// <param name="first">First moment, updated.</param>
     /// <param name="second">Second moment, updated.</param>
-    /// <param name="step">The step's numbers.</param>
     /// <param name="penalty">Added to the gradient as penalty·weight.</param>
-    /// <param name="shrink">What weights are multiplied by first.</param>
+    /// <param name="shrink">The factor applied to the weights first.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Adam(
         Span<float> weights,
@@ -93,7 +92,7 @@ internal static class UpdateKernels
             weights[i] -= (gradient[i] + (weights[i] * penalty)) * rate;
     }
 
-    /// <summary>Gradient descent with momentum, Nesterov's when asked (Sutskever et al. 2013). The velocity starts as the first gradient.</summary>
+    /// <summary>Gradient descent with classical or Nesterov momentum (Sutskever et al. 2013). The velocity starts as the first gradient.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void DescendWithMomentum(
         Span<float> weights,
@@ -129,7 +128,7 @@ internal static class UpdateKernels
         }
     }
 
-    /// <summary>Σ x², in doubles and in an order that doesn't depend on the processor.</summary>
+    /// <summary>Computes Σ x² in double precision, in a CPU-independent order.</summary>
     public static double SumOfSquares(ReadOnlySpan<float> values)
     {
         ref var x = ref MemoryMarshal.GetReference(values);

@@ -6,8 +6,8 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.WarmStart;
 
 /// <summary>
-/// Holds weights where they were, each as strongly as rows of before need it: by the mean square of its gradients there, the diagonal of
-/// Fisher's information (Kirkpatrick et al. 2017).
+/// Elastic weight consolidation (Kirkpatrick et al. 2017). Anchors each weight in proportion to its diagonal Fisher information, the mean
+/// squared gradient on the old rows.
 /// </summary>
 internal sealed class Consolidation : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class Consolidation : IDisposable
     private readonly List<(torch.Tensor Weights, torch.Tensor Anchor, torch.Tensor Need)> _held =
     [];
 
-    /// <summary>Measures what the rows need of the network as it is.</summary>
+    /// <summary>Estimates the Fisher information at the current weights.</summary>
     public Consolidation(
         TrainableModel network,
         SplitTable rows,

@@ -10,17 +10,20 @@ using static TorchSharp.torch.nn.functional;
 
 namespace OrleansMl.Engines.Torch.WarmStart;
 
-/// <summary>Learns from an earlier version's answers beside the labels (Hinton et al. 2015; Li and Hoiem 2016): how alike it finds classes that it knew, too.</summary>
+/// <summary>
+/// Knowledge distillation from the base version, in addition to the labels (Hinton et al. 2015; Li and Hoiem 2016). Also preserves the
+/// similarities between its classes.
+/// </summary>
 internal sealed class Distillation : IDisposable
 {
-    /// <summary>Softens answers, so that classes which are hardly likely tell something too.</summary>
+    /// <summary>Softens the probabilities, so that unlikely classes also carry information.</summary>
     private const double Temperature = 2;
 
     private readonly TrainableModel _teacher;
     private readonly double _weight;
     private readonly List<(int Head, torch.Tensor? Known)> _heads = [];
 
-    /// <summary>Keeps the network's weights as they are now.</summary>
+    /// <summary>Snapshots the current weights as the teacher.</summary>
     public Distillation(TrainableModel network, TrainingPlan training, torch.Device device)
     {
         var continuation = training.Continuation!;
@@ -36,7 +39,7 @@ internal sealed class Distillation : IDisposable
         }
     }
 
-    /// <summary>What differing from the earlier version's answers costs: to be added to the loss.</summary>
+    /// <summary>Returns the distillation term to add to the loss.</summary>
     public torch.Tensor Cost(IReadOnlyList<torch.Tensor> outputs, Batch batch, MicroBatcher batcher)
     {
         var answers = batcher.Infer(batch, part => _teacher.Forward(part, training: false));

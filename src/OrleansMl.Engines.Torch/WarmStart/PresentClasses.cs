@@ -3,10 +3,10 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.WarmStart;
 
-/// <summary>Which classes rows have. Rows can't teach that a class which none of them has is unlikely: it is left out of their loss.</summary>
+/// <summary>Finds the classes present in the training rows. Absent classes are excluded from the loss, since these rows are no evidence against them.</summary>
 internal static class PresentClasses
 {
-    /// <summary>For each output the classes that occur; null: all do, or it has none.</summary>
+    /// <summary>Returns each output's present classes; null if all are present or the output has no classes.</summary>
     public static IReadOnlyList<long[]?> Of(ModelPlan plan, SplitTable rows) =>
         [.. rows.Targets.Select((target, i) => Of(plan.Heads[i], target, rows.Rows))];
 

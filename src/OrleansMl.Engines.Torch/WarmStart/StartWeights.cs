@@ -9,14 +9,14 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.WarmStart;
 
-/// <summary>The weights that a training begins with where it goes on from a version.</summary>
+/// <summary>Loads the base version's weights for fine-tuning.</summary>
 internal static class StartWeights
 {
-    /// <summary>So small that a class is never the answer.</summary>
+    /// <summary>A logit so low that its class is never predicted.</summary>
     private const float Silent = -100;
 
-    /// <summary>The version as planning needs it; null where the job begins with nothing.</summary>
-    /// <exception cref="InvalidInputException">Its file holds no plan that this release reads.</exception>
+    /// <summary>Reads the base version for planning; returns null when training from scratch.</summary>
+    /// <exception cref="InvalidInputException">The file has no plan that this release can read.</exception>
     public static ModelStart? Read(StartInput? start)
     {
         if (start is null)
@@ -66,8 +66,8 @@ internal static class StartWeights
         );
     }
 
-    /// <summary>Puts the version's weights into a network that was just drawn.</summary>
-    /// <returns>All its arrays.</returns>
+    /// <summary>Copies the base version's weights into a newly initialized network.</summary>
+    /// <returns>All of the network's arrays.</returns>
     public static IReadOnlyList<float[]> Set(
         TrainableModel model,
         Continuation continuation,
@@ -106,7 +106,7 @@ internal static class StartWeights
         return arrays;
     }
 
-    /// <summary>The same as the version itself answers: it gives no class that it didn't know.</summary>
+    /// <summary>Returns weights that reproduce the base version's predictions by suppressing classes that it did not know.</summary>
     public static IReadOnlyList<float[]> AsBefore(
         ModelPlan plan,
         Continuation continuation,

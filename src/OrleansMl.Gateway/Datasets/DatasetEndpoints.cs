@@ -216,7 +216,7 @@ internal static class DatasetEndpoints
         HttpContext context
     )
     {
-        // A repeated "delete the latest" would delete the one before it.
+        // A retried "delete latest" would also delete the previous version.
         if (version == Latest)
             throw RequestException.Invalid("Specify the version to delete by its number.");
         var manifest = await DescribeAsync(name, version, context);

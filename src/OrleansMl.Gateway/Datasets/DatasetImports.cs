@@ -19,8 +19,6 @@ internal sealed class DatasetImports(
 {
     /// <param name="ask">The files and how to read them.</param>
     /// <param name="by">Who asks.</param>
-    /// <param name="tell">Told of progress.</param>
-    /// <param name="cancellationToken">The caller went away.</param>
     public async Task<DatasetSyncResult> ImportAsync(
         ImportSpec ask,
         string by,

@@ -12,7 +12,7 @@ using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>What a dataset's new rows are expected to be, and what was decided about versions.</summary>
+/// <summary>Endpoints for a dataset's expectations and its versions' validation status.</summary>
 internal static class ExpectationEndpoints
 {
     public static void Map(RouteGroupBuilder datasets)

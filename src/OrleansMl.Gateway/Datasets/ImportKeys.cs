@@ -6,10 +6,13 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>How to import, as keys of a query or fields of a form, for callers who don't write JSON: <c>column=zip=text</c>, <c>append=true</c>, and those of <see cref="TableKeys"/>.</summary>
+/// <summary>
+/// Import options as query parameters or form fields, as an alternative to JSON: <c>column=zip=text</c>, <c>append=true</c>, and those of
+/// <see cref="TableKeys"/>.
+/// </summary>
 internal static class ImportKeys
 {
-    /// <summary>The keys, as documents write them.</summary>
+    /// <summary>The keys in their documented spelling.</summary>
     public static IReadOnlyList<string> Names { get; } =
     [
         "format",
@@ -27,11 +30,10 @@ internal static class ImportKeys
         .. TableKeys.Names,
     ];
 
-    /// <summary>Whether there is such a key.</summary>
     public static bool IsKey(string key) =>
         Names.Any(name => TableKeys.Plain(name) == TableKeys.Plain(key));
 
-    /// <summary>The options with those of a query; keys that are none are passed over.</summary>
+    /// <summary>Applies a query's options, ignoring unknown keys.</summary>
     public static DatasetImportOptions With(DatasetImportOptions options, IQueryCollection query)
     {
         foreach (var (key, values) in query)
@@ -40,7 +42,7 @@ internal static class ImportKeys
         return options;
     }
 
-    /// <summary>The options with one more; null where there is no such key.</summary>
+    /// <summary>Applies one option; returns null if the key is unknown.</summary>
     public static DatasetImportOptions? With(
         DatasetImportOptions options,
         string key,

@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Answers an import: with its manifest, or, where the caller takes an event stream, with its progress and then the manifest.</summary>
+/// <summary>Writes an import's response: the manifest, preceded by progress events if the caller accepts an event stream.</summary>
 internal sealed partial class ImportResponder(
     DatasetImports imports,
     EventStreams streams,
@@ -57,7 +57,7 @@ internal sealed partial class ImportResponder(
         }
         finally
         {
-            // Whatever ended the pump, nobody waits for the import any more.
+            // However the pump ended, nothing is waiting for the import now.
             if (!import.IsCompleted)
                 await stop.CancelAsync();
             await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

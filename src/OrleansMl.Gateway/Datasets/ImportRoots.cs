@@ -7,7 +7,7 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Which files of this machine a caller may name: those under the configured roots, after every link is followed.</summary>
+/// <summary>Restricts imports of local files to the configured roots, after resolving all symbolic links.</summary>
 /// <remarks>A project has the folder with its name below each root, and the default project has everything else.</remarks>
 internal static class ImportRoots
 {
@@ -30,7 +30,7 @@ internal static class ImportRoots
         return [.. paths.Select(path => Resolve(path, roots, projects, projects.OwnerOf(dataset)))];
     }
 
-    /// <summary>The files that a pattern names, whose last part may have <c>*</c>: an absolute path, or one below any root.</summary>
+    /// <summary>Lists the files that match a pattern, either absolute or relative to any root. Its last segment may contain <c>*</c>.</summary>
     public static IReadOnlyList<string> List(
         string pattern,
         GatewayOptions options,
@@ -75,7 +75,7 @@ internal static class ImportRoots
         string project
     )
     {
-        // One answer for what is outside and for what is not there: the route tells nothing about the rest of the disk.
+        // Forbidden and missing paths get the same error, so that the route reveals nothing about the rest of the disk.
         if (
             !Path.IsPathFullyQualified(path)
             || Follow(path) is not { } real
@@ -120,7 +120,7 @@ internal static class ImportRoots
             StringComparison.Ordinal
         );
 
-    // The path with every link on its way followed; null when a part of it is not there.
+    // Resolves every link in a path; returns null if a segment does not exist.
     private static string? Follow(string path)
     {
         var full = Path.GetFullPath(path);
@@ -138,7 +138,7 @@ internal static class ImportRoots
                 return null;
             if (info.LinkTarget is null)
                 continue;
-            // A link's target may have links on its own way.
+            // A link's target path may itself contain links.
             if (info.ResolveLinkTarget(returnFinalTarget: true) is not { Exists: true } target)
                 return null;
             if (Follow(target.FullName) is not { } followed)

@@ -44,7 +44,7 @@ internal sealed class ImportStep(
     {
         var work = grains.GetGrain<IWorkGrain>(call.Id);
         List<string> notes = [];
-        // What an earlier attempt has begun is this step's import, whatever lies in the folder now.
+        // Resume an import that an earlier attempt started, regardless of the folder's current content.
         var spec =
             (await GrainRetry.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
             ?? await PrepareAsync(ask, call.By, notes, stop);
@@ -93,7 +93,7 @@ internal sealed class ImportStep(
     public override Task CancelAsync(string id) =>
         AwaitedWork.CancelAsync(grains.GetGrain<IWorkGrain>(id), time);
 
-    /// <summary>Stores the new files, and says how they are imported; null: there are none.</summary>
+    /// <summary>Stores the new files and returns the import spec; null if there are none.</summary>
     private async Task<WorkSpec?> PrepareAsync(
         ImportStepDocument ask,
         string by,

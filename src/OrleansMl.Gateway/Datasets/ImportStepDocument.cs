@@ -6,7 +6,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>What a flow's import takes.</summary>
+/// <summary>The settings of a flow's import step.</summary>
 internal sealed record ImportStepDocument : IUsesResources
 {
     [Key("The dataset to import into. The first import creates it.")]

@@ -5,13 +5,13 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Goes through the parts of a multipart body, one after another.</summary>
+/// <summary>Reads the parts of a multipart body sequentially.</summary>
 internal static class MultipartParts
 {
     private const int MaxBoundary = 200;
 
-    /// <summary>Hands each part to the caller, who reads its body.</summary>
-    /// <exception cref="RequestException">The body is no multipart body, or a malformed one.</exception>
+    /// <summary>Passes each part to a callback that reads its body.</summary>
+    /// <exception cref="RequestException">The body is not valid multipart content.</exception>
     public static async Task ReadAsync(
         HttpContext context,
         Func<MultipartSection, ContentDispositionHeaderValue?, Task> read
@@ -30,7 +30,7 @@ internal static class MultipartParts
     }
 
     /// <summary>Reads a part into memory.</summary>
-    /// <exception cref="RequestException">It is larger than a body may be.</exception>
+    /// <exception cref="RequestException">The part exceeds the body size limit.</exception>
     public static Task<byte[]> ReadSmallAsync(
         MultipartSection section,
         string name,
@@ -67,7 +67,7 @@ internal static class MultipartParts
         return buffer.ToArray();
     }
 
-    /// <summary>A file's name for messages and to tell formats by; whatever folders it had are dropped.</summary>
+    /// <summary>Returns the file name without folders, for messages and format detection.</summary>
     public static string FileName(ContentDispositionHeaderValue disposition)
     {
         var name = Unquote(
@@ -101,7 +101,7 @@ internal static class MultipartParts
             );
     }
 
-    // The reader's own word for a body that ends inside a part.
+    // Matches the reader's message for a body that ends mid-part.
     private static bool IsCut(Exception exception) =>
         exception is IOException and not BadHttpRequestException
         && exception.Message.StartsWith(

@@ -11,12 +11,12 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Reads a multipart body part by part; its files go into the artifact store, where an import finds them whatever becomes of this silo.</summary>
+/// <summary>Streams a multipart body's files to the artifact store, so that the import survives the loss of this silo.</summary>
 internal static class MultipartUpload
 {
     private const string OptionsField = "options";
 
-    // Part headers, boundaries and the options beside the files.
+    // Allowance for part headers, boundaries and options.
     private const long Overhead = 8L << 20;
 
     public static Task<ImportSpec> ReadAsync(
@@ -125,7 +125,7 @@ internal static class MultipartUpload
             else
             {
                 var key = MultipartParts.Unquote(disposition?.Name.Value ?? "");
-                // Known before its value is read: a file that lacks its filename may be large.
+                // Check the key before reading the value: a file sent without a filename may be large.
                 if (ImportKeys.IsKey(key))
                     fields.Add((key, await ReadTextAsync(section, limits, context.RequestAborted)));
                 else

@@ -4,10 +4,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>
-/// Where uploads wait on disk. Each process has a folder of its own, locked while it lives; folders that no process locks are
-/// leftovers of one that was killed, and are swept.
-/// </summary>
+/// <summary>Temporary disk storage for uploads. Each process locks its own folder; unlocked folders were left by killed processes and are deleted.</summary>
 internal sealed partial class Spool : IDisposable
 {
     private const string Prefix = "oml-upload-";
@@ -46,7 +43,7 @@ internal sealed partial class Spool : IDisposable
         return new SpoolFolder(path, DeleteLogged);
     }
 
-    /// <summary>Refuses bytes for which the disk has no room.</summary>
+    /// <summary>Rejects a write if the disk lacks space for it.</summary>
     /// <exception cref="RequestException">507.</exception>
     public void RequireSpace(long bytes)
     {
@@ -79,7 +76,7 @@ internal sealed partial class Spool : IDisposable
     {
         try
         {
-            // Advisory locks of .NET on Unix, mandatory ones on Windows: either way an owner that lives keeps us out.
+            // Locks are advisory on Unix and mandatory on Windows; either way, this fails if the owner is alive.
             using var probe = new FileStream(
                 Path.Combine(folder, LockName),
                 FileMode.Open,
@@ -95,7 +92,7 @@ internal sealed partial class Spool : IDisposable
         }
         catch (UnauthorizedAccessException)
         {
-            // Another user's.
+            // The folder belongs to another user.
             return false;
         }
     }

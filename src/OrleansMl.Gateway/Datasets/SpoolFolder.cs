@@ -5,7 +5,7 @@ internal sealed class SpoolFolder(string path, Action<string> delete) : IDisposa
 {
     private int _files;
 
-    /// <summary>A path for a new file. What the caller names a file never becomes part of a path.</summary>
+    /// <summary>Returns a path for a new file. Caller-supplied names never become part of a path.</summary>
     public string NextFile() => Path.Combine(path, $"{_files++:D4}");
 
     public void Dispose() => delete(path);

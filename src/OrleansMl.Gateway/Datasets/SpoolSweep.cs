@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>Makes the spool when the process starts, and not with the first upload: leftovers are swept then, and a folder that can't be written stops the start.</summary>
+/// <summary>Creates the spool at startup rather than on the first upload, so that leftovers are removed and an unwritable folder fails the start.</summary>
 internal sealed class SpoolSweep(Spool spool) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)

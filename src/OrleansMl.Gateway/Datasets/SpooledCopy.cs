@@ -5,12 +5,11 @@ internal static class SpooledCopy
 {
     private const int BufferBytes = 128 * 1024;
 
-    /// <summary>Copies; returns the bytes.</summary>
-    /// <param name="source">What to copy.</param>
+    /// <summary>Copies the stream and returns the byte count.</summary>
     /// <param name="path">The new file.</param>
-    /// <param name="spool">Watched for room.</param>
-    /// <param name="limit">The most bytes.</param>
-    /// <param name="tooLarge">Makes the error for more.</param>
+    /// <param name="spool">Checked for free space.</param>
+    /// <param name="limit">The size limit in bytes.</param>
+    /// <param name="tooLarge">Creates the error for exceeding the limit.</param>
     public static async Task<long> ToFileAsync(
         Stream source,
         string path,

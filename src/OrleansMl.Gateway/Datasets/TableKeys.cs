@@ -5,7 +5,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>How a table is to be read, as keys of a query or fields of a form: <c>decimal-mark=,</c>. Dashes, underscores and case don't matter.</summary>
+/// <summary>Table parsing options as query parameters or form fields, such as <c>decimal-mark=,</c>. Keys ignore dashes, underscores and case.</summary>
 internal static class TableKeys
 {
     /// <summary>The keys in their documented spelling, with their OpenAPI descriptions.</summary>
@@ -28,7 +28,7 @@ internal static class TableKeys
 
     public static IReadOnlyList<string> Names { get; } = [.. All.Select(key => key.Name)];
 
-    /// <summary>Reads all such keys of a query; others are left to whoever knows them.</summary>
+    /// <summary>Reads a query's table options and ignores other keys.</summary>
     public static TableOptions Read(IQueryCollection query)
     {
         var options = new TableOptions();
@@ -38,7 +38,7 @@ internal static class TableKeys
         return options;
     }
 
-    /// <summary>The options with one more key; null where there is no such key.</summary>
+    /// <summary>Applies one option; returns null if the key is unknown.</summary>
     public static TableOptions? With(TableOptions options, string key, string value) =>
         Plain(key) switch
         {
@@ -55,7 +55,7 @@ internal static class TableKeys
             _ => null,
         };
 
-    /// <summary>A key without what doesn't matter: <c>decimalmark</c>.</summary>
+    /// <summary>Normalizes a key, for example to <c>decimalmark</c>.</summary>
     public static string Plain(string key) =>
         key.Replace("-", "", StringComparison.Ordinal)
             .Replace("_", "", StringComparison.Ordinal)

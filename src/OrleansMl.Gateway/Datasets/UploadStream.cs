@@ -1,10 +1,9 @@
 namespace OrleansMl.Gateway.Datasets;
 
-/// <summary>The bytes of an upload, in whole buffers: counts them, refuses more than there may be, and watches the disk.</summary>
-/// <param name="body">Where they come from.</param>
-/// <param name="spool">Watched for room.</param>
-/// <param name="limit">The most bytes.</param>
-/// <param name="tooLarge">Makes the error for more.</param>
+/// <summary>Reads an upload in full buffers, enforcing a size limit and monitoring free disk space.</summary>
+/// <param name="spool">Checked for free space.</param>
+/// <param name="limit">The size limit in bytes.</param>
+/// <param name="tooLarge">Creates the error for exceeding the limit.</param>
 internal sealed class UploadStream(Stream body, Spool spool, long limit, Func<Exception> tooLarge)
     : Stream
 {
@@ -20,7 +19,6 @@ internal sealed class UploadStream(Stream body, Spool spool, long limit, Func<Ex
 
     public override long Length => throw new NotSupportedException();
 
-    /// <summary>Bytes up to now.</summary>
     public override long Position
     {
         get => _total;

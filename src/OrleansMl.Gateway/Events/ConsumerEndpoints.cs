@@ -9,7 +9,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Events;
 
-/// <summary>Outside consumers: fetch, acknowledge, refuse.</summary>
+/// <summary>Endpoints for external consumers: fetch, acknowledge and reject.</summary>
 internal static class ConsumerEndpoints
 {
     private const int MaxWaitSeconds = 60;

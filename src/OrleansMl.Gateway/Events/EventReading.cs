@@ -11,7 +11,7 @@ using OrleansMl.Gateway.Serving;
 
 namespace OrleansMl.Gateway.Events;
 
-/// <summary>Reads topics for those who ask once, wait, or follow.</summary>
+/// <summary>Reads topics by single request, long poll or stream.</summary>
 internal sealed class EventReading(
     IEventLog log,
     IConsumerGroups groups,
@@ -21,11 +21,11 @@ internal sealed class EventReading(
     TimeProvider time
 )
 {
-    // What no signal told of, because a connection to the database was down, is found so soon.
+    // Polling interval, for notifications lost during a database outage.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
     private const int StreamPage = 100;
 
-    /// <summary>Events from a position on; waits for the first where there is none.</summary>
+    /// <summary>Reads events from a position, waiting if there are none yet.</summary>
     public async Task<EventPage> ReadAsync(
         string topic,
         string from,
@@ -49,7 +49,7 @@ internal sealed class EventReading(
         };
     }
 
-    /// <summary>Follows a topic as Server-Sent Events; each event's id is the position behind it.</summary>
+    /// <summary>Streams a topic as Server-Sent Events. Each event's ID is the position after it.</summary>
     public async Task StreamAsync(HttpContext context, string topic, string from)
     {
         var stop = context.RequestAborted;
@@ -92,7 +92,7 @@ internal sealed class EventReading(
         }
     }
 
-    /// <summary>Fetches for an outside consumer; waits where there is nothing.</summary>
+    /// <summary>Fetches events for an external consumer, waiting if there are none.</summary>
     public Task<FetchAnswer> FetchAsync(
         GroupId id,
         FetchRequest request,
@@ -131,7 +131,7 @@ internal sealed class EventReading(
         var fetched = new List<FetchedPartition>();
         var left = request.Max;
         var waiting = leases.Count(IsWaiting);
-        // Any of them may be the first: with more partitions than events to fetch, the last would never have a turn.
+        // Start at a random partition, or the last would starve when partitions outnumber the events requested.
         var first = (int)(random.NextUnit() * leases.Count);
         foreach (var lease in leases.Skip(first).Concat(leases.Take(first)))
         {

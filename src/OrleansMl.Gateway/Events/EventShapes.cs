@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Serving;
 
 namespace OrleansMl.Gateway.Events;
 
-/// <summary>Events in their HTTP form and back.</summary>
+/// <summary>Converts events to and from their HTTP representation.</summary>
 internal static class EventShapes
 {
     public static EventMessage Message(EventRequest request, int index)

@@ -10,7 +10,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Events;
 
-/// <summary>Consumer groups and subscriptions: define, pause, move, and what they could not consume.</summary>
+/// <summary>Endpoints for consumer groups and subscriptions: define, pause, seek, and dead letters.</summary>
 internal static class GroupEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -43,7 +43,7 @@ internal static class GroupEndpoints
             .Audited("subscription.put", "subscription", "group")
             .WithSummary("Subscribe a model to make a prediction for each event of the topic")
             .Accepts<SubscriptionSpec>("application/json", "application/yaml");
-        // One life for both: only their definitions differ.
+        // Both share the lifecycle routes; only their definitions differ.
         foreach (var what in new[] { "groups", "subscriptions" })
             MapLife(topic.MapGroup($"/{what}/{{group}}"));
         ConsumerEndpoints.Map(topic.MapGroup("/groups/{group}"));

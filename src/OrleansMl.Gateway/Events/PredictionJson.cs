@@ -18,7 +18,7 @@ internal sealed class PredictionJson : IPredictionJson
         int maxInstances
     ) =>
         Read(() =>
-            // Not given back: whoever calls keeps the tensors for as long as it likes.
+            // The memory is not returned to the pool, since the caller may keep the tensors indefinitely.
             InstanceReader.Read(utf8.Span, signature, maxInstances, new TensorMemory()).Inputs
         );
 
@@ -31,7 +31,7 @@ internal sealed class PredictionJson : IPredictionJson
     public InferenceRequest ReadInference(ReadOnlyMemory<byte> utf8, ModelSignature signature) =>
         Read(() =>
         {
-            // Not given back: whoever calls keeps the request for as long as it likes.
+            // The memory is not returned to the pool, since the caller may keep the request indefinitely.
             var parsed = InferenceRequestReader.Read(utf8.Span, new TensorMemory());
             if (parsed.Missing.Count > 0)
                 TensorElements.CheckMissing(signature, parsed.Missing);
@@ -41,7 +41,7 @@ internal sealed class PredictionJson : IPredictionJson
     public void WriteInference(IBufferWriter<byte> target, InferenceResponse response) =>
         InferenceResponseWriter.Write(target, response, [], [], response.Id);
 
-    // What the gateway answers with 400 or 501 is wrong input here, too.
+    // Errors that the gateway maps to 400 or 501 are invalid input here.
     private static T Read<T>(Func<T> read)
     {
         try

@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Events;
 
-/// <summary>Topics: make, publish, read.</summary>
+/// <summary>Endpoints to create, publish to and read topics.</summary>
 internal static class TopicEndpoints
 {
     private const int MaxWaitSeconds = 60;

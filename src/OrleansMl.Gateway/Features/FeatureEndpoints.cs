@@ -139,7 +139,7 @@ internal static class FeatureEndpoints
         RequireViews(context, body.Features);
         var reading = await store.FindAsync(body.Features, context.RequestAborted);
         var at = store.MomentOf(ToUtc(body.At));
-        // Whole before it is sent: what can't be read is an error, and no half of an answer.
+        // Buffer the response, so that a failed read yields an error rather than partial output.
         using var json = new PooledBufferWriter(FirstBuffer);
         var sink = new JsonFeatureSink(reading, json);
         sink.Write(Encoding.UTF8.GetBytes($"{{\"snapshot\":{reading.Snapshot},\"rows\":["));

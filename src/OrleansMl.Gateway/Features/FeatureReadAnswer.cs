@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace OrleansMl.Gateway.Features;
 
-/// <summary>Features by their names, for the API's description.</summary>
+/// <summary>The response to a feature read, with values keyed by feature name.</summary>
 internal sealed record FeatureReadAnswer
 {
-    /// <summary>The snapshot that all values are of.</summary>
+    /// <summary>The snapshot that all values come from.</summary>
     public required long Snapshot { get; init; }
 
-    /// <summary>An object for each that was asked for, in their order.</summary>
+    /// <summary>One object per requested row, in request order.</summary>
     public required IReadOnlyList<IReadOnlyDictionary<string, JsonElement>> Rows { get; init; }
 }

@@ -11,14 +11,14 @@ using OrleansMl.Services.Features;
 
 namespace OrleansMl.Gateway.Features;
 
-/// <summary>Writes features as members of an object. A general JSON writer takes twice the time that finding the features does.</summary>
+/// <summary>Writes features as JSON object members. A general JSON writer takes twice as long as the feature lookup.</summary>
 internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter target)
     : IFeatureSink
 {
-    // What any number or moment takes.
+    // The maximum size of a formatted number or timestamp.
     private const int ValueSize = 40;
 
-    // A byte of text becomes six at most, as \u003C.
+    // Escaping expands a byte to at most six, as in \u003C.
     private const int MostOfByte = 6;
 
     private static readonly ConditionalWeakTable<FeatureReading, Member[]> Known = [];
@@ -33,10 +33,10 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
         _isFirst = true;
     }
 
-    /// <summary>Ends it.</summary>
+    /// <summary>Ends the current object.</summary>
     public void End() => Write("}"u8);
 
-    /// <summary>Writes what stands around the objects.</summary>
+    /// <summary>Writes raw JSON around the objects.</summary>
     public void Write(ReadOnlySpan<byte> json)
     {
         json.CopyTo(target.GetSpan(json.Length));
@@ -48,7 +48,7 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
         var text = Name(place, ValueSize, out var at);
         if (!double.IsFinite(value))
         {
-            // JSON has no such number.
+            // JSON has no non-finite numbers.
             text[at++] = (byte)'"';
             value.TryFormat(text[at..], out var named, default, CultureInfo.InvariantCulture);
             at += named;
@@ -101,7 +101,7 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
         target.Advance(at + word.Length);
     }
 
-    /// <summary>Writes a member's name; gives the place behind it, with room for the value.</summary>
+    /// <summary>Writes a member name, reserves space for its value and returns the value's offset.</summary>
     private Span<byte> Name(int place, int room, out int at)
     {
         var name = _members[place].Name.AsSpan(_isFirst ? 1 : 0);
@@ -138,7 +138,7 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
         ];
     }
 
-    /// <param name="Name">With the comma before it and the colon behind.</param>
-    /// <param name="IsDate">Whether its integers are moments.</param>
+    /// <param name="Name">The name, with its leading comma and trailing colon.</param>
+    /// <param name="IsDate">Whether the member's integers are timestamps.</param>
     private readonly record struct Member(byte[] Name, bool IsDate);
 }

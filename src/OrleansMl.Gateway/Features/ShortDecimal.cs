@@ -2,22 +2,19 @@ using System.Globalization;
 
 namespace OrleansMl.Gateway.Features;
 
-/// <summary>
-/// Writes numbers of few decimals, which most stored numbers are, several times faster than the general way to the shortest text that reads
-/// back as the same number; and the same text.
-/// </summary>
+/// <summary>Formats numbers with few decimals, the common case, several times faster than general shortest round-trip formatting and with identical output.</summary>
 internal static class ShortDecimal
 {
-    /// <summary>Bytes that any of them takes.</summary>
+    /// <summary>The maximum output length in bytes.</summary>
     public const int MaxLength = 24;
 
     private const int Scale = 1_000;
     private const int Decimals = 3;
 
-    // Up to 15 digits, no other decimal of as few reads back as the same number.
+    // Distinct decimals of up to 15 digits never parse to the same double.
     private const double MostScaled = 1e15;
 
-    /// <summary>Writes a number; false: it has more decimals.</summary>
+    /// <summary>Writes a number. Returns false if it has too many digits.</summary>
     public static bool TryWrite(double value, Span<byte> target, out int written)
     {
         written = 0;

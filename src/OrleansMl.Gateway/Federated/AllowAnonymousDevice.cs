@@ -1,8 +1,7 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Metadata of a device's route that needs no token: its first.</summary>
+/// <summary>Marks the route of a device's first request, which needs no token.</summary>
 internal sealed class AllowAnonymousDevice
 {
-    /// <summary>The one.</summary>
     public static AllowAnonymousDevice Metadata { get; } = new();
 }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>This silo's copy of who is quarantined or blocked. It is read again when a device asks and the copy is old; without devices nothing is read. Thread-safe.</summary>
+/// <summary>This silo's cache of quarantined and blocked devices. It is refreshed only when a device request finds it stale. Thread-safe.</summary>
 internal sealed partial class BarredDevices(
     IDeviceRegistry registry,
     TimeProvider time,
@@ -20,7 +20,6 @@ internal sealed partial class BarredDevices(
     private long _readAt;
     private Task? _reading;
 
-    /// <summary>Whether the device may take no part.</summary>
     public ValueTask<bool> ContainsAsync(long device)
     {
         var barred = Volatile.Read(ref _barred);
@@ -31,13 +30,13 @@ internal sealed partial class BarredDevices(
         return new(barred.Contains(device));
     }
 
-    /// <summary>Reads again before the next answer: somebody was barred or released here.</summary>
+    /// <summary>Invalidates the cache after a device was barred or released on this silo.</summary>
     public void Forget() => Volatile.Write(ref _barred, null);
 
     private async Task<bool> ReadFirstAsync(long device)
     {
         await Read();
-        // Without the database devices go on: their updates can't be accepted before it is back anyway.
+        // Fail open during a database outage: updates cannot be accepted until it ends anyway.
         return Volatile.Read(ref _barred)?.Contains(device) ?? false;
     }
 
@@ -45,7 +44,7 @@ internal sealed partial class BarredDevices(
     {
         lock (_gate)
         {
-            // On the pool: check-ins are answered on the threads that watch sockets.
+            // Use the thread pool, since check-ins run on socket I/O threads.
             if (_reading is not { IsCompleted: false })
                 _reading = Task.Run(ReadAsync);
             return _reading;
@@ -54,7 +53,7 @@ internal sealed partial class BarredDevices(
 
     private async Task ReadAsync()
     {
-        // Also after a failure: the next try is due as late as after a success.
+        // Set on failure too, so that a retry waits the normal interval.
         Volatile.Write(ref _readAt, time.GetTimestamp());
         try
         {

@@ -14,7 +14,7 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Answers devices that ask for work, the most frequent request of all: what is the same for all devices of a round is written once.</summary>
+/// <summary>Handles device check-ins, the most frequent request. The response content shared by a round's devices is serialized once.</summary>
 internal sealed class CheckInEndpoint(
     DeviceSelector selector,
     DeviceTasks tasks,
@@ -32,10 +32,10 @@ internal sealed class CheckInEndpoint(
     private const int MaxBytes = 64 * 1024;
     private const int FirstBuffer = 1024;
 
-    // By round, as long as the selector knows it: the answer's members that all its devices get, without braces.
+    // Each round's shared JSON members, without braces, cached while the selector holds the round.
     private readonly ConditionalWeakTable<RoundPlan, byte[]> _shared = new();
 
-    /// <summary>Answers <c>POST /fl/v1/check-in</c>.</summary>
+    /// <summary>Handles <c>POST /fl/v1/check-in</c>.</summary>
     public async Task AnswerAsync(HttpContext context)
     {
         var request = await RequestBodies.ReadJsonAsync<CheckInRequest>(
@@ -56,7 +56,7 @@ internal sealed class CheckInEndpoint(
         await response.Body.WriteAsync(written.Written, context.RequestAborted);
     }
 
-    /// <summary>Gives a device work, or says when to ask again.</summary>
+    /// <summary>Assigns a task to a device or returns when to retry.</summary>
     /// <exception cref="DeviceRejection">It asks too often, or speaks another protocol.</exception>
     public async ValueTask<SelectionResult> SelectAsync(CheckInRequest request, HttpContext context)
     {
@@ -135,7 +135,7 @@ internal sealed class CheckInEndpoint(
         if (round.Plan.Secure is not null)
         {
             Append(into, ",\"group\":\""u8);
-            // A job's name and numbers.
+            // Only a job name and digits: nothing to escape.
             var group = SecureStepNames.GroupOf(round, device);
             into.Advance(System.Text.Encoding.ASCII.GetBytes(group, into.GetSpan(group.Length)));
             Append(into, "\""u8);

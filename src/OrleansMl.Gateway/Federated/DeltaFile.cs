@@ -4,7 +4,7 @@ using OrleansMl.Gateway.Datasets;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>A difference between two weights on disk; disposing it deletes it.</summary>
+/// <summary>A temporary file with the delta between two sets of weights, deleted on disposal.</summary>
 internal sealed class DeltaFile : IDisposable
 {
     private readonly SpoolFolder _folder;
@@ -18,13 +18,12 @@ internal sealed class DeltaFile : IDisposable
         Content = ArtifactId.FromDigest(SHA256.HashData(file));
     }
 
-    /// <summary>Its size.</summary>
     public long Bytes { get; }
 
-    /// <summary>Its hash.</summary>
+    /// <summary>The content hash.</summary>
     public ArtifactId Content { get; }
 
-    /// <summary>Opens it; null when it has been deleted meanwhile.</summary>
+    /// <summary>Opens the file; returns null if it has been deleted.</summary>
     public Stream? TryOpen()
     {
         try

@@ -6,7 +6,7 @@ using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Stands before all routes of devices: their networks' rates, their tokens, whether they are barred; and writes what they are refused.</summary>
+/// <summary>Guards all device routes: checks per-network rate limits, tokens and barred devices, and writes the rejections.</summary>
 internal sealed class DeviceAccess(
     DeviceRecognition recognition,
     DeviceRates rates,
@@ -35,9 +35,8 @@ internal sealed class DeviceAccess(
         }
     }
 
-    /// <summary>Lets a request through, or not.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="isOpen">Whether it needs no device's token.</param>
+    /// <summary>Admits or rejects a request.</summary>
+    /// <param name="isOpen">Whether the route needs no device token.</param>
     /// <exception cref="DeviceRejection">It may not pass.</exception>
     public async ValueTask AdmitAsync(HttpContext context, bool isOpen)
     {
@@ -47,7 +46,7 @@ internal sealed class DeviceAccess(
                 $"Too many device requests from this network. Try again in {wait.TotalSeconds:0.###} s.",
                 wait
             );
-        // Only before a silo's first reading, which is before it takes requests.
+        // Normally the keys are loaded before the silo accepts requests.
         if (!keys.IsLoaded)
             await rotation.RefreshAsync(context.RequestAborted);
         if (!isOpen)

@@ -3,12 +3,12 @@ using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>The device that asks, as a request's feature.</summary>
+/// <summary>The request feature that holds the calling device.</summary>
 internal sealed class DeviceCaller(DeviceClaims claims)
 {
     public DeviceClaims Claims => claims;
 
-    /// <summary>Who asks; there is one on all routes that need a device.</summary>
+    /// <summary>Returns the calling device's claims. Available on every route that requires a device.</summary>
     public static DeviceClaims Of(HttpContext context) =>
         (
             context.Features.Get<DeviceCaller>()

@@ -12,14 +12,14 @@ namespace OrleansMl.Gateway.Federated;
 /// <summary>The devices' protocol, docs/reference/device-protocol.md. A prefix of its own, so that a proxy needs to expose nothing else.</summary>
 internal static class DeviceEndpoints
 {
-    /// <summary>What all its routes begin with.</summary>
+    /// <summary>The prefix of all device routes.</summary>
     public const string Prefix = "/fl/v1";
 
     private const string Tensors = "application/octet-stream";
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        // Open to strangers as far as API keys go: devices have tokens of their own.
+        // No API key is required, since devices have their own tokens.
         var devices = routes
             .MapGroup(Prefix)
             .WithTags("Federated devices")

@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>What operators do with devices.</summary>
+/// <summary>Operator actions on devices.</summary>
 internal sealed class DeviceOperations(
     IDeviceRegistry registry,
     DeviceRegistrar registrar,

@@ -8,12 +8,12 @@ using OrleansMl.Core.Federated.Devices;
 namespace OrleansMl.Gateway.Federated;
 
 /// <summary>
-/// Lets browsers speak the devices' protocol from the web pages that the options name (CORS). Devices show tokens, never cookies, so that
-/// a page can do nothing here in its reader's name.
+/// Enables CORS for the device protocol from the configured origins. Devices present tokens, never cookies, so a page cannot act on its
+/// visitor's behalf.
 /// </summary>
 internal sealed class DeviceOrigins(IOptions<DeviceOptions> options) : IStartupFilter
 {
-    // As long as browsers keep it at most.
+    // The longest that browsers cache a preflight response.
     private static readonly TimeSpan Remembered = TimeSpan.FromHours(2);
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>

@@ -10,14 +10,14 @@ using OrleansMl.Gateway.Security;
 namespace OrleansMl.Gateway.Federated;
 
 /// <summary>
-/// Knows devices by their tokens before all else. Requests without a good key are held to a small rate an address; thousands of devices
-/// may share one, and have rates of their own. On every other path a device's token is an unknown key.
+/// Recognizes device tokens early, so that devices get their own rate limits instead of the low per-address limit for unauthenticated requests;
+/// thousands may share an address. On other paths a device token is an unknown key.
 /// </summary>
 internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
 {
     private const string Bearer = "Bearer ";
 
-    // It may do nothing but what the devices' own routes allow.
+    // A device has no permissions outside the device routes.
     private static readonly Caller Device = new(
         new AccessGrant("device", Permission.None, ModelPatterns.Any)
     );
@@ -46,11 +46,11 @@ internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
         path.StartsWithSegments(DeviceEndpoints.Prefix, StringComparison.OrdinalIgnoreCase)
         || path.StartsWithSegments(DeviceGrpcService.Path, StringComparison.Ordinal);
 
-    /// <summary>Looks at the token that a request shows.</summary>
+    /// <summary>Verifies a request's token.</summary>
     public TokenVerdict Verify(HttpRequest request, out DeviceClaims claims) =>
         tokens.Verify(Shown(request), out claims);
 
-    /// <summary>What a request shows as bearer token; empty: nothing.</summary>
+    /// <summary>Returns the request's bearer token; empty if there is none.</summary>
     public static ReadOnlySpan<char> Shown(HttpRequest request)
     {
         var shown = request.Headers.Authorization.ToString();

@@ -10,7 +10,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Makes devices known, and renews their tokens.</summary>
+/// <summary>Registers devices and renews their tokens.</summary>
 internal sealed class DeviceRegistrar(
     IDeviceRegistry registry,
     IEnumerable<IKnownDevices> known,
@@ -23,7 +23,7 @@ internal sealed class DeviceRegistrar(
     IOptions<GatewayOptions> gateway
 )
 {
-    /// <summary>Answers <c>POST /fl/v1/devices</c>.</summary>
+    /// <summary>Handles <c>POST /fl/v1/devices</c>.</summary>
     public async Task<IResult> AnswerAsync(HttpContext context)
     {
         var ask = await RequestBodies.ReadJsonAsync<DeviceRegistration>(
@@ -55,10 +55,10 @@ internal sealed class DeviceRegistrar(
         return Issue(device);
     }
 
-    /// <summary>A device's number and a fresh token.</summary>
+    /// <summary>Issues a new token for a device.</summary>
     public DeviceRegistered Issue(DeviceRow device)
     {
-        // As the token has it: whole seconds.
+        // Truncate to whole seconds, as in the token.
         var expires = DateTimeOffset.FromUnixTimeSeconds(
             (time.GetUtcNow() + TimeSpan.FromDays(options.Value.TokenDays)).ToUnixTimeSeconds()
         );

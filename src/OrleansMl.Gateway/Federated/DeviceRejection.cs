@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>What a device is refused, with the stable words of docs/reference/device-protocol.md.</summary>
+/// <summary>A rejected device request, with the stable codes of docs/reference/device-protocol.md.</summary>
 internal sealed class DeviceRejection(
     int status,
     string code,
@@ -15,7 +15,7 @@ internal sealed class DeviceRejection(
     TimeSpan? retryAfter = null
 ) : Exception(message)
 {
-    /// <summary>The code of an update that doesn't count for what is in it; the reason says more.</summary>
+    /// <summary>The code for an update rejected because of its content; the reason gives details.</summary>
     public const string UpdateRejected = "update_rejected";
 
     public int Status { get; } = status;
@@ -26,7 +26,7 @@ internal sealed class DeviceRejection(
 
     public TimeSpan? RetryAfter { get; } = retryAfter;
 
-    /// <summary>The device must register again by its secret.</summary>
+    /// <summary>Creates a 401 rejection. The device must register again with its secret.</summary>
     public static DeviceRejection Unauthorized(string message, string reason) =>
         new(StatusCodes.Status401Unauthorized, ErrorCodes.Unauthorized, message, reason);
 
@@ -47,10 +47,8 @@ internal sealed class DeviceRejection(
             retryAfter: wait
         );
 
-    /// <summary>By what an update was refused for, see <see cref="UpdateRefusals"/>.</summary>
-    /// <param name="refusal">One of them.</param>
-    /// <param name="message">For people.</param>
-    /// <param name="wait">Until the device may do better: the same work again would be refused again.</param>
+    /// <summary>Creates the rejection for one of the <see cref="UpdateRefusals"/>.</summary>
+    /// <param name="wait">The delay before the device should retry, since the same work would be rejected again.</param>
     public static DeviceRejection OfUpdate(string refusal, string message, TimeSpan wait) =>
         refusal switch
         {
@@ -62,14 +60,14 @@ internal sealed class DeviceRejection(
                 UpdateRejected,
                 message,
                 refusal,
-                // What was damaged on its way is sent again at once.
+                // An update corrupted in transit can be resent immediately.
                 refusal == UpdateRefusals.Checksum
                     ? null
                     : wait
             ),
         };
 
-    /// <summary>The answer, in the one shape of errors.</summary>
+    /// <summary>Creates the response in the standard error format.</summary>
     public IResult Answer(HttpContext context)
     {
         var headers = context.Response.Headers;

@@ -1,17 +1,17 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>How far a device is with its part in a round.</summary>
+/// <summary>A device's progress through a round.</summary>
 internal enum DeviceStep
 {
-    /// <summary>It got the task.</summary>
+    /// <summary>The device received its task.</summary>
     Task,
 
-    /// <summary>It asked for the weights. One that has them already doesn't.</summary>
+    /// <summary>The device requested the weights. Skipped if it already has them.</summary>
     Weights,
 
-    /// <summary>Its update came whole.</summary>
+    /// <summary>The device's update was fully received.</summary>
     Sent,
 
-    /// <summary>Its update counts.</summary>
+    /// <summary>The device's update was accepted.</summary>
     Update,
 }

@@ -6,7 +6,7 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Reads the tasks that routes name.</summary>
+/// <summary>Resolves the device tasks named in routes.</summary>
 internal sealed class DeviceTasks(
     DeviceTokens tokens,
     DeviceSelector selector,
@@ -14,13 +14,13 @@ internal sealed class DeviceTasks(
     FederatedMetrics metrics
 )
 {
-    // A repeated upload gets its first answer for so long after the round's end; the cluster's old key is kept as long.
+    // How long after a round ends a repeated upload still gets its original response. The previous cluster key is kept as long.
     private static readonly TimeSpan Afterwards = TimeSpan.FromHours(1);
 
-    // What a silo that has just started, or hears late, may take to learn of a round.
+    // The time that a newly started or lagging silo may need to learn of a round.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
-    /// <summary>Names a device's part in a round.</summary>
+    /// <summary>Issues the token for a device's task in a round.</summary>
     public string Issue(RoundPlan round, long device) =>
         tokens.IssueTask(
             new TaskClaims(
@@ -32,7 +32,7 @@ internal sealed class DeviceTasks(
             )
         );
 
-    /// <summary>The task, when it is this device's.</summary>
+    /// <summary>Verifies that a task belongs to the calling device.</summary>
     /// <exception cref="DeviceRejection">It is none, another's, or long over.</exception>
     public TaskClaims Require(string name, HttpContext context)
     {
@@ -49,7 +49,7 @@ internal sealed class DeviceTasks(
         return verdict == TokenVerdict.Good ? task : throw Closed(task);
     }
 
-    /// <summary>The round of a task whose device may still work on it.</summary>
+    /// <summary>Returns a task's round, provided that the task is still open.</summary>
     /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
     public async ValueTask<RoundPlan> RequireRoundAsync(TaskClaims task, HttpContext context)
     {
@@ -76,7 +76,7 @@ internal sealed class DeviceTasks(
         return round;
     }
 
-    /// <summary>Refuses a task whose update would come too late, as far as this silo knows.</summary>
+    /// <summary>Rejects a task whose update this silo knows would be too late.</summary>
     public void RequireOpen(in TaskClaims task)
     {
         switch (selector.Judge(task))

@@ -1,5 +1,5 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Devices that were registered at once.</summary>
-/// <param name="Devices">In the order of their registration. Their secrets are shown here alone.</param>
+/// <summary>The response to a bulk device registration.</summary>
+/// <param name="Devices">The devices in registration order. Their secrets are returned only here.</param>
 internal sealed record DevicesAnswer(IReadOnlyList<NewDevice> Devices);

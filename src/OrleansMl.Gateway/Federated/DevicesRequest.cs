@@ -1,12 +1,12 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>The ask for many devices at once: simulations, and moves from another system.</summary>
+/// <summary>A request to register devices in bulk, for simulations or migrations.</summary>
 internal sealed record DevicesRequest
 {
-    /// <summary>How many, 1 to 10,000.</summary>
+    /// <summary>The number of devices, 1 to 10,000.</summary>
     public required int Count { get; init; }
 
-    /// <summary>The labels of all of them.</summary>
+    /// <summary>The labels to assign to every device.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
     /// <summary>The project whose jobs the devices take part in. Default: the caller's only project, or else the default project.</summary>

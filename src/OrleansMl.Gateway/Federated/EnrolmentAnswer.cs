@@ -1,9 +1,9 @@
 namespace OrleansMl.Gateway.Federated;
 
 /// <summary>An enrolment token. Any number of devices may use it.</summary>
-/// <param name="Token">What devices show as bearer token when they register.</param>
-/// <param name="Labels">What they get.</param>
-/// <param name="ExpiresAt">Until when.</param>
+/// <param name="Token">The bearer token that devices present when registering.</param>
+/// <param name="Labels">The labels assigned to those devices.</param>
+/// <param name="ExpiresAt">The token's expiry time.</param>
 internal sealed record EnrolmentAnswer(
     string Token,
     IReadOnlyDictionary<string, string> Labels,

@@ -1,12 +1,12 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>The ask for an enrolment token.</summary>
+/// <summary>A request for an enrolment token.</summary>
 internal sealed record EnrolmentRequest
 {
-    /// <summary>Labels that devices get which register by it, whatever they say themselves.</summary>
+    /// <summary>The labels assigned to devices that register with the token, overriding their own.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
-    /// <summary>How long it holds: 60 to 31,536,000; null: 30 days.</summary>
+    /// <summary>The token's lifetime, 60 to 31,536,000 seconds; null for 30 days.</summary>
     public double? ExpiresInSeconds { get; init; }
 
     /// <summary>The project whose jobs the devices take part in. Default: the caller's only project, or else the default project.</summary>

@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Devices for operators: show, bar and release them, let new ones in.</summary>
+/// <summary>Operator endpoints to show, bar, release and enrol devices.</summary>
 internal static class FederatedDeviceEndpoints
 {
     private const string Kind = "federated-device";

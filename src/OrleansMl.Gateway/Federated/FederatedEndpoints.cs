@@ -10,10 +10,10 @@ using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Federated jobs: the devices' protocol at <c>/fl/v1</c>, and what operators do at <c>/api/v1/federated</c>.</summary>
+/// <summary>Federated learning endpoints: the device protocol at <c>/fl/v1</c> and the operator API at <c>/api/v1/federated</c>.</summary>
 internal static class FederatedEndpoints
 {
-    /// <summary>Adds what the routes need beside Core's ports <see cref="IDeviceRegistry"/>, <see cref="IUpdateIntake"/> and <see cref="IStepCounts"/>.</summary>
+    /// <summary>Registers the routes' services, except Core's ports <see cref="IDeviceRegistry"/>, <see cref="IUpdateIntake"/> and <see cref="IStepCounts"/>.</summary>
     public static void Add(IServiceCollection services)
     {
         services

@@ -7,7 +7,10 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>A job's changes as Server-Sent Events: <c>update</c> with the job at each, <c>end</c> with its last state. Each tells the whole, so that one that was missed needs no replay.</summary>
+/// <summary>
+/// Streams a job as Server-Sent Events: <c>update</c> on each change and <c>end</c> with the final state. Each event carries the full state, so
+/// missed ones need no replay.
+/// </summary>
 internal sealed partial class FederatedEvents(
     IGrainFactory grains,
     EventStreams streams,
@@ -51,7 +54,7 @@ internal sealed partial class FederatedEvents(
                 or FederatedJobPhase.Failed
                 or FederatedJobPhase.Cancelled;
 
-    // The job after its next change. A silo that goes away is waited for.
+    // Waits for the job's next change, retrying during a silo failover.
     private async Task<FederatedJobSnapshot> NextAsync(
         FederatedJobSnapshot seen,
         EventStream stream,

@@ -116,8 +116,8 @@ internal static class FederatedJobEndpoints
                 .TakesNoBody();
     }
 
-    /// <summary>A job, whose model the caller may touch.</summary>
-    /// <exception cref="NotFoundException">There is none.</exception>
+    /// <summary>Finds a job and checks that the caller may access its model.</summary>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
     public static async Task<FederatedJobSnapshot> FindAsync(string job, HttpContext context)
     {
         QueryReading.Name(job, "federated job");
@@ -180,7 +180,7 @@ internal static class FederatedJobEndpoints
             context.RequestAborted
         );
 
-    // YAML or JSON that is the definition, or JSON that holds it as text under config alone.
+    // Accepts the definition as YAML or JSON, or a JSON object whose only key, config, holds it as a string.
     private static async Task<string> ReadAsync(HttpContext context)
     {
         var text = await DocumentText.ReadAsync(context, "federated job");

@@ -10,7 +10,7 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>What devices ask of this gateway, and what they get. No tag names a job or a device.</summary>
+/// <summary>Metrics on device requests and their outcomes. No tag identifies a job or device.</summary>
 internal sealed class FederatedMetrics
 {
     private static readonly KeyValuePair<string, object?> Work = new("outcome", "work");
@@ -22,7 +22,7 @@ internal sealed class FederatedMetrics
     private readonly Counter<long> _updates;
     private readonly Counter<long> _bytes;
 
-    // By round, as long as the selector knows it: the round itself is another object when its end moved.
+    // Kept while the selector holds the round. Keyed by plan, since the round object is replaced when its deadline moves.
     private readonly ConditionalWeakTable<
         DevicePlan,
         ConcurrentDictionary<(long Device, DeviceStep Step), bool>
@@ -56,17 +56,17 @@ internal sealed class FederatedMetrics
         );
     }
 
-    /// <summary>Counts a check-in that was answered.</summary>
+    /// <summary>Counts a completed check-in.</summary>
     public void CheckedIn(bool gotWork) => _checkIns.Add(1, gotWork ? Work : None);
 
     /// <summary>Counts a check-in of a device that lacks something that the round needs.</summary>
     public void Declined(UnmetRequirement unmet) =>
         _counts.Declined(unmet.Round.Job, unmet.Round.Round, unmet.Name);
 
-    /// <summary>Counts a check-in that was refused for its rate.</summary>
+    /// <summary>Counts a rate-limited check-in.</summary>
     public void CheckInLimited() => _checkIns.Add(1, Limited);
 
-    /// <summary>Counts a device at a step of a round, the first time alone: who is missing at the next step dropped out.</summary>
+    /// <summary>Counts a device once per round step. Devices missing from the next step have dropped out.</summary>
     public void Reached(RoundPlan round, long device, DeviceStep step)
     {
         if (!_reached.GetOrCreateValue(round.Plan).TryAdd((device, step), true))
@@ -79,22 +79,21 @@ internal sealed class FederatedMetrics
             _ => RoundSteps.Update,
         };
         _steps.Add(1, new KeyValuePair<string, object?>("step", name));
-        // Which updates count the ledger knows better.
+        // The ledger is authoritative for accepted updates.
         if (step is not DeviceStep.Update)
             _counts.Reached(round.Job, round.Round, name);
     }
 
-    /// <summary>Counts bytes that went to a device.</summary>
+    /// <summary>Counts bytes sent to a device.</summary>
     public void Sent(RoundPlan round, long device, long bytes) =>
         _counts.Moved(round.Job, round.Round, device, bytes, 0);
 
-    /// <summary>Counts bytes that came from a device.</summary>
+    /// <summary>Counts bytes received from a device.</summary>
     public void Took(in TaskClaims task, long bytes) =>
         _counts.Moved(task.Job, task.Round, task.Device, 0, bytes);
 
     /// <summary>Counts an update.</summary>
-    /// <param name="refusal">Why it doesn't count; null: it does.</param>
-    /// <param name="bytes">Its size.</param>
+    /// <param name="refusal">The rejection reason; null if accepted.</param>
     public void Received(string? refusal, long bytes)
     {
         _updates.Add(1, new KeyValuePair<string, object?>("outcome", refusal ?? "accepted"));

@@ -1,7 +1,7 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>A device that was registered for somebody else.</summary>
-/// <param name="Device">Its number.</param>
-/// <param name="Secret">By which it renews its token.</param>
-/// <param name="Token">What it shows.</param>
+/// <summary>A device registered by an operator.</summary>
+/// <param name="Device">The device number.</param>
+/// <param name="Secret">The secret used to renew the token.</param>
+/// <param name="Token">The device's bearer token.</param>
 internal sealed record NewDevice(long Device, string Secret, string Token);

@@ -1,5 +1,5 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>A part of an update came.</summary>
-/// <param name="Received">Bytes that are here now.</param>
+/// <summary>The acknowledgment of a partial update.</summary>
+/// <param name="Received">The number of bytes received so far.</param>
 internal sealed record PartReceived(long Received);

@@ -19,29 +19,30 @@ internal sealed class PartialUpdate : IDisposable
         Path = folder.NextFile();
     }
 
-    /// <summary>Whose it is.</summary>
     public TaskClaims Task { get; }
 
-    /// <summary>The hash that was announced.</summary>
+    /// <summary>The declared hash.</summary>
     public ArtifactId Content { get; }
 
-    /// <summary>Bytes that were announced.</summary>
+    /// <summary>The declared size in bytes.</summary>
     public long Total { get; }
 
-    /// <summary>Where they are.</summary>
     public string Path { get; }
 
-    /// <summary>Bytes that came.</summary>
+    /// <summary>The number of bytes received so far.</summary>
     public long Received
     {
         get => Volatile.Read(ref _received);
         set => Volatile.Write(ref _received, value);
     }
 
-    /// <summary>Whether it had its answer and is gone.</summary>
+    /// <summary>Whether the update has been processed and deleted.</summary>
     public bool IsDropped => Volatile.Read(ref _isDropped);
 
-    /// <summary>Lets a request write. One that does already is ended: a device that sends again has given up the connection, which the server may not know yet.</summary>
+    /// <summary>
+    /// Acquires the write lock and aborts any current writer: a device that resends has abandoned its earlier connection, which the server may
+    /// not have noticed.
+    /// </summary>
     public async Task<UpdateWriteLock> TakeOverAsync(HttpContext context)
     {
         var turn = new UpdateWriteLock(this, context);

@@ -8,7 +8,7 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Passes the messages of secure aggregation on, both ways.</summary>
+/// <summary>Relays secure aggregation messages in both directions.</summary>
 internal sealed class StepEndpoint(
     DeviceTasks tasks,
     DeviceSelector selector,
@@ -16,10 +16,10 @@ internal sealed class StepEndpoint(
     IOptions<GatewayOptions> options
 )
 {
-    /// <summary>Answers <c>PUT …/steps/STEP</c>.</summary>
+    /// <summary>Handles <c>PUT …/steps/STEP</c>.</summary>
     public async Task<IResult> SendAsync(string task, string step, HttpContext context)
     {
-        // Nothing is read for who may not send it.
+        // Authorize before reading the body.
         tasks.Require(task, context);
         using var message = await RequestBodies.ReadAsync(
             context,
@@ -30,7 +30,7 @@ internal sealed class StepEndpoint(
         return Results.Ok();
     }
 
-    /// <summary>Passes a message on.</summary>
+    /// <summary>Relays a device's message.</summary>
     /// <exception cref="DeviceRejection">It was not taken.</exception>
     public async Task SendAsync(
         string task,
@@ -49,13 +49,13 @@ internal sealed class StepEndpoint(
             );
     }
 
-    /// <summary>Answers <c>GET …/steps/STEP</c>.</summary>
+    /// <summary>Handles <c>GET …/steps/STEP</c>.</summary>
     public async Task<IResult> AnswerAsync(string task, string step, HttpContext context) =>
         await WaitAsync(task, step, context) is { } answer
             ? Results.Bytes(answer, "application/octet-stream")
             : JsonResults.Of(new StepPending(0), StatusCodes.Status202Accepted);
 
-    /// <summary>What a device needs for a step; null when the step before is still open.</summary>
+    /// <summary>Waits for a device's input to a step; returns null if the previous step is still open.</summary>
     public async Task<ReadOnlyMemory<byte>?> WaitAsync(
         string task,
         string step,

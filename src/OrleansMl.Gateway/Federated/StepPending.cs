@@ -1,5 +1,5 @@
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>The step before is still open.</summary>
-/// <param name="RetryAfterSeconds">When to ask again; 0: at once, the answer took its time.</param>
+/// <summary>The response when the previous step is still open.</summary>
+/// <param name="RetryAfterSeconds">The delay before polling again; 0 if the server already waited.</param>
 internal sealed record StepPending(double RetryAfterSeconds);

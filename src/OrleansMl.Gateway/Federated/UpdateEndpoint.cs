@@ -9,12 +9,12 @@ namespace OrleansMl.Gateway.Federated;
 /// <summary>Updates over HTTP, whole or in parts.</summary>
 internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
 {
-    /// <summary>The header that says how many bytes of an update are here.</summary>
+    /// <summary>The header with the number of update bytes received.</summary>
     public const string ReceivedHeader = "OML-Received";
 
     private const string Unit = "bytes";
 
-    /// <summary>Answers <c>HEAD …/update</c>.</summary>
+    /// <summary>Handles <c>HEAD …/update</c>.</summary>
     public IResult Describe(string task, HttpContext context)
     {
         var claims = tasks.Require(task, context);
@@ -22,7 +22,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
         return Results.Ok();
     }
 
-    /// <summary>Answers <c>PUT …/update</c>.</summary>
+    /// <summary>Handles <c>PUT …/update</c>.</summary>
     public async Task<IResult> TakeAsync(string task, HttpContext context)
     {
         var claims = tasks.Require(task, context);

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>How far an upload is.</summary>
-/// <param name="Answer">What became of the update; null: not all of it is here.</param>
-/// <param name="Received">Bytes that are here.</param>
-/// <param name="IsOutOfPlace">The body goes on elsewhere; nothing of it was taken.</param>
+/// <summary>The progress of an update's upload.</summary>
+/// <param name="Answer">The update's outcome; null if the upload is incomplete.</param>
+/// <param name="Received">The number of bytes received so far.</param>
+/// <param name="IsOutOfPlace">Whether the body started at the wrong offset and was ignored.</param>
 internal sealed record UpdateProgress(
     UpdateAnswer? Answer,
     long Received,

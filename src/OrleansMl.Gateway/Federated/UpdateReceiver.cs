@@ -12,7 +12,7 @@ using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Takes updates: small ones in memory, large ones and parts on disk. An answer that accepts one is durable.</summary>
+/// <summary>Receives updates, buffering small ones in memory and large or partial ones on disk. Acceptance is durable before it is acknowledged.</summary>
 internal sealed class UpdateReceiver(
     DeviceTasks tasks,
     DeviceSelector selector,
@@ -25,10 +25,10 @@ internal sealed class UpdateReceiver(
     // A larger body goes to disk.
     private const int MaxMemory = 8 << 20;
 
-    // Beside its tensors: names, shapes, facts.
+    // Allowance for names, shapes and metadata.
     private const long MaxHeader = 1 << 20;
 
-    /// <summary>Bytes of an update that came in parts.</summary>
+    /// <summary>Returns the bytes received of a partial update.</summary>
     /// <exception cref="DeviceRejection">The rest would come too late.</exception>
     public long ReceivedOf(in TaskClaims task, ArtifactId content)
     {
@@ -37,13 +37,10 @@ internal sealed class UpdateReceiver(
         return spool.Find(task, content)?.Received ?? 0;
     }
 
-    /// <summary>Takes an update or a part of one.</summary>
-    /// <param name="task">For what it was made.</param>
-    /// <param name="content">The hash that was announced, of the whole.</param>
-    /// <param name="total">Bytes of the whole.</param>
-    /// <param name="from">Where the body begins; null: the body is the whole.</param>
-    /// <param name="body">The bytes.</param>
-    /// <param name="context">The request.</param>
+    /// <summary>Receives a whole or partial update.</summary>
+    /// <param name="content">The declared hash of the whole update.</param>
+    /// <param name="total">The size of the whole update in bytes.</param>
+    /// <param name="from">The body's offset in the update; null if the body is the whole update.</param>
     /// <exception cref="DeviceRejection">It doesn't count.</exception>
     public async Task<UpdateProgress> TakeAsync(
         TaskClaims task,
@@ -54,10 +51,10 @@ internal sealed class UpdateReceiver(
         HttpContext context
     )
     {
-        // The answer to a first upload may have been lost on its way: the body needs not be read again.
+        // The response to an earlier upload may have been lost; there is no need to read the body again.
         if (selector.FindAcceptedUpdate(task) is { } accepted && accepted.Content == content)
             return new UpdateProgress(new UpdateAnswer { Round = accepted.Round }, total);
-        // Of a small one the ledger tells whether it was accepted before its round ended; a large one isn't read for that.
+        // For a small update, the ledger reports whether it was accepted before the round closed. A large one is not read just for that.
         if (total > MaxMemory)
             tasks.RequireOpen(task);
         RequireSize(task, total);
@@ -126,7 +123,7 @@ internal sealed class UpdateReceiver(
         {
             var update = spool.Open(task, announced, total);
             using var turn = await update.TakeOverAsync(context);
-            // The request before had its answer meanwhile.
+            // The previous request completed in the meantime.
             if (update.IsDropped)
                 continue;
             if (from is null)
@@ -149,7 +146,7 @@ internal sealed class UpdateReceiver(
         }
     }
 
-    // Unless the cluster is away, the update is deleted: then the device asks again without sending all of it.
+    // Deletes the update afterwards, unless the cluster is unavailable; the device can then retry without resending it.
     private async Task<UpdateAnswer> SubmitAsync(
         TaskClaims task,
         PartialUpdate update,
@@ -218,7 +215,7 @@ internal sealed class UpdateReceiver(
         if (total == 0)
             throw RequestException.Invalid("The body is empty: expected a safetensors file.");
         var limit = options.Value.MaxUpdateBytes;
-        // Control variates double an update; places beside values do, too.
+        // Control variates or sparse indices can double an update's size.
         if (selector.Find(task.Job, task.Round) is { } round)
             limit = Math.Min(limit, (2 * round.BaseBytes) + MaxHeader);
         if (total > limit)

@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Datasets;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>Large updates, and those that came in part, on disk: one a device, until its task is over. Thread-safe.</summary>
+/// <summary>Stores large and partial updates on disk, one per device, until the task ends. Thread-safe.</summary>
 internal sealed class UpdateSpool : IDisposable
 {
     private static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(1);
@@ -26,7 +26,7 @@ internal sealed class UpdateSpool : IDisposable
         _sweep = time.CreateTimer(_ => Sweep(), null, SweepEvery, SweepEvery);
     }
 
-    /// <summary>What came of an update; null: nothing.</summary>
+    /// <summary>Finds a partial update; null if nothing was received.</summary>
     public PartialUpdate? Find(in TaskClaims task, ArtifactId content) =>
         _updates.TryGetValue(task.Device, out var update)
         && update.Task.Job == task.Job
@@ -35,9 +35,9 @@ internal sealed class UpdateSpool : IDisposable
             ? update
             : null;
 
-    /// <summary>Begins an update, or goes on with it. What the device sent before of another is dropped.</summary>
-    /// <exception cref="OverloadedException">As many as allowed are here in part.</exception>
-    /// <exception cref="Operations.RequestException">The disk has no room: 507.</exception>
+    /// <summary>Starts or resumes an update, discarding any other update from the device.</summary>
+    /// <exception cref="OverloadedException">The limit on partial updates is reached.</exception>
+    /// <exception cref="Operations.RequestException">507: the disk is full.</exception>
     public PartialUpdate Open(in TaskClaims task, ArtifactId content, long total)
     {
         if (Find(task, content) is { } known && known.Total == total)
@@ -53,7 +53,7 @@ internal sealed class UpdateSpool : IDisposable
         if (_updates.TryAdd(task.Device, update))
             return update;
         update.Dispose();
-        // A connection that was cut may have begun the same one just now.
+        // A dropped connection may have just started the same update.
         if (Find(task, content) is { } same && same.Total == total)
             return same;
         throw new ConflictException(
@@ -61,7 +61,7 @@ internal sealed class UpdateSpool : IDisposable
         );
     }
 
-    /// <summary>Deletes an update that has its answer.</summary>
+    /// <summary>Deletes a processed update.</summary>
     public void Drop(PartialUpdate update)
     {
         if (_updates.TryRemove(new(update.Task.Device, update)))

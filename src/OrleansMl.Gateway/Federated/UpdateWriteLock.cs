@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>A request's right to write an update that comes in parts, until this is disposed.</summary>
+/// <summary>A request's exclusive right to write a partial update, held until disposal.</summary>
 internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context) : IDisposable
 {
     private const int BufferBytes = 128 * 1024;
@@ -15,10 +15,10 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
     );
     private readonly Lock _gate = new();
 
-    /// <summary>Adds what the body has. What came before a connection broke stays.</summary>
+    /// <summary>Appends the body. Bytes received before a disconnect are kept.</summary>
     public async Task AppendAsync(Stream body)
     {
-        // Open while bytes come alone: many updates may wait for their rest.
+        // Keep the file open only while receiving, since many updates may be pending.
         using var file = File.OpenHandle(
             update.Path,
             FileMode.OpenOrCreate,
@@ -36,7 +36,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
                     throw RequestException.Invalid(
                         $"Received more than the declared size of {update.Total} bytes."
                     );
-                // At its place: a write that failed in the middle is written over.
+                // Write at an explicit offset to overwrite any partial write.
                 await RandomAccess.WriteAsync(
                     file,
                     buffer.AsMemory(0, read),
@@ -52,7 +52,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
         }
     }
 
-    /// <summary>The hash of what came.</summary>
+    /// <summary>Hashes the received bytes.</summary>
     public async Task<ArtifactId> HashAsync()
     {
         await using var file = new FileStream(
@@ -66,7 +66,7 @@ internal sealed class UpdateWriteLock(PartialUpdate update, HttpContext context)
         return ArtifactId.FromDigest(await SHA256.HashDataAsync(file, context.RequestAborted));
     }
 
-    /// <summary>Breaks the request's connection, and waits until it writes no more.</summary>
+    /// <summary>Aborts the request's connection and waits until it stops writing.</summary>
     public Task EndAsync()
     {
         lock (_gate)

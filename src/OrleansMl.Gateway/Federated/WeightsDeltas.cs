@@ -9,8 +9,8 @@ using OrleansMl.Updates.Codecs;
 namespace OrleansMl.Gateway.Federated;
 
 /// <summary>
-/// What turns a job's former weights into a round's, for devices that still have them. Each is made once, when the first device asks, and
-/// stands on this gateway's disk until newer ones take its place. Thread-safe.
+/// Caches deltas from a job's earlier weights to a round's weights. Each is computed on first request and stays on this gateway's disk until
+/// newer ones evict it. Thread-safe.
 /// </summary>
 internal sealed partial class WeightsDeltas(
     ILocalArtifacts artifacts,
@@ -18,24 +18,26 @@ internal sealed partial class WeightsDeltas(
     ILogger<WeightsDeltas> logger
 ) : IDisposable
 {
-    // A difference that saves less isn't worth the device's work.
+    // A delta that saves less is not worth the device's effort.
     private const double MostOfWhole = 0.9;
 
-    // Some jobs, each with devices that missed a round or two.
+    // Enough for a few jobs, each with devices that missed a round or two.
     private const int Kept = 16;
 
     private readonly Lock _gate = new();
     private readonly LinkedList<(ArtifactId From, ArtifactId To, Task<DeltaFile?> Made)> _newest =
         new();
 
-    // One at a time: they share the machine with all that is served.
+    // Compute one at a time, since this competes with serving.
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>The difference between weights that a device has and those of its round; null when it needs the whole: the former are unknown or too old, or little would be saved.</summary>
-    /// <param name="round">The round.</param>
-    /// <param name="from">The SHA-256 of what the device has, as it said it.</param>
-    /// <param name="cancellationToken">Ends the wait, not the work: others may wait for it.</param>
-    /// <exception cref="RequestException">That is none.</exception>
+    /// <summary>
+    /// Returns the delta from a device's weights to the round's. Returns null if the device needs the full weights: its own are unknown or too
+    /// old, or the delta saves too little.
+    /// </summary>
+    /// <param name="from">The SHA-256 of the device's weights, as it reported it.</param>
+    /// <param name="cancellationToken">Cancels the wait but not the computation, which others may be awaiting.</param>
+    /// <exception cref="RequestException">The hash is malformed.</exception>
     public async Task<DeltaFile?> FindAsync(
         RoundPlan round,
         string from,
@@ -46,7 +48,7 @@ internal sealed partial class WeightsDeltas(
             throw RequestException.Invalid(
                 $"from: expected the SHA-256 of the device's current weights (64 lower-case hexadecimal digits), got '{from}'."
             );
-        // Of nothing but the job's own weights: a difference tells both sides.
+        // Allow only the job's own weights, since a delta reveals both sides.
         return round.BaseBytes < WeightsDelta.LeastBytes || !round.Earlier.Contains(before)
             ? null
             : await Of(before, round.Base).WaitAsync(cancellationToken);
@@ -87,7 +89,7 @@ internal sealed partial class WeightsDeltas(
             spool.RequireSpace(bytes);
             folder = spool.CreateFolder();
             var into = folder;
-            // Seconds for a large model: never on the pool.
+            // Takes seconds for a large model, so keep it off the thread pool.
             var delta = await Task.Factory.StartNew(
                 () => Write(before.Path, after.Path, into),
                 CancellationToken.None,
@@ -100,7 +102,7 @@ internal sealed partial class WeightsDeltas(
         }
         catch (Exception error)
         {
-            // The whole weights are always right.
+            // Falling back to the full weights is always correct.
             LogNotMade(error, from, to);
         }
         finally
@@ -121,7 +123,7 @@ internal sealed partial class WeightsDeltas(
         return new DeltaFile(folder, path);
     }
 
-    /// <summary>Deletes the oldest. Devices that are reading it go on: it is open.</summary>
+    /// <summary>Evicts the oldest delta. Downloads in progress continue on their open handles.</summary>
     private void Forget()
     {
         var made = _newest.Last!.Value.Made;

@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Federated;
 
-/// <summary>What a device needs for its task beside the check-in's answer.</summary>
+/// <summary>Serves the plan and weights of a device's task.</summary>
 internal sealed class WeightsEndpoint(
     DeviceTasks tasks,
     ILocalArtifacts artifacts,
@@ -14,10 +14,10 @@ internal sealed class WeightsEndpoint(
     FederatedMetrics metrics
 )
 {
-    /// <summary>The type of an answer that is a difference: <see cref="Updates.Codecs.WeightsDelta"/>.</summary>
+    /// <summary>The content type of a <see cref="Updates.Codecs.WeightsDelta"/> response.</summary>
     public const string DeltaType = "application/vnd.oml.delta";
 
-    /// <summary>Answers <c>GET …/plan</c>.</summary>
+    /// <summary>Handles <c>GET …/plan</c>.</summary>
     public async Task<IResult> PlanAsync(string task, HttpContext context)
     {
         var round = await tasks.RequireRoundAsync(tasks.Require(task, context), context);
@@ -29,12 +29,12 @@ internal sealed class WeightsEndpoint(
             : JsonResults.Of(round.Plan);
     }
 
-    /// <summary>Answers <c>GET …/weights</c>: the whole file, or the difference from the one that the device has; of either what the request's range and conditions ask for.</summary>
+    /// <summary>Handles <c>GET …/weights</c> with the full file or a delta from the device's weights. Both support range and conditional requests.</summary>
     public async Task<IResult> WeightsAsync(string task, HttpContext context)
     {
         var round = await tasks.RequireBaseAsync(task, context);
         var device = DeviceCaller.Of(context).Number;
-        // By then its length is known: that of the file, the difference or the range. What broke off is not counted.
+        // On completion, the length of the file, delta or range is known. Aborted downloads are not counted.
         context.Response.OnCompleted(() =>
         {
             if (

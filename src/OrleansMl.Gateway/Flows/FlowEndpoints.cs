@@ -24,7 +24,7 @@ using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Gateway.Flows;
 
-/// <summary>Set, check, list, show, pause, run and delete flows. A flow may do anything that its steps can: it needs all models.</summary>
+/// <summary>Set, check, list, show, pause, run and delete flows. A flow can do anything its steps can, so it requires access to all models.</summary>
 internal static class FlowEndpoints
 {
     private const int Previewed = 10;

@@ -5,18 +5,18 @@ using OrleansMl.Gateway.Serving;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>Holds addresses without a good key to their limit. A good key is never refused for the address that it comes from.</summary>
+/// <summary>Rate-limits unauthenticated requests by address. A valid key is never rejected because of its address.</summary>
 internal sealed class AnonymousCallers(AddressLimits addresses, LimitMetrics metrics)
 {
-    /// <summary>Lets a request of an open route through, or not.</summary>
-    /// <exception cref="RequestException">429: too many came from the address.</exception>
+    /// <summary>Applies the limit to a request for an open route.</summary>
+    /// <exception cref="RequestException">429: too many requests from the address.</exception>
     public void Require(HttpContext context)
     {
         if (!GatewayLoad.IsProbe(context.Request) && Take(context) is { } refusal)
             throw refusal;
     }
 
-    /// <summary>The answer to a request that failed: where no good key was shown, the address's limit counts it.</summary>
+    /// <summary>Counts an authentication failure against the address's limit and returns the error to send.</summary>
     public Exception Judge(HttpContext context, Exception error) =>
         error is RequestException { Status: StatusCodes.Status401Unauthorized }
             ? Take(context) ?? error

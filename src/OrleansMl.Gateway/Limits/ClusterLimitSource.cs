@@ -4,7 +4,7 @@ using OrleansMl.Core.Limits;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>Shares of limits from the limits' grains.</summary>
+/// <summary>Leases this silo's portions of limits from the limit grains.</summary>
 internal sealed class ClusterLimitSource(IGrainFactory grains) : ILimitSource
 {
     public Task<LimitLease> RenewAsync(

@@ -15,7 +15,7 @@ using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>Limits of API keys, and what keys and models have used.</summary>
+/// <summary>Endpoints for API key limits and for key and model usage.</summary>
 internal static class LimitEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

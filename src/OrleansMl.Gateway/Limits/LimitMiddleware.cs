@@ -8,10 +8,7 @@ using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>
-/// Holds callers to their limits before anything of their bodies is read: after the caller is known, before the endpoint. A caller
-/// without limits costs a look.
-/// </summary>
+/// <summary>Enforces caller limits after authentication and before the body is read. A caller without limits costs one lookup.</summary>
 internal sealed class LimitMiddleware(
     RequestDelegate next,
     LimitRegistry registry,
@@ -79,7 +76,7 @@ internal sealed class LimitMiddleware(
             throw LimitRejections.Of(limits, verdict, metrics);
     }
 
-    // draft-ietf-httpapi-ratelimit-headers-10: q and r are counts, w and t seconds. An error's answer keeps them.
+    // draft-ietf-httpapi-ratelimit-headers-10: q and r are counts, w and t seconds. Error responses keep these headers.
     private static void Describe(HttpContext context, LimitedSubject limits)
     {
         var headers = context.Response.Headers;

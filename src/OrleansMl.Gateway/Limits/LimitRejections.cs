@@ -6,7 +6,7 @@ using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>What a caller is told who asked for too much.</summary>
+/// <summary>Creates the errors for exceeded limits.</summary>
 internal static class LimitRejections
 {
     private const int RequestTooLarge = 413;

@@ -7,7 +7,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>Renews this silo's shares of limits while it runs, and gives them back when it stops.</summary>
+/// <summary>Renews this silo's limit leases and releases them on shutdown.</summary>
 internal sealed partial class LimitRenewals(
     LimitRegistry registry,
     TimeProvider time,
@@ -24,7 +24,7 @@ internal sealed partial class LimitRenewals(
         }
         catch (OperationCanceledException error) when (cancellationToken.IsCancellationRequested)
         {
-            // The silo does not wait any longer: leases end by themselves.
+            // Stop waiting; the leases expire automatically.
             LogNotReleased("all", error);
         }
     }

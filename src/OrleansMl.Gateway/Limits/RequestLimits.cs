@@ -9,18 +9,15 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Limits;
 
-/// <summary>Charges a read request's rows to its caller, and rows and the request to its model.</summary>
+/// <summary>Charges a parsed request's rows to its caller, and both the request and its rows to its model.</summary>
 internal sealed class RequestLimits(
     LimitRegistry registry,
     ModelSignatures signatures,
     LimitMetrics metrics
 )
 {
-    /// <summary>Charges a request; at once where neither caller nor model has limits.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="route">Its model.</param>
-    /// <param name="request">What was read.</param>
-    /// <param name="bytes">Of its body; below 0: those of its tensors.</param>
+    /// <summary>Charges a request. Completes synchronously if neither the caller nor the model has limits.</summary>
+    /// <param name="bytes">The body size; negative to use the size of the tensors.</param>
     public ValueTask ChargeAsync(
         HttpContext context,
         InferenceRoute route,
@@ -57,7 +54,7 @@ internal sealed class RequestLimits(
             bytes = BytesOf(request);
         if (caller is not null)
         {
-            // A body whose length was told beforehand was charged before it was read.
+            // A body with a Content-Length was charged before it was read.
             if (context.Request.ContentLength is null)
                 caller.Charge(bytes);
             await AdmitRowsAsync(caller, rows, context.RequestAborted);

@@ -15,7 +15,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Lineage;
 
-/// <summary>What a version was made of, and what was made of it.</summary>
+/// <summary>Endpoints for a version's upstream and downstream lineage.</summary>
 internal static class LineageEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -67,7 +67,7 @@ internal static class LineageEndpoints
         );
     }
 
-    // A version that was deleted has its lineage still: only what isn't named by its number must be there.
+    // Deleted versions keep their lineage, so only references without a version number must resolve.
     private static async Task<DatasetVersionId> FindDatasetAsync(string name, HttpContext context)
     {
         if (DatasetVersionId.TryParse(name, null, out var version))

@@ -7,8 +7,8 @@ namespace OrleansMl.Gateway.Models;
 /// <summary>Reads the names of a model's classes or columns: one a line, or as JSON, a list or numbers with their names.</summary>
 internal static class ClassLabelText
 {
-    /// <summary>The names by class index, to the letter.</summary>
-    /// <exception cref="RequestException">The JSON is none, or lacks a class.</exception>
+    /// <summary>Reads the labels verbatim, ordered by class index.</summary>
+    /// <exception cref="RequestException">The JSON is invalid or omits a class.</exception>
     public static IReadOnlyList<string> Read(ReadOnlySpan<byte> utf8, string part = "labels")
     {
         string text;
@@ -18,7 +18,7 @@ internal static class ClassLabelText
         }
         catch (DecoderFallbackException)
         {
-            // What editors wrote before: its every byte is a character.
+            // Fall back to the legacy encoding, in which every byte is valid.
             text = Encoding.Latin1.GetString(utf8);
         }
         text = text.TrimStart('\uFEFF');

@@ -7,10 +7,10 @@ namespace OrleansMl.Gateway.Models;
 /// <summary>Reads a model's history from its grain.</summary>
 internal static class HistoryReading
 {
-    /// <summary>The most versions that are read at once.</summary>
+    /// <summary>The maximum number of versions per read.</summary>
     public const int Most = 200;
 
-    /// <summary>Versions of an answer where nobody says how many.</summary>
+    /// <summary>The default number of versions.</summary>
     public const int Usual = 30;
 
     /// <summary>Reads the newest versions.</summary>

@@ -6,12 +6,12 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Adds to a model's own signature what its owner says of it.</summary>
+/// <summary>Applies the owner's import options to a model's signature.</summary>
 internal static class ImportedSignature
 {
     private const string All = "all";
 
-    /// <exception cref="InvalidInputException">It doesn't fit the model.</exception>
+    /// <exception cref="InvalidInputException">The options do not match the model.</exception>
     public static ModelSignature Of(ModelSignature signature, ModelImportOptions options)
     {
         signature = PretrainedImport.WithAuxiliaryEmbedding(signature);
@@ -68,7 +68,7 @@ internal static class ImportedSignature
         return signature with { ClassLabels = Distinct(given), ClassValues = own };
     }
 
-    /// <summary>Labels that stand for several classes get the class's number behind them: an answer names its classes by them.</summary>
+    /// <summary>Appends the class index to duplicate labels, since predictions identify classes by label.</summary>
     private static string[] Distinct(IReadOnlyList<string> labels)
     {
         var several = labels

@@ -174,7 +174,7 @@ internal static class ModelEndpoints
             context,
             keyPrefix: $"{model}@"
         );
-        // An empty list of a model that is not there would look like one that is.
+        // An empty list must not suggest that a missing model exists.
         if (page.Items.Count == 0)
             await FindAsync(model, context);
         return page;
@@ -227,7 +227,7 @@ internal static class ModelEndpoints
             throw RequestException.Invalid(
                 $"version: expected a positive integer, got {request.Version}."
             );
-        // Calls by the alias never meet a version that is not loaded.
+        // Warm up first, so that requests by alias never reach an unloaded version.
         if (!request.Force)
             await warmUp.WarmAsync(new(model, request.Version), context.RequestAborted);
         return await MoveAsync(

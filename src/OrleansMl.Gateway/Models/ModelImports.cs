@@ -17,7 +17,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Registers another tool's model as a version, once the engine that will serve it has loaded and tried it.</summary>
+/// <summary>Registers an external model as a version after the serving engine has loaded and probed it.</summary>
 internal sealed class ModelImports(
     IInferenceEngine engine,
     IArtifactStore artifacts,
@@ -28,10 +28,7 @@ internal sealed class ModelImports(
 {
     private const int MaxSampleRows = 10_000;
 
-    /// <param name="model">The model's name.</param>
-    /// <param name="upload">Its files.</param>
-    /// <param name="target">Where one file may be made of them.</param>
-    /// <param name="options">What the caller says of them.</param>
+    /// <param name="target">The path for the merged model file.</param>
     public async Task<ModelVersionSnapshot> ImportAsync(
         string model,
         ModelUpload upload,
@@ -268,7 +265,7 @@ internal sealed class ModelImports(
                     .Read(json, signature, MaxSampleRows, new TensorMemory())
                     .Inputs;
         }
-        // Not released: the trial reads its tensors, and the collector takes them.
+        // Not released: the trial run reads the tensors, so they are left to the garbage collector.
         var parsed = InferenceRequestReader.Read(json, new TensorMemory());
         TensorElements.CheckMissing(signature, parsed.Missing);
         return parsed.Request.Inputs;

@@ -7,7 +7,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Approves versions. What was approved and didn't get its alias, because a silo died between, gets it when it is approved again.</summary>
+/// <summary>Approves versions. If a silo fails between the approval and the alias move, approving again completes the move.</summary>
 internal sealed class ModelReviews(
     IGrainFactory grains,
     VersionWarmUp warmUp,
@@ -15,7 +15,7 @@ internal sealed class ModelReviews(
     IAuditLog audit
 )
 {
-    /// <summary>Approves a version and lets it answer, when every silo that serves has it.</summary>
+    /// <summary>Approves a version and routes traffic to it once every serving silo has loaded it.</summary>
     public async Task<ModelSnapshot> ApproveAsync(
         ModelVersionId version,
         ProposalRequest ask,

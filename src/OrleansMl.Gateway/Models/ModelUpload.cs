@@ -2,10 +2,10 @@ using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>What was sent to be imported.</summary>
+/// <summary>The content of a model upload.</summary>
 /// <param name="Files">The ONNX file first, then those that hold its weights.</param>
-/// <param name="Labels">The part <c>labels</c>; null: there was none.</param>
-/// <param name="Sample">The part <c>sample</c>, a request that the model can answer; null: there was none.</param>
+/// <param name="Labels">The optional <c>labels</c> part.</param>
+/// <param name="Sample">The optional <c>sample</c> part: a valid request for the model.</param>
 internal sealed record ModelUpload(
     IReadOnlyList<ModelSourceFile> Files,
     IReadOnlyList<string>? Labels,

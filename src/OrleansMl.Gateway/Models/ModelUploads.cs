@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Reads a model's files into the spool: one as the body itself, several as parts.</summary>
+/// <summary>Spools a model's files, sent either as the body or as multipart content.</summary>
 internal static class ModelUploads
 {
     private const string LabelsPart = "labels";
@@ -16,14 +16,11 @@ internal static class ModelUploads
     private const string SamplePart = "sample";
     private const string Extension = ".onnx";
 
-    // Part headers, boundaries, labels and the sample beside the files.
+    // Allowance for part headers, boundaries, labels and the sample.
     private const long Overhead = 16L << 20;
 
-    /// <param name="context">The request.</param>
     /// <param name="name">The file's name where the body is the file.</param>
-    /// <param name="spool">Where files wait.</param>
-    /// <param name="folder">The request's own.</param>
-    /// <param name="limits">The most bytes and files.</param>
+    /// <param name="limits">The limits on size and file count.</param>
     public static async Task<ModelUpload> ReadAsync(
         HttpContext context,
         string name,
@@ -165,7 +162,7 @@ internal static class ModelUploads
             );
     }
 
-    // Who sends all of a folder sends it by name, not by what the files are.
+    // A folder's files arrive in name order, so the model may not be first.
     private static List<ModelSourceFile> ModelFirst(List<ModelSourceFile> files)
     {
         var models = files.FindAll(file =>

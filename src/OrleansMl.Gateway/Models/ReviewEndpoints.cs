@@ -10,7 +10,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Models;
 
-/// <summary>Propose versions for production, and decide about them.</summary>
+/// <summary>Endpoints to propose versions for production and review the proposals.</summary>
 internal static class ReviewEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

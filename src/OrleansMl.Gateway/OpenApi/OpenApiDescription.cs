@@ -6,12 +6,12 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.OpenApi;
 
-/// <summary>What the OpenAPI document can't read off the routes' handlers. Each operation's own part is in <see cref="OperationDescription"/>.</summary>
+/// <summary>Adds OpenAPI details that cannot be inferred from handlers. Per-operation details are in <see cref="OperationDescription"/>.</summary>
 internal static class OpenApiDescription
 {
     public const string DocumentName = "v1";
 
-    /// <summary>The ways to show a key.</summary>
+    /// <summary>The supported authentication schemes.</summary>
     public static readonly IReadOnlyDictionary<string, OpenApiSecurityScheme> Schemes =
         new Dictionary<string, OpenApiSecurityScheme>
         {
@@ -39,7 +39,7 @@ internal static class OpenApiDescription
             {
                 var type = context.JsonTypeInfo.Type;
                 type = Nullable.GetUnderlyingType(type) ?? type;
-                // Ids and enums of the contracts are written as their text.
+                // Contract IDs and enums are serialized as strings.
                 if (
                     type.IsValueType
                     && type.Namespace?.StartsWith("OrleansMl.Contracts", StringComparison.Ordinal)
@@ -48,16 +48,16 @@ internal static class OpenApiDescription
                 {
                     schema.Type = JsonSchemaType.String;
                     schema.Properties = null;
-                    // One that may be left out: no null is ever written.
+                    // Optional values are omitted, never written as null.
                     schema.Enum = schema.Enum?.OfType<JsonNode>().ToList();
                 }
-                // Beside a number the serializer allows "NaN", and so calls it an object: no tool makes a number of that.
+                // The serializer also allows "NaN", which yields a union schema that no client generator maps to a number.
                 if (type == typeof(double) || type == typeof(float))
                 {
                     schema.Type = JsonSchemaType.Number;
                     schema.AnyOf = null;
                 }
-                // Tools want to hear that anything is taken.
+                // Tools expect an explicit statement that any value is allowed.
                 if (type == typeof(JsonElement))
                     schema.Description ??= "Any JSON value.";
                 return Task.CompletedTask;

@@ -57,7 +57,7 @@ internal static class OperationDescription
 
     private static Dictionary<string, OpenApiMediaType> Empty { get; } = [];
 
-    // An answer's head alone has the name of the answer with its body.
+    // A HEAD operation is named after its GET operation.
     private static void Name(OpenApiOperation operation, string method, string path)
     {
         operation.OperationId ??= OperationNames.Of(method == "HEAD" ? "GET" : method, path);
@@ -69,7 +69,7 @@ internal static class OperationDescription
     private static IOpenApiSchema? Mend(string contentType, IOpenApiSchema? schema) =>
         contentType switch
         {
-            // Outputs in binary follow the JSON, and files are what they are.
+            // Binary outputs follow the JSON, and files are opaque bytes.
             Binary => Bytes("Bytes."),
             Multipart => new OpenApiSchema
             {
@@ -135,7 +135,7 @@ internal static class OperationDescription
         );
     }
 
-    // No key at all is one of the ways: loopback needs none until some are configured.
+    // Anonymous access is one option: loopback needs no key until keys are configured.
     private static void Secure(
         OpenApiOperation operation,
         AccessRequirement? need,

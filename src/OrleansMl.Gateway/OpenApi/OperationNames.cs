@@ -3,14 +3,12 @@ using System.Text;
 namespace OrleansMl.Gateway.OpenApi;
 
 /// <summary>
-/// The description's names of operations, by which tools name a client's methods: a verb and what it is done to, <c>listModels</c>,
-/// <c>getModelVersion</c>, <c>cancelRun</c>. A route whose path gives no good one has its own, by <c>WithName</c>.
+/// Derives OpenAPI operation IDs, which generators use as method names: <c>listModels</c>, <c>getModelVersion</c>, <c>cancelRun</c>. A route
+/// can override its ID with <c>WithName</c>.
 /// </summary>
 internal static class OperationNames
 {
     /// <summary>The name for a method and a path such as <c>api/v1/models/{model}</c>.</summary>
-    /// <param name="method">GET, PUT, …</param>
-    /// <param name="path">The route.</param>
     public static string Of(string method, string path)
     {
         string[] parts =

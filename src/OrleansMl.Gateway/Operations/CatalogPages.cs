@@ -6,10 +6,10 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Pages of the catalogue: lists that wake no grain.</summary>
+/// <summary>Reads catalog pages without activating grains.</summary>
 internal static class CatalogPages
 {
-    /// <summary>The page that a request asks for, of things in the phases that it names.</summary>
+    /// <summary>Reads the requested page, filtered by the requested phases.</summary>
     public static Task<CatalogPage> ReadAsync<TPhase>(
         ICatalog catalog,
         string kind,
@@ -29,7 +29,7 @@ internal static class CatalogPages
         return ReadAsync(catalog, kind, names, context, phases);
     }
 
-    /// <summary>The page that a request asks for.</summary>
+    /// <summary>Reads the requested page.</summary>
     public static async Task<CatalogPage> ReadAsync(
         ICatalog catalog,
         string kind,
@@ -46,7 +46,7 @@ internal static class CatalogPages
         );
     }
 
-    /// <summary>A page of things whose summaries have all words. Reads the whole list: for kinds of which there are thousands at most.</summary>
+    /// <summary>Returns a page of entries whose summaries contain all the words. Scans the whole list, so use it only for kinds with at most thousands of entries.</summary>
     public static async Task<CatalogPage> SearchAsync(
         ICatalog catalog,
         string kind,
@@ -89,7 +89,7 @@ internal static class CatalogPages
         };
     }
 
-    /// <summary>A status as the API writes it: rows keep the names of phases, JSON has them in camelCase.</summary>
+    /// <summary>Converts a stored phase name to the API's camelCase.</summary>
     public static string Status(string status) => JsonNamingPolicy.CamelCase.ConvertName(status);
 
     private static string Phase<TPhase>(string text)

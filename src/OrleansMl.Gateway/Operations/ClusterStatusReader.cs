@@ -14,8 +14,8 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>
-/// The cluster at a glance: the membership that this silo knows anyway, counts of the catalogue, and one call to the pool.
-/// Its cost does not grow with the things that are registered.
+/// Reads the cluster status from local membership, catalog counts and one call to the pool. The cost does not grow with the number of
+/// registered resources.
 /// </summary>
 internal sealed class ClusterStatusReader(
     IGrainFactory grains,
@@ -32,7 +32,7 @@ internal sealed class ClusterStatusReader(
 {
     private const string Left = "Left";
 
-    // Other calls wait out a database that is away for longer; who asks how the cluster is wants to hear of it. Less than clients wait for a try.
+    // Other calls wait out longer database outages, but a status request should report them. Shorter than the client's per-attempt timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
     /// <summary>The software's version.</summary>
@@ -43,7 +43,7 @@ internal sealed class ClusterStatusReader(
         ?? "0";
 
     /// <summary>Reads the status, with only the counts and tasks of the caller's projects.</summary>
-    /// <exception cref="UnavailableException">The database or the pool gives no answer.</exception>
+    /// <exception cref="UnavailableException">The database or the pool does not respond.</exception>
     public async Task<ClusterStatus> ReadAsync(
         AccessGrant caller,
         CancellationToken cancellationToken
@@ -106,7 +106,7 @@ internal sealed class ClusterStatusReader(
             );
     }
 
-    /// <summary>The gateways that take calls now, from the membership that this silo knows: it asks nobody.</summary>
+    /// <summary>Lists the active gateways from local membership, without remote calls.</summary>
     public IReadOnlyList<GatewayEndpoint> ReadGateways() =>
         [
             .. membership
@@ -124,8 +124,8 @@ internal sealed class ClusterStatusReader(
                 }),
         ];
 
-    /// <summary>Declares an upgrade finished, when every silo runs this one's release.</summary>
-    /// <exception cref="ConflictException">Another silo runs another.</exception>
+    /// <summary>Finalizes an upgrade if every silo runs this silo's release.</summary>
+    /// <exception cref="ConflictException">A silo runs a different release.</exception>
     public async Task FinishUpgradeAsync(CancellationToken cancellationToken)
     {
         var silos = await ReadSilosAsync(cancellationToken);
@@ -141,7 +141,7 @@ internal sealed class ClusterStatusReader(
 
     private static bool IsGone(SiloSnapshot silo) => silo.Status is Left or nameof(SiloStatus.Dead);
 
-    // A dead silo whose name lives on in a newer one is history; one whose name is gone is what an operator looks for.
+    // Hide a dead silo that was replaced under the same name; show one that was not.
     private async Task<SiloSnapshot[]> ReadSilosAsync(CancellationToken cancellationToken)
     {
         List<ClusterMember> members =
@@ -171,7 +171,7 @@ internal sealed class ClusterStatusReader(
         ];
     }
 
-    // Whoever declares a silo dead signs for it: one that stops on purpose does so itself.
+    // The table records who declared a silo dead. After a graceful stop, that is the silo itself.
     private async Task<HashSet<SiloAddress>> ReadLeftAsync(CancellationToken cancellationToken) =>
         [
             .. (await table.ReadAllAsync(cancellationToken))

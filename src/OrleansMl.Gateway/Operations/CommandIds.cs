@@ -1,6 +1,6 @@
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Ids of commands: the caller's, or one made here for a caller that will not retry.</summary>
+/// <summary>Uses the caller's command ID, or generates one for a caller that will not retry.</summary>
 internal static class CommandIds
 {
     private const int MaxLength = 100;

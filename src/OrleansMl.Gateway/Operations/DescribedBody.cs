@@ -1,9 +1,5 @@
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>
-/// A body that a route reads itself, for its description; metadata of the endpoint. Unlike ASP.NET's <c>Accepts</c> it has no part in
-/// choosing the route.
-/// </summary>
-/// <param name="Type">What it holds; null: the route takes none.</param>
-/// <param name="ContentType">Its type.</param>
+/// <summary>Endpoint metadata that documents a manually read body. Unlike ASP.NET's <c>Accepts</c>, it does not affect routing.</summary>
+/// <param name="Type">The body's type; null if the route takes no body.</param>
 internal sealed record DescribedBody(Type? Type, string ContentType = "");

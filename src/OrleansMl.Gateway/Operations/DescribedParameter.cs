@@ -2,13 +2,8 @@ using Microsoft.OpenApi;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>A parameter that a route reads itself, for its description; metadata of the endpoint.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Description">What it does.</param>
-/// <param name="Type">What it is; a list is given by naming the parameter several times.</param>
-/// <param name="In">Where it stands.</param>
-/// <param name="IsList">Whether there may be several.</param>
-/// <param name="IsRequired">Whether it must be there.</param>
+/// <summary>Endpoint metadata that documents a manually read parameter.</summary>
+/// <param name="Type">The value type. A list is passed by repeating the parameter.</param>
 internal sealed record DescribedParameter(
     string Name,
     string Description,
@@ -18,7 +13,6 @@ internal sealed record DescribedParameter(
     bool IsRequired = false
 )
 {
-    /// <summary>As the document has it.</summary>
     public OpenApiParameter ToOpenApi() =>
         new()
         {

@@ -4,15 +4,15 @@ using Microsoft.OpenApi;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>How endpoints say what the OpenAPI document can't read off their handlers. A test fails on a route that says too little.</summary>
+/// <summary>Declares OpenAPI details that cannot be inferred from handlers. A test fails on under-documented routes.</summary>
 internal static class DescriptionEndpointExtensions
 {
-    /// <summary>It belongs to an area of the API, whose handlers return what they answer with.</summary>
+    /// <summary>Assigns the endpoint to an API area and serializes its handler's return value as the response.</summary>
     public static TBuilder InArea<TBuilder>(this TBuilder builder, string area)
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithTags(area).AddEndpointFilter(JsonResults.FilterAsync);
 
-    /// <summary>It reads a parameter of the query.</summary>
+    /// <summary>Documents a query parameter.</summary>
     public static TBuilder TakesQuery<TBuilder>(
         this TBuilder builder,
         string name,
@@ -26,7 +26,7 @@ internal static class DescriptionEndpointExtensions
             new DescribedParameter(name, description, type, IsList: isList, IsRequired: isRequired)
         );
 
-    /// <summary>It reads a header.</summary>
+    /// <summary>Documents a request header.</summary>
     public static TBuilder TakesHeader<TBuilder>(
         this TBuilder builder,
         string name,
@@ -38,7 +38,7 @@ internal static class DescriptionEndpointExtensions
             new DescribedParameter(name, description, type, ParameterLocation.Header)
         );
 
-    /// <summary>It gives a page of a list.</summary>
+    /// <summary>Documents the paging parameters.</summary>
     public static TBuilder TakesPage<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder
@@ -49,7 +49,7 @@ internal static class DescriptionEndpointExtensions
                 JsonSchemaType.Integer
             );
 
-    /// <summary>It takes the command's id.</summary>
+    /// <summary>Documents the command ID parameter.</summary>
     public static TBuilder TakesCommandId<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder.TakesQuery(
@@ -57,7 +57,7 @@ internal static class DescriptionEndpointExtensions
             "Idempotency key chosen by the caller: reusing a key returns the original response."
         );
 
-    /// <summary>It takes the priority of what is submitted.</summary>
+    /// <summary>Documents the priority parameter.</summary>
     public static TBuilder TakesPriority<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder.TakesQuery(
@@ -66,7 +66,7 @@ internal static class DescriptionEndpointExtensions
             JsonSchemaType.Integer
         );
 
-    /// <summary>It reads a body of this type.</summary>
+    /// <summary>Documents the request body.</summary>
     public static TBuilder TakesBody<TBuilder>(
         this TBuilder builder,
         Type type,
@@ -75,7 +75,7 @@ internal static class DescriptionEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithMetadata(new DescribedBody(type, contentType));
 
-    /// <summary>It needs no body, though its method could have one.</summary>
+    /// <summary>Declares that the endpoint takes no body, although its HTTP method allows one.</summary>
     public static TBuilder TakesNoBody<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithMetadata(new DescribedBody(null));

@@ -3,13 +3,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Bodies that are a definition, YAML or JSON.</summary>
+/// <summary>Reads request bodies that hold a YAML or JSON definition.</summary>
 internal static class DocumentText
 {
-    /// <summary>Media types, beside JSON, for a route's description.</summary>
+    /// <summary>The documented media types other than JSON.</summary>
     public static readonly string[] Types = ["application/yaml", "text/yaml", "text/plain"];
 
-    /// <summary>All names that YAML has, for routes that take no other type.</summary>
+    /// <summary>All YAML media types, for routes that accept nothing else.</summary>
     public static readonly string[] AllTypes =
     [
         "application/yaml",
@@ -22,8 +22,7 @@ internal static class DocumentText
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
     /// <summary>The body as text.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="what">What it is, for errors: <c>job</c>.</param>
+    /// <param name="what">The document kind for error messages, such as <c>job</c>.</param>
     public static async Task<string> ReadAsync(HttpContext context, string what)
     {
         using var body = await RequestBodies.ReadAsync(
@@ -35,7 +34,7 @@ internal static class DocumentText
     }
 
     /// <summary>A body's bytes as text.</summary>
-    /// <exception cref="RequestException">They are no UTF-8.</exception>
+    /// <exception cref="RequestException">The body is not valid UTF-8.</exception>
     public static string Read(ReadOnlySpan<byte> body, string what)
     {
         try

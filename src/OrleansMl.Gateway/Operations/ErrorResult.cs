@@ -16,9 +16,8 @@ namespace OrleansMl.Gateway.Operations;
 
 /// <summary>The one place where an exception becomes a status and a body.</summary>
 /// <param name="Status">The HTTP status.</param>
-/// <param name="Body">The body.</param>
-/// <param name="RetryAfterSeconds">For the header of that name; null: not worth a retry.</param>
-/// <param name="BearerError">The error's code of RFC 6750; null: none.</param>
+/// <param name="RetryAfterSeconds">The Retry-After value; null if the error is not retryable.</param>
+/// <param name="BearerError">The RFC 6750 error code, if any.</param>
 internal sealed record ErrorResult(
     int Status,
     ApiError Body,
@@ -26,7 +25,7 @@ internal sealed record ErrorResult(
     string? BearerError = null
 )
 {
-    // How System.Text.Json marks what it throws for such a text: its serializer makes a JsonException of it, its readers don't.
+    // System.Text.Json's marker on exceptions for invalid text. The serializer wraps them in JsonException; the readers do not.
     private const string BrokenText = "System.Text.Json.Rethrowable";
 
     private const string BrokenTextError =
@@ -36,13 +35,13 @@ internal sealed record ErrorResult(
     private const int BusySeconds = 1;
     private const int MaxChallenge = 400;
 
-    // A wait that is known ahead may be long: to the month's end. Headers hold no more anyway.
+    // Known waits can be long, up to the end of the month. Headers cannot hold more than this anyway.
     private const double MaxSeconds = 100_000_000;
 
-    /// <summary>Whether it is a defect of ours, which the log keeps in full.</summary>
+    /// <summary>Whether this is an internal error, which is logged in full.</summary>
     public bool IsInternal => Status == StatusCodes.Status500InternalServerError;
 
-    /// <summary>The header WWW-Authenticate (RFC 6750); null: none. It says no more than the body.</summary>
+    /// <summary>The WWW-Authenticate header (RFC 6750), if any. It reveals no more than the body.</summary>
     public string? Challenge
     {
         get
@@ -59,9 +58,8 @@ internal sealed record ErrorResult(
         }
     }
 
-    /// <param name="exception">What went wrong.</param>
-    /// <param name="busySeconds">The wait for a retry after a full queue that did not say.</param>
-    /// <param name="unavailableSeconds">The wait after anything else that is away.</param>
+    /// <param name="busySeconds">The retry delay for a full queue that specifies none.</param>
+    /// <param name="unavailableSeconds">The retry delay when anything else is unavailable.</param>
     public static ErrorResult Of(
         Exception exception,
         int busySeconds = BusySeconds,
@@ -109,7 +107,7 @@ internal sealed record ErrorResult(
                 Seconds(e.RetryAfter) ?? unavailableSeconds
             ),
             BadHttpRequestException e => OfBadRequest(e),
-            // The server's own reader of chunks has this for a size that no number holds.
+            // The server's chunked reader throws this when a chunk size overflows.
             IOException { InnerException: OverflowException } => Make(
                 400,
                 ErrorCodes.InvalidRequest,
@@ -157,7 +155,7 @@ internal sealed record ErrorResult(
             ),
         };
 
-    // Whole seconds, upwards and never none: a retry at once would only add to the load.
+    // Round up to at least one second, since an immediate retry only adds load.
     private static int? Seconds(TimeSpan? wait) =>
         wait is { } time ? (int)Math.Clamp(Math.Ceiling(time.TotalSeconds), 1, MaxSeconds) : null;
 
@@ -197,7 +195,7 @@ internal sealed record ErrorResult(
                 )
             );
 
-    // What a storage provider threw on a silo whose exception type this process doesn't load comes as its name.
+    // A storage provider's exception arrives as a type name if this process cannot load the type.
     private static bool IsDatabaseType(string? type) =>
         type is not null
         && (

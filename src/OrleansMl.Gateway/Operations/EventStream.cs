@@ -7,7 +7,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>One Server-Sent Events answer. Events are written by one caller at a time.</summary>
+/// <summary>A Server-Sent Events response. Supports one writer at a time.</summary>
 internal sealed class EventStream(
     HttpContext context,
     TimeSpan heartbeat,
@@ -25,7 +25,7 @@ internal sealed class EventStream(
     public Task WriteHeartbeatAsync(CancellationToken cancellationToken) =>
         WriteAsync(HeartbeatLine, cancellationToken);
 
-    /// <summary>Writes each thing of the channel by the writer given, and a comment where nothing comes for a while.</summary>
+    /// <summary>Writes each item from the channel, and a heartbeat comment when idle.</summary>
     public async Task PumpAsync<T>(
         ChannelReader<T> source,
         Func<T, Task> write,

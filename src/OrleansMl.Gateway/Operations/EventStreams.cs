@@ -10,8 +10,8 @@ internal sealed class EventStreams(IOptions<GatewayOptions> options, TimeProvide
 {
     private readonly SemaphoreSlim _slots = new(options.Value.MaxEventStreams);
 
-    /// <summary>Begins a stream as the answer; dispose it to end it.</summary>
-    /// <exception cref="OverloadedException">As many as allowed are open.</exception>
+    /// <summary>Opens a stream as the response. Dispose it to end it.</summary>
+    /// <exception cref="OverloadedException">The limit on open streams is reached.</exception>
     public EventStream Open(HttpContext context)
     {
         if (!_slots.Wait(0, context.RequestAborted))

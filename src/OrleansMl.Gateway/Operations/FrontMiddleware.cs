@@ -3,10 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>
-/// What is settled before a route is chosen: the path below which a proxy serves this gateway, and bodies whose type is only what
-/// <c>curl -d</c> says when it is told none.
-/// </summary>
+/// <summary>Normalizes requests before routing: applies the proxy's path base and drops the default content type of <c>curl -d</c>.</summary>
 internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOptions> options)
 {
     private const string FormType = "application/x-www-form-urlencoded";
@@ -28,7 +25,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
         }
         if (_base.HasValue)
         {
-            // Whether the proxy takes it off or not.
+            // Works whether or not the proxy strips the prefix.
             if (request.Path.StartsWithSegments(_base, StringComparison.Ordinal, out var rest))
                 request.Path = rest;
             request.PathBase = _base;
@@ -41,7 +38,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
         return next(context);
     }
 
-    // Routes name their own paths alone.
+    // Routes set Location without the path base.
     private static Task LeadBelow(object state)
     {
         var (response, pathBase) = ((HttpResponse, PathString))state;
@@ -58,7 +55,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
         return Task.CompletedTask;
     }
 
-    // No route of the API takes a form. Pages of other sites can send one without asking, which is why browsers are held to the type.
+    // No API route takes a form. Cross-site pages can post one without a preflight, so browser requests keep their content type.
     private static void ForgetFormType(HttpRequest request)
     {
         if (

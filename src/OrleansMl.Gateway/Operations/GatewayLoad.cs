@@ -6,17 +6,17 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>
-/// What this process answers at the moment: requests, and bytes of bodies that are held in memory. Beyond its limits, requests are
-/// refused before their bodies are read. Thread-safe; a request costs four interlocked operations and allocates nothing.
+/// Tracks in-flight requests and buffered body bytes. Above the limits, requests are rejected before their bodies are read. Thread-safe; costs
+/// four interlocked operations per request and no allocation.
 /// </summary>
 internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics metrics)
 {
-    // Requests of low priority are refused from here on.
+    // The load above which low-priority requests are rejected.
     private const double NearlyFull = 0.8;
     private readonly int _maxRequests = options.Value.MaxConcurrentRequests;
     private readonly long _maxBytes = options.Value.MaxBytesInFlight;
 
-    // A larger body is refused unread, or is an upload, which goes to disk.
+    // A larger body is either rejected unread or is an upload that goes to disk.
     private readonly long _largest = Math.Max(
         options.Value.MaxInferenceBytes,
         options.Value.MaxBodyBytes
@@ -32,8 +32,8 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Begins a request.</summary>
-    /// <returns>What <see cref="Exit"/> takes.</returns>
-    /// <exception cref="UnavailableException">There is no room for it; nothing has begun.</exception>
+    /// <returns>The value to pass to <see cref="Exit"/>.</returns>
+    /// <exception cref="UnavailableException">The gateway is at capacity; the request was not counted.</exception>
     public long Enter(HttpRequest request)
     {
         var length = request.ContentLength ?? 0;
@@ -54,16 +54,16 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
             Interlocked.Add(ref _bytes, -bytes);
     }
 
-    /// <summary>Refuses what has a low priority when there is little room.</summary>
-    /// <exception cref="UnavailableException">There is.</exception>
+    /// <summary>Rejects a low-priority request when the gateway is nearly full.</summary>
+    /// <exception cref="UnavailableException">The gateway is nearly full.</exception>
     public void RequireRoom()
     {
         if (Requests > NearlyFull * _maxRequests || Bytes > NearlyFull * _maxBytes)
             throw Full(Requests > NearlyFull * _maxRequests);
     }
 
-    /// <summary>Counts memory of a body that turned out to be larger than was known before it was read.</summary>
-    /// <exception cref="UnavailableException">There is no room for it.</exception>
+    /// <summary>Accounts for a body that turns out larger than was known on admission.</summary>
+    /// <exception cref="UnavailableException">The memory limit would be exceeded.</exception>
     public static void Grow(HttpContext context, long bytes)
     {
         if (context.Features.Get<BodyCharge>() is not { } charge)
@@ -75,7 +75,7 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
         charge.Grow(bytes);
     }
 
-    /// <summary>Whether it is a probe, which is answered however busy the process is.</summary>
+    /// <summary>Checks for a probe request, which is served regardless of load.</summary>
     public static bool IsProbe(HttpRequest request) =>
         request.Path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase)
         || request.Path.StartsWithSegments("/v2/health", StringComparison.OrdinalIgnoreCase)

@@ -1,6 +1,6 @@
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>The meter that the gateway's metrics stand under.</summary>
+/// <summary>The meter for the gateway's metrics.</summary>
 internal static class GatewayMeter
 {
     public const string Name = "OrleansMl.Gateway";

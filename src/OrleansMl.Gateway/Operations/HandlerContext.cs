@@ -6,19 +6,17 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>What nearly every handler needs, at hand with its request.</summary>
+/// <summary>Shortcuts from a request to services that most handlers need.</summary>
 internal static class HandlerContext
 {
     extension(HttpContext context)
     {
-        /// <summary>The cluster's grains.</summary>
         public IGrainFactory Grains => context.RequestServices.GetRequiredService<IGrainFactory>();
 
-        /// <summary>The cluster's grain of a kind and key.</summary>
         public TGrain Grain<TGrain>(string key)
             where TGrain : IGrainWithStringKey => context.Grains.GetGrain<TGrain>(key);
 
-        /// <summary>The grain that keeps something of a model. One that is not there would have an empty traffic, no alerts and a default policy.</summary>
+        /// <summary>Returns a per-model grain after checking that the model exists. A missing model would otherwise show empty traffic, no alerts and a default policy.</summary>
         /// <exception cref="Contracts.NotFoundException">No such model.</exception>
         public async Task<TGrain> OfModelAsync<TGrain>(string model)
             where TGrain : IGrainWithStringKey

@@ -2,9 +2,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Metadata of endpoints whose callers are people: their errors are pages, not JSON.</summary>
+/// <summary>Metadata for browser-facing endpoints, which render errors as pages instead of JSON.</summary>
 internal interface IErrorPage
 {
-    /// <summary>Writes the error as the answer; nothing of another one has been sent.</summary>
+    /// <summary>Writes the error page. The response has not started yet.</summary>
     Task WriteAsync(HttpContext context, ErrorResult answer);
 }

@@ -3,15 +3,15 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Answers in the one JSON form of the contracts, whatever the host configured for its own routes.</summary>
+/// <summary>Writes responses with the contracts' JSON options, regardless of the host's configuration.</summary>
 internal static class JsonResults
 {
     public static IResult Of<T>(T value, int status = StatusCodes.Status200OK) =>
         Results.Json(value, ContractsJson.Options, statusCode: status);
 
     /// <summary>
-    /// Answers with what a handler returns: the filter of routes whose handlers return plain values. One that takes the context alone is
-    /// mapped as a <see cref="Delegate"/>; the framework would take it for a <see cref="RequestDelegate"/> and pass over its answer.
+    /// An endpoint filter that serializes a handler's return value. Map a handler that takes only the context as a <see cref="Delegate"/>, or
+    /// the framework treats it as a <see cref="RequestDelegate"/> and discards its result.
     /// </summary>
     public static async ValueTask<object?> FilterAsync(
         EndpointFilterInvocationContext invocation,

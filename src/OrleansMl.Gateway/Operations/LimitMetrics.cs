@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>Requests that were refused for want of room, by cause.</summary>
+/// <summary>Counts requests rejected for lack of capacity, by cause.</summary>
 internal sealed class LimitMetrics(IMeterFactory meters)
 {
     private readonly Counter<long> _refused = meters

@@ -1,8 +1,8 @@
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>
-/// Keeps what awaits under it on the thread pool. A silo completes its sockets' operations on the threads that watch them, which saves
-/// inference requests a hand-over between threads; whatever may take longer than a small model goes on here instead.
+/// Keeps continuations on the thread pool. A silo completes socket operations inline on its I/O threads, which saves inference requests a
+/// thread switch; anything slower than a small model runs here instead.
 /// </summary>
 internal sealed class PoolContext : SynchronizationContext
 {
@@ -22,9 +22,7 @@ internal sealed class PoolContext : SynchronizationContext
     /// <inheritdoc/>
     public override SynchronizationContext CreateCopy() => this;
 
-    /// <summary>Runs work on the pool, up to its end; whoever awaits it goes on without this context.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="state">What it is given.</param>
+    /// <summary>Runs work to completion on the thread pool. The awaiter resumes without this context.</summary>
     public static Task RunAsync<T>(Func<T, Task> work, T state)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -4,8 +4,8 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>
-/// Moves requests that came on a <see cref="RequestThread"/> to the thread pool, but those whose endpoint says that it is quick
-/// (<see cref="QuickEndpoint"/>). What came on the framework's sockets is there already and goes straight on.
+/// Moves requests from a <see cref="RequestThread"/> to the thread pool, except those for a <see cref="QuickEndpoint"/>. Requests from the
+/// framework's sockets are already on the pool.
 /// </summary>
 internal sealed class PoolMiddleware(RequestDelegate next)
 {

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>A body in a pooled array, which goes back when this is disposed.</summary>
+/// <summary>A body in a pooled array, which is returned on disposal.</summary>
 internal sealed class PooledBody(byte[] buffer, int length) : IDisposable
 {
     private byte[]? _buffer = buffer;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>A path below which a proxy serves the gateway: <c>/team/ml</c>.</summary>
+/// <summary>The path prefix under which a proxy serves the gateway, such as <c>/team/ml</c>.</summary>
 public static class ProxyPath
 {
     private const int MaxLength = 200;
@@ -12,11 +12,11 @@ public static class ProxyPath
         "/ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
     );
 
-    /// <summary>What is expected, for errors.</summary>
+    /// <summary>Describes the valid format in error messages.</summary>
     public const string Expected =
         "a path such as /team/ml of at most 200 characters, in which each segment starts with a slash and contains only letters, digits, '-', '.', '_' and '~'";
 
-    /// <summary>Whether it is one. Anything else could lead links to another site.</summary>
+    /// <summary>Validates a prefix. An invalid one could point links to another site.</summary>
     public static bool IsValid(string path) =>
         path.Length is > 1 and <= MaxLength
         && path[0] == '/'
@@ -25,7 +25,7 @@ public static class ProxyPath
         && !path.AsSpan().ContainsAnyExcept(Taken)
         && !path.Split('/').Any(part => part is "." or "..");
 
-    /// <summary>The path that a proxy's header names; none where it names the root, or no path.</summary>
+    /// <summary>Parses a proxy's prefix header; empty for the root or an invalid path.</summary>
     public static PathString Read(string header)
     {
         var path = header.TrimEnd('/');

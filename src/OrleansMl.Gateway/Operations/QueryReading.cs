@@ -14,7 +14,7 @@ internal static class QueryReading
     private const int MaxText = 500;
     private const int MaxKeepSeconds = 3_650 * 24 * 60 * 60;
 
-    /// <summary>A valid resource name, or an error that gives the rule.</summary>
+    /// <summary>Validates a resource name; the error states the naming rule.</summary>
     public static string Name(string text, string what)
     {
         try
@@ -33,7 +33,7 @@ internal static class QueryReading
             Integer(request, "limit", DefaultPage, 1, MaxPage)
         );
 
-    /// <summary>The priority of what is submitted.</summary>
+    /// <summary>Reads a submission's priority.</summary>
     public static int Priority(HttpRequest request) =>
         Integer(request, "priority", 0, -WorkSpec.MaxPriority, WorkSpec.MaxPriority);
 
@@ -69,13 +69,13 @@ internal static class QueryReading
             );
     }
 
-    /// <summary>How long a result is kept, or null.</summary>
+    /// <summary>Reads the optional result retention period.</summary>
     public static TimeSpan? KeepFor(HttpRequest request) =>
         OptionalInteger(request, "keepSeconds", 60, MaxKeepSeconds) is { } seconds
             ? TimeSpan.FromSeconds(seconds)
             : null;
 
-    /// <summary>Whether something is asked for; false where it isn't named.</summary>
+    /// <summary>Reads a boolean query parameter that defaults to false.</summary>
     public static bool Flag(HttpRequest request, string key) =>
         Text(request, key) is { } value && Flag(key, value);
 

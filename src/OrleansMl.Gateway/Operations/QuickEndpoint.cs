@@ -1,11 +1,7 @@
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>
-/// Metadata of endpoints that stay on the thread that read the request from its socket: they never block it, and leave it
-/// themselves for what takes longer than half a millisecond.
-/// </summary>
+/// <summary>Marks endpoints that run on the socket's I/O thread. They must never block it, and must leave it for work longer than half a millisecond.</summary>
 internal sealed class QuickEndpoint
 {
-    /// <summary>The one.</summary>
     public static QuickEndpoint Metadata { get; } = new();
 }

@@ -13,10 +13,7 @@ internal static class RequestBodies
 {
     private const int FirstBuffer = 16 * 1024;
 
-    /// <summary>
-    /// Lifts the server's own limit of 30 MB. It counts the framing of chunks too, so that it can't stand in for ours; whoever
-    /// calls this counts what it reads.
-    /// </summary>
+    /// <summary>Lifts the server's 30 MB limit, which also counts chunk framing and so cannot enforce ours. The caller must enforce its own limit.</summary>
     public static void LiftServerLimit(HttpContext context)
     {
         var feature = context.Feature<IHttpMaxRequestBodySizeFeature>();
@@ -25,7 +22,7 @@ internal static class RequestBodies
     }
 
     /// <summary>Reads the body.</summary>
-    /// <exception cref="RequestException">413: it is larger than the limit.</exception>
+    /// <exception cref="RequestException">413: the body exceeds the limit.</exception>
     public static async ValueTask<PooledBody> ReadAsync(
         HttpContext context,
         long limit,
@@ -67,17 +64,16 @@ internal static class RequestBodies
     }
 
     /// <summary>Reads a JSON body within the gateway's own limit.</summary>
-    /// <exception cref="RequestException">It is of another type, too large, or null.</exception>
-    /// <exception cref="JsonException">It can't be read, or has an unknown key.</exception>
+    /// <exception cref="RequestException">The body has the wrong content type, is too large, or is null.</exception>
+    /// <exception cref="JsonException">The JSON is invalid or has an unknown key.</exception>
     public static ValueTask<T> ReadJsonAsync<T>(HttpContext context)
         where T : class => ReadJsonAsync<T>(context, context.Options.MaxBodyBytes);
 
     /// <summary>Reads a JSON body.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="limit">The most bytes.</param>
-    /// <param name="areOthersPassedOver">Whether unknown keys are left alone: for devices, whose apps may be newer than the cluster.</param>
-    /// <exception cref="RequestException">It is of another type, too large, or null.</exception>
-    /// <exception cref="JsonException">It can't be read, or has an unknown key.</exception>
+    /// <param name="limit">The size limit in bytes.</param>
+    /// <param name="areOthersPassedOver">Whether to ignore unknown keys, for devices whose apps may be newer than the cluster.</param>
+    /// <exception cref="RequestException">The body has the wrong content type, is too large, or is null.</exception>
+    /// <exception cref="JsonException">The JSON is invalid or has an unknown key.</exception>
     public static async ValueTask<T> ReadJsonAsync<T>(
         HttpContext context,
         long limit,
@@ -94,7 +90,7 @@ internal static class RequestBodies
             ) ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
     }
 
-    /// <summary>Lets JSON pass, and a body without a type.</summary>
+    /// <summary>Requires the content type to be JSON or absent.</summary>
     public static void RequireJson(HttpRequest request)
     {
         if (!string.IsNullOrEmpty(request.ContentType) && !IsJson(request.ContentType))

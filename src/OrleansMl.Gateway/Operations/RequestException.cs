@@ -2,20 +2,20 @@ using Microsoft.AspNetCore.Http;
 
 namespace OrleansMl.Gateway.Operations;
 
-/// <summary>A request that the gateway itself refuses, with its status and code.</summary>
+/// <summary>A request rejected by the gateway itself, with its status and error code.</summary>
 internal sealed class RequestException(int status, string code, string message) : Exception(message)
 {
     public int Status { get; } = status;
 
     public string Code { get; } = code;
 
-    /// <summary>The error's code of RFC 6750 for the header WWW-Authenticate; null: none.</summary>
+    /// <summary>The RFC 6750 error code for the WWW-Authenticate header, if any.</summary>
     public string? BearerError { get; private init; }
 
-    // Somebody has to free space, or garbage is collected.
+    // Allows time for an operator or garbage collection to free space.
     private static readonly TimeSpan UntilRoom = TimeSpan.FromSeconds(30);
 
-    /// <summary>After how long a retry may succeed; null: not worth one.</summary>
+    /// <summary>The delay after which a retry may succeed; null if not retryable.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
     public static RequestException Invalid(string message) =>
@@ -24,7 +24,7 @@ internal sealed class RequestException(int status, string code, string message) 
     public static RequestException Unauthorized(string message) =>
         new(StatusCodes.Status401Unauthorized, ErrorCodes.Unauthorized, message);
 
-    /// <summary>Credentials were shown, and are not good.</summary>
+    /// <summary>Creates the error for invalid credentials.</summary>
     public static RequestException BadToken(string message) =>
         new(StatusCodes.Status401Unauthorized, ErrorCodes.Unauthorized, message)
         {
@@ -34,7 +34,7 @@ internal sealed class RequestException(int status, string code, string message) 
     public static RequestException Forbidden(string message) =>
         new(StatusCodes.Status403Forbidden, ErrorCodes.Forbidden, message);
 
-    /// <summary>The credentials are good and permit too little.</summary>
+    /// <summary>Creates the error for valid credentials with insufficient permissions.</summary>
     public static RequestException InsufficientScope(string message) =>
         new(StatusCodes.Status403Forbidden, ErrorCodes.Forbidden, message)
         {

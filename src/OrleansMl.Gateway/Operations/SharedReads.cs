@@ -1,7 +1,6 @@
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>Shares a read among all callers who ask for the same key while it runs or is fresh. Thread-safe.</summary>
-/// <param name="time">The clock.</param>
 /// <param name="isFresh">Checks whether a value of some age can still be used.</param>
 internal sealed class SharedReads<TKey, TValue>(
     TimeProvider time,

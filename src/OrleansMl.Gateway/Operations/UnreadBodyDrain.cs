@@ -4,22 +4,22 @@ using Microsoft.AspNetCore.Http.Features;
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>
-/// The rest of a body whose request is answered already. Most programs read no answer before all is sent: were the connection closed
-/// under them, they would see a broken connection and no reason for it.
+/// Drains the request body after an early response. Most clients read the response only after sending everything, so closing the connection
+/// would hide the error from them.
 /// </summary>
 internal static class UnreadBodyDrain
 {
-    /// <summary>For how long a refused body is read and thrown away; after that the connection ends.</summary>
+    /// <summary>How long a rejected body is drained before the connection is closed.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Sends the answer, then reads what still comes. HTTP/2 has a way to say that no more is wanted.</summary>
+    /// <summary>Sends the response, then discards the rest of the body. HTTP/2 can reset the stream instead.</summary>
     public static async Task PassOverAsync(HttpContext context, TimeProvider time)
     {
         var limit = context.Features.Get<IHttpMaxRequestBodySizeFeature>();
         if (
             !HttpProtocol.IsHttp11(context.Request.Protocol)
             || context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != true
-            // It waits to be asked for its body, and isn't.
+            // The client is waiting for 100 Continue and will send no body.
             || (context.Request.Headers.Expect.Count > 0 && limit is not { IsReadOnly: true })
         )
             return;
@@ -42,7 +42,7 @@ internal static class UnreadBodyDrain
                     return;
             }
         }
-        // It was answered: how its body ends is nobody's matter.
+        // The response is already sent, so read errors do not matter.
         catch (Exception error)
             when (error is OperationCanceledException or IOException or InvalidOperationException)
         { }

@@ -21,7 +21,7 @@ using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Gateway.Scoring;
 
-/// <summary>Submit, list, show, watch and cancel long-running inference, and fetch what it made.</summary>
+/// <summary>Submit, list, show, watch and cancel long-running inference jobs, and fetch their results.</summary>
 internal static class JobEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

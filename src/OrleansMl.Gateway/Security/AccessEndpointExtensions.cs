@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>How endpoints declare who may call them and what the audit log keeps. A test lists all routes and fails on one that declares nothing.</summary>
+/// <summary>Declares an endpoint's access requirements and auditing. A test fails on any route without a declaration.</summary>
 public static class AccessEndpointExtensions
 {
-    /// <summary>Callers need one of the permissions, and their key must permit the model that the scope finds.</summary>
+    /// <summary>Requires one of the permissions, and access to the model that the scope identifies.</summary>
     public static TBuilder Needs<TBuilder>(
         this TBuilder builder,
         Permission any,
@@ -47,18 +47,17 @@ public static class AccessEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithMetadata(OwnerOnlyRoute.Metadata);
 
-    /// <summary>Everybody may call it, without a key: probes, the description, or an endpoint with an authentication of its own.</summary>
+    /// <summary>Allows calls without a key, for probes, the OpenAPI document and endpoints with their own authentication.</summary>
     public static TBuilder IsOpen<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder => builder.Needs(Permission.None);
 
     /// <summary>
-    /// Each call is recorded as asked before the endpoint runs, and as done, refused or failed after it. The endpoint may
-    /// add what changed by <c>AuditTrail.Note(context, "…")</c>.
+    /// Records each call before the endpoint runs, and its outcome (done, denied or failed) afterwards. The endpoint may add details with
+    /// <c>AuditTrail.Note(context, "…")</c>.
     /// </summary>
-    /// <param name="builder">The endpoint.</param>
     /// <param name="action">The action's name, for example <c>model.alias.move</c>.</param>
-    /// <param name="kind">What it changes, for example <c>model</c>.</param>
-    /// <param name="value">The route's value that names it; null: none.</param>
+    /// <param name="kind">The kind of resource changed, for example <c>model</c>.</param>
+    /// <param name="value">The route value that names the resource, if any.</param>
     public static TBuilder Audited<TBuilder>(
         this TBuilder builder,
         string action,
@@ -68,7 +67,7 @@ public static class AccessEndpointExtensions
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithMetadata(new AuditedAction(action, kind, value));
 
-    /// <summary>Calls are deliberately not recorded though they need more than to read or predict.</summary>
+    /// <summary>Deliberately exempts an endpoint from auditing, although it needs more than read or predict permission.</summary>
     public static TBuilder NotAudited<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
         builder.WithMetadata(new AuditedAction(null, "", null));

@@ -9,7 +9,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>The one place where a request is authenticated, compared with what its endpoint declares, and recorded where the endpoint says so.</summary>
+/// <summary>The single place that authenticates, authorizes and audits requests, according to endpoint metadata.</summary>
 internal sealed class AccessMiddleware(
     RequestDelegate next,
     Authenticator authenticator,
@@ -84,7 +84,7 @@ internal sealed class AccessMiddleware(
         return recorder.RunAsync(context, audited, caller, rejection, next);
     }
 
-    // Health is asked by probes without credentials; endpoints with an authentication of their own say so by metadata.
+    // Health probes have no credentials; endpoints with their own authentication declare that in metadata.
     private static bool IsOpen(HttpContext context, Endpoint? endpoint, AccessRequirement? need) =>
         need is not null
             ? need.Any == Permission.None

@@ -66,7 +66,7 @@ internal static class AuditEndpoints
         HttpContext context
     )
     {
-        // One record more than asked tells whether there is a next page.
+        // Fetch one extra record to detect a next page.
         var limit = query.Limit;
         var found = await log.ListAsync(
             await RestrictAsync(query with { Limit = limit + 1 }, context),

@@ -8,8 +8,8 @@ using OrleansMl.Gateway.Operations;
 namespace OrleansMl.Gateway.Security;
 
 /// <summary>
-/// Records a call before its endpoint runs, and how it ended. The first record is durable before anything changes: when it
-/// can't be written, the call is refused with 503. When the second can't, the change stands and the log keeps "asked".
+/// Audits a call before and after its endpoint runs. The first record is durable before any change; if it cannot be written, the call is
+/// rejected with 503. If the second fails, the change remains and the log shows "asked".
 /// </summary>
 internal sealed partial class AuditRecorder(
     IAuditLog log,
@@ -95,7 +95,7 @@ internal sealed partial class AuditRecorder(
     {
         try
         {
-            // Not the caller's token: a caller who goes away must not leave the record without its end.
+            // Ignore the caller's token, so that a disconnect cannot leave the record without an outcome.
             await log.RecordAsync(
                 entry with
                 {

@@ -3,24 +3,24 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>What an endpoint tells the record of its own call.</summary>
+/// <summary>Details that an endpoint adds to its call's audit record.</summary>
 internal sealed class AuditTrail
 {
     public string Detail { get; private set; } = "";
 
     public string? Subject { get; private set; }
 
-    /// <summary>How the call failed where its status doesn't say so, as over gRPC; null: it didn't.</summary>
+    /// <summary>A failure that the HTTP status does not show, as with gRPC; otherwise null.</summary>
     public ErrorResult? Failure { get; private set; }
 
-    /// <summary>Says that the call failed.</summary>
+    /// <summary>Marks the call as failed.</summary>
     public static void Fail(HttpContext context, ErrorResult failure)
     {
         if (context.Features.Get<AuditTrail>() is { } trail)
             trail.Failure = failure;
     }
 
-    /// <summary>Adds what changed; no secrets. Nothing where the call is not recorded.</summary>
+    /// <summary>Adds a description of the change, which must not contain secrets. Does nothing if the call is not audited.</summary>
     public static void Note(HttpContext context, string detail, string? subject = null)
     {
         if (context.Features.Get<AuditTrail>() is not { } trail)

@@ -12,7 +12,7 @@ using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>Finds who asks. Reads memory alone: the keys are this silo's copy.</summary>
+/// <summary>Authenticates callers from this silo's in-memory copy of the keys.</summary>
 internal sealed class Authenticator(
     ConfiguredKeys configured,
     KeyRing ring,
@@ -23,17 +23,15 @@ internal sealed class Authenticator(
     IOptions<SecurityOptions> options
 )
 {
-    /// <summary>Carries a key, where it isn't the bearer's token.</summary>
+    /// <summary>The API key header, an alternative to the bearer token.</summary>
     public const string KeyHeader = "X-Api-Key";
 
     private const string BearerPrefix = "Bearer ";
     private const string BasicPrefix = "Basic ";
     private readonly bool _required = options.Value.IsConfigured();
 
-    /// <summary>The caller.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="token">If null is returned: the token for <see cref="ValidateAsync"/>, or null if <see cref="ReadSessionAsync"/> decides.</param>
-    /// <exception cref="RequestException">No credentials, or wrong ones: 401; or a page of another site: 403.</exception>
+    /// <exception cref="RequestException">401 for missing or invalid credentials; 403 for a cross-site request.</exception>
     /// <exception cref="UnavailableException">The keys can't be read.</exception>
     public Caller? Authenticate(HttpContext context, out string? token)
     {
@@ -77,11 +75,11 @@ internal sealed class Authenticator(
         return Caller.Local;
     }
 
-    /// <summary>Whether callers must say who they are.</summary>
+    /// <summary>Whether authentication is required.</summary>
     public bool IsRequired => _required;
 
     /// <summary>The caller whom a token of an issuer or a task names.</summary>
-    /// <exception cref="RequestException">The token is not good: 401.</exception>
+    /// <exception cref="RequestException">401: the token is invalid.</exception>
     /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
     public Task<Caller> ValidateAsync(string token, CancellationToken cancellationToken) =>
         TaskTokenAuthenticator.Takes(token)
@@ -102,8 +100,8 @@ internal sealed class Authenticator(
         return Find(digest);
     }
 
-    /// <summary>Who holds the key with this SHA-256, as of now: a revoked or expired key has no holder.</summary>
-    /// <exception cref="RequestException">No such key, or no longer: 401.</exception>
+    /// <summary>Finds the caller for a key's SHA-256, rejecting revoked and expired keys.</summary>
+    /// <exception cref="RequestException">401: the key is unknown, revoked or expired.</exception>
     /// <exception cref="UnavailableException">The keys can't be read.</exception>
     public Caller Find(ReadOnlySpan<byte> digest)
     {

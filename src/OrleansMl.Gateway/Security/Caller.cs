@@ -23,7 +23,7 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
     /// <summary>The ID of the stored key that the caller presented; null for other credentials.</summary>
     public string? KeyId { get; } = keyId;
 
-    /// <summary>SHA-256 of that key's text, hexadecimal.</summary>
+    /// <summary>The hexadecimal SHA-256 of the caller's key.</summary>
     public string? KeyDigest { get; init; }
 
     /// <summary>When the credentials expire; null if that is not known.</summary>
@@ -126,7 +126,6 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
     }
 
     /// <summary>Returns the names that the caller may read; null if that is every name.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="kind">The kind of resource whose shares are included; null includes no shares.</param>
     /// <param name="any">The permissions that make a name visible.</param>
     public static NameFilter? Visible(

@@ -17,7 +17,7 @@ internal static class ClusterTokenEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var tokens = routes.MapGroup("/api/v1/cluster-tokens").InArea("Trust");
-        // Nothing changes, and apps ask every few minutes: the log of changes would be a log of tokens.
+        // Not audited: nothing changes, and apps request tokens every few minutes, which would flood the log.
         tokens
             .MapPost("/", IssueAsync)
             .Needs(RolePermissions.All)

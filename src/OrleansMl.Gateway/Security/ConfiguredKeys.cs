@@ -21,7 +21,7 @@ internal sealed partial class ConfiguredKeys(IOptions<SecurityOptions> options)
         ),
     ];
 
-    /// <summary>The caller who holds the key with this digest, or null when it is none of ours.</summary>
+    /// <summary>Finds the caller for a key digest; null if the key is not configured.</summary>
     public Caller? Find(ReadOnlySpan<byte> digest)
     {
         Caller? found = null;

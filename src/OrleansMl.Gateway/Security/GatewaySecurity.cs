@@ -2,11 +2,11 @@ using System.Net;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>Invariant 9: a process asked to listen beyond loopback without authentication configured refuses to start.</summary>
+/// <summary>Invariant 9: a process configured to listen beyond loopback without authentication does not start.</summary>
 public static class GatewaySecurity
 {
-    /// <summary>Checks where the process is to listen, for example <c>http://127.0.0.1:8080</c> or <c>http://+:8080</c>.</summary>
-    /// <param name="urls">The addresses, each scheme://host:port; several in one text are parted by semicolons.</param>
+    /// <summary>Checks the listen addresses, for example <c>http://127.0.0.1:8080</c> or <c>http://+:8080</c>.</summary>
+    /// <param name="urls">The addresses as scheme://host:port. An entry may hold several, separated by semicolons.</param>
     /// <param name="options">The configured keys.</param>
     /// <exception cref="InvalidOperationException">An address is not loopback and there are no keys, or an address can't be read.</exception>
     public static void RequireKeysBeyondLoopback(IEnumerable<string> urls, SecurityOptions options)
@@ -29,7 +29,7 @@ public static class GatewaySecurity
 
     public static bool IsLoopback(string url)
     {
-        // '+' and '*' mean every address and are no host names that Uri reads.
+        // Uri cannot parse the wildcard hosts '+' and '*'.
         var readable = url.Replace("://+", "://0.0.0.0", StringComparison.Ordinal)
             .Replace("://*", "://0.0.0.0", StringComparison.Ordinal);
         if (!Uri.TryCreate(readable, UriKind.Absolute, out var uri) || uri.Host.Length == 0)

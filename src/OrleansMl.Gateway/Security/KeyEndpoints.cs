@@ -201,19 +201,18 @@ internal static class KeyEndpoints
         return Answer(revoked, secret: null, ring.Value);
     }
 
-    /// <summary>What became of a change; the secret is shown this once.</summary>
+    /// <summary>Builds the response to a key change. The secret is returned only this once.</summary>
     public static ApiKeyAnswer Answer(ApiKeyOutcome outcome, string? secret, KeyRingOptions ring) =>
         new()
         {
             Key = outcome.Key,
-            // The secret made here is not the key's when an earlier call had made the change.
+            // On a repeated command, the secret generated here is not the stored key's.
             Secret = outcome.Repeated ? null : secret,
             Confirmed = outcome.Confirmed,
             Unconfirmed = outcome.Unconfirmed,
             WithinSeconds = outcome.Unconfirmed.Count == 0 ? 0 : ring.StaleSeconds,
         };
 
-    /// <summary>The grain of all keys.</summary>
     public static IApiKeyRingGrain Ring(HttpContext context) =>
         context.Grain<IApiKeyRingGrain>(IApiKeyRingGrain.Key);
 }

@@ -7,7 +7,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>Reads the API keys when the silo has started and again and again, beside the push at each change.</summary>
+/// <summary>Reads the API keys at startup and periodically, in addition to the push on each change.</summary>
 internal sealed partial class KeyRingRefresh(
     IGrainFactory grains,
     KeyRing ring,
@@ -38,10 +38,10 @@ internal sealed partial class KeyRingRefresh(
         }
     }
 
-    /// <summary>Reads them once; a failure is left to the next time.</summary>
+    /// <summary>Refreshes once. A failure is retried at the next interval.</summary>
     internal async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        // What a reading tells is as old as its question.
+        // Measure the keys' age from the start of the request.
         var asked = time.GetTimestamp();
         try
         {

@@ -5,8 +5,8 @@ using OrleansMl.Gateway.Operations;
 namespace OrleansMl.Gateway.Security;
 
 /// <summary>
-/// Where no authentication is configured, only calls over loopback pass. A web page of another site that the user's browser
-/// shows must not get through: it can send requests to loopback, but it can't forge the headers Host and Origin.
+/// Admits only loopback calls when no authentication is configured. Also blocks cross-site pages in the user's browser, which can reach
+/// loopback but cannot forge the Host and Origin headers.
 /// </summary>
 internal static class Loopback
 {

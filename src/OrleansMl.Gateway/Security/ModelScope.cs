@@ -1,17 +1,17 @@
 namespace OrleansMl.Gateway.Security;
 
-/// <summary>How a route's model is known, for keys that are limited to some models.</summary>
+/// <summary>How a route identifies its model, for keys restricted to certain models.</summary>
 public enum ModelScope
 {
-    /// <summary>The route is about no model: a limited key may use it as any other.</summary>
+    /// <summary>The route involves no model, so restricted keys may use it.</summary>
     None,
 
-    /// <summary>The route's value <c>model</c> names it; it is checked before the endpoint runs.</summary>
+    /// <summary>The <c>model</c> route value is checked before the endpoint runs.</summary>
     Route,
 
     /// <summary>The endpoint finds the model in its body and calls <c>Caller.RequireModel</c> itself.</summary>
     Checked,
 
-    /// <summary>The route may tell of any model: a limited key is refused.</summary>
+    /// <summary>The route may expose any model, so restricted keys are denied.</summary>
     All,
 }

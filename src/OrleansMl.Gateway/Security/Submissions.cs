@@ -12,7 +12,6 @@ namespace OrleansMl.Gateway.Security;
 internal static class Submissions
 {
     /// <summary>Chooses a task's project, and checks that the caller may submit the task there.</summary>
-    /// <param name="context">The request.</param>
     /// <param name="id">The ID that the caller chose or the server generated.</param>
     /// <param name="uses">The resources that the task's document names.</param>
     /// <returns>The ID with the project's prefix.</returns>

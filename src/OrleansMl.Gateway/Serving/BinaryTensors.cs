@@ -6,13 +6,13 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>The bytes behind a request's JSON: tensors take theirs from the front, in the order of the JSON.</summary>
+/// <summary>The binary data after a request's JSON. Tensors consume it in the order in which the JSON lists them.</summary>
 internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory memory)
 {
     private ReadOnlyMemory<byte> _rest = bytes;
 
-    /// <summary>The next tensor's bytes: in place, unless its elements would not stand at a multiple of their size.</summary>
-    /// <exception cref="InvalidInputException">There are not so many.</exception>
+    /// <summary>Returns the next tensor's bytes, copying them only if they are misaligned.</summary>
+    /// <exception cref="InvalidInputException">Too few bytes remain.</exception>
     public ReadOnlyMemory<byte> Take(string name, string datatype, long size)
     {
         if (size < 0 || size > _rest.Length)
@@ -29,8 +29,8 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
         return element <= 1 || IsAligned(data, element) ? data : Copy(data);
     }
 
-    /// <summary>Refuses bytes that no tensor took.</summary>
-    /// <exception cref="InvalidInputException">There are some.</exception>
+    /// <summary>Rejects bytes that belong to no tensor.</summary>
+    /// <exception cref="InvalidInputException">Unconsumed bytes remain.</exception>
     public void RequireEnd()
     {
         if (_rest.Length > 0)
@@ -39,7 +39,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
             );
     }
 
-    // An array's first element stands at a multiple of 8, wherever the array is moved to.
+    // Array data stays 8-byte aligned even when the GC moves it.
     private static bool IsAligned(ReadOnlyMemory<byte> data, int element) =>
         MemoryMarshal.TryGetArray(data, out var segment) && segment.Offset % element == 0;
 

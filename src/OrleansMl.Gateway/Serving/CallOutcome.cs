@@ -1,17 +1,16 @@
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>How a call of a model ended, for whoever looks for failures.</summary>
+/// <summary>The outcome of an inference request, for failure monitoring.</summary>
 internal enum CallOutcome
 {
-    /// <summary>It was answered.</summary>
     Success,
 
-    /// <summary>It should have been answered: the model, the silo, or room for it was missing.</summary>
+    /// <summary>A server-side failure: the model, the silo or capacity was unavailable.</summary>
     Error,
 
-    /// <summary>It was wrong; nothing is to be done here.</summary>
+    /// <summary>A client error that needs no operator action.</summary>
     Invalid,
 
-    /// <summary>The caller went away first: it has the answer from elsewhere, or waited long enough.</summary>
+    /// <summary>The caller disconnected first, after timing out or getting a response elsewhere.</summary>
     Cancelled,
 }

@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A way in which bodies are compressed: <c>gzip</c>, or HTTP's <c>deflate</c>, which is the zlib format.</summary>
+/// <summary>A body compression scheme: <c>gzip</c>, or HTTP's <c>deflate</c>, which is the zlib format.</summary>
 internal sealed class ContentCoding
 {
     private static readonly ContentCoding Gzip = new(
@@ -31,10 +31,10 @@ internal sealed class ContentCoding
         _deflate = deflate;
     }
 
-    /// <summary>Its name in HTTP.</summary>
+    /// <summary>The coding's HTTP name.</summary>
     public string Name { get; }
 
-    /// <summary>The coding of a Content-Encoding; null: none that is taken.</summary>
+    /// <summary>Resolves a Content-Encoding value; null if unsupported.</summary>
     public static ContentCoding? Find(string name) =>
         name.Trim().ToLowerInvariant() switch
         {
@@ -43,7 +43,7 @@ internal sealed class ContentCoding
             _ => null,
         };
 
-    /// <summary>The coding that an Accept-Encoding asks for most; null: none, or none that is given.</summary>
+    /// <summary>Returns the most preferred supported coding in Accept-Encoding, or null.</summary>
     public static ContentCoding? Choose(StringValues accepted)
     {
         if (
@@ -65,7 +65,7 @@ internal sealed class ContentCoding
         return best;
     }
 
-    /// <summary>The error for a coding that is not taken.</summary>
+    /// <summary>Creates the error for an unsupported coding.</summary>
     public static RequestException Unsupported(string name) =>
         new(
             415,

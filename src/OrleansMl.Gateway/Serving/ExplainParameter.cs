@@ -8,8 +8,8 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Reads the parameter <c>explain</c>.</summary>
 internal static class ExplainParameter
 {
-    /// <summary>Reads the object that comes next; null for null.</summary>
-    /// <exception cref="InvalidInputException">It is no object of that form.</exception>
+    /// <summary>Reads the next JSON value, which may be null.</summary>
+    /// <exception cref="InvalidInputException">The value is not a valid explanation request.</exception>
     public static ExplanationRequest? Read(ref Utf8JsonReader reader)
     {
         reader.Read();
@@ -25,7 +25,7 @@ internal static class ExplainParameter
     }
 
     /// <summary>Reads the object's JSON.</summary>
-    /// <exception cref="InvalidInputException">It is no object of that form.</exception>
+    /// <exception cref="InvalidInputException">The value is not a valid explanation request.</exception>
     public static ExplanationRequest? OfText(string json)
     {
         try

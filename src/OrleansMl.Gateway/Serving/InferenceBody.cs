@@ -4,21 +4,19 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Reads an inference request's body into memory that its tensors then stand in.</summary>
+/// <summary>Reads an inference request's body into memory that its tensors then use in place.</summary>
 internal static class InferenceBody
 {
     private const int FirstBuffer = 16 * 1024;
 
-    // An array's first element stands at a multiple of this, wherever the array is moved to.
+    // Array data keeps this alignment even when the GC moves it.
     private const int Alignment = sizeof(ulong);
 
-    /// <summary>Reads it whole, uncompressed.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="head">Bytes of JSON at its beginning: what follows them stands at a multiple of 8.</param>
-    /// <param name="limit">The most bytes, as sent and as uncompressed.</param>
-    /// <param name="memory">Where it is put.</param>
-    /// <exception cref="RequestException">It is too large, or compressed in another way than is taken.</exception>
-    /// <exception cref="OrleansMl.Contracts.InvalidInputException">It can't be uncompressed.</exception>
+    /// <summary>Reads and decompresses the whole body.</summary>
+    /// <param name="head">The length of the leading JSON. The data after it is aligned to 8 bytes.</param>
+    /// <param name="limit">The size limit in bytes, both before and after decompression.</param>
+    /// <exception cref="RequestException">The body is too large or has an unsupported encoding.</exception>
+    /// <exception cref="OrleansMl.Contracts.InvalidInputException">The body cannot be decompressed.</exception>
     public static ValueTask<ReadOnlyMemory<byte>> ReadAsync(
         HttpContext context,
         int head,
@@ -57,7 +55,7 @@ internal static class InferenceBody
             var part = result.Buffer;
             if (part.Length > limit - length)
             {
-                // Left unread, it would cost the connection, and with it the answer.
+                // Leaving the data unconsumed would drop the connection and lose the response.
                 reader.AdvanceTo(part.End);
                 throw TooLarge(limit);
             }
@@ -99,7 +97,7 @@ internal static class InferenceBody
         try
         {
             var body = await ReadPlainAsync(context, 0, limit, packed);
-            // A few kilobytes can become megabytes: not on the thread that reads other connections too.
+            // A few kilobytes can expand to megabytes, so leave the shared I/O thread first.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             return Inflate(context, coding, body, pad, limit, memory);
         }
@@ -133,7 +131,7 @@ internal static class InferenceBody
             {
                 read = stream.Read(buffer.AsSpan(pad + length));
             }
-            // The bytes are all there, so that any failure to read them is theirs; zlib's own are IOExceptions.
+            // The input is fully buffered, so any failure means invalid data; zlib reports it as IOException.
             catch (Exception e) when (e is InvalidDataException or IOException)
             {
                 throw new OrleansMl.Contracts.InvalidInputException(

@@ -18,7 +18,7 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>The Open Inference Protocol v2 over HTTP and JSON.</summary>
 internal static class InferenceEndpoints
 {
-    /// <summary>What the server offers beyond the protocol's core.</summary>
+    /// <summary>The supported protocol extensions.</summary>
     public static IReadOnlyList<string> Extensions { get; } =
     [
         "classification",
@@ -193,7 +193,7 @@ internal static class InferenceEndpoints
         return service.InferAsync(model, version, head, options.Value.MaxInferenceBytes, context);
     }
 
-    // Null: no header, so that all of the body is JSON.
+    // Returns null if the header is absent, meaning that the whole body is JSON.
     private static int? JsonLength(HttpRequest request)
     {
         var header = request.Headers[InferenceResponder.HeaderLength];

@@ -6,26 +6,26 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Sends a model's answer: JSON, and behind it the outputs that were wanted in binary.</summary>
+/// <summary>Sends an inference response: JSON, followed by any binary outputs.</summary>
 internal static class InferenceResponder
 {
     /// <summary>The header that says where the JSON ends and the tensors begin.</summary>
     public const string HeaderLength = "Inference-Header-Content-Length";
 
-    /// <summary>The content type of an answer with binary outputs.</summary>
+    /// <summary>The content type of a response with binary outputs.</summary>
     public const string OctetStream = "application/octet-stream";
 
     private const string Json = "application/json";
 
-    // What is smaller gains nothing by compression.
+    // Smaller responses do not benefit from compression.
     private const long LeastCompressed = 1024;
 
-    // What is larger is handed over piece by piece, so that a slow reader holds it up and not memory.
+    // Larger responses are written in chunks, so that a slow reader causes backpressure rather than buffering.
     private const int Piece = 256 * 1024;
 
     private const int FirstBuffer = 1024;
 
-    /// <summary>Sends it; the answer's memory is free again afterwards.</summary>
+    /// <summary>Sends the response and releases its memory.</summary>
     public static Task SendAsync(
         HttpContext context,
         InferenceResponse response,
@@ -76,7 +76,7 @@ internal static class InferenceResponder
             body.Write(part.Span);
         json.Dispose();
         response.Release();
-        // The end of the request flushes: once, with the headers.
+        // The end of the request flushes the body and headers together.
         return Task.CompletedTask;
     }
 
@@ -100,7 +100,7 @@ internal static class InferenceResponder
         }
         finally
         {
-            // The reader may be gone in the middle.
+            // The client may disconnect mid-response.
             json.Dispose();
             response.Release();
         }

@@ -14,7 +14,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>From a body to an answer: route, read, run, write.</summary>
+/// <summary>Handles an inference request: route, parse, run, serialize.</summary>
 internal sealed class InferenceService(
     ModelPredictor models,
     ModelSignatures signatures,
@@ -28,16 +28,16 @@ internal sealed class InferenceService(
     /// <summary>Keeps a caller on one version of a split.</summary>
     public const string KeyHeader = "X-Request-Key";
 
-    /// <summary>The answer's id, by which its outcome is reported.</summary>
+    /// <summary>The prediction ID, used to report its outcome.</summary>
     public const string PredictionHeader = "X-Prediction-Id";
 
-    /// <summary>Says that an answer comes from memory.</summary>
+    /// <summary>Marks a cached response.</summary>
     public const string CacheHeader = "X-Cache";
 
     private const int MaxKeyLength = 200;
     private const int FirstBuffer = 4096;
 
-    // A body of this size is parsed in half a millisecond at most: for more, the socket's thread is not held.
+    // A body of this size parses within half a millisecond; larger ones leave the I/O thread.
     private const int QuickBytes = 256 * 1024;
 
     // Rows of named values take far longer to parse than tensors.
@@ -46,15 +46,13 @@ internal sealed class InferenceService(
     // An omitted input costs time but no bytes, so a short body of empty rows is slow to parse for a wide model.
     private const int QuickRowBytesTimesInputs = 64 * QuickRowBytes;
 
-    // As text, numbers of this size take as long to write.
+    // Outputs of this size take about as long to format as text.
     private const int QuickAnswerBytes = 32 * 1024;
 
-    /// <summary>Answers a request of the Open Inference Protocol.</summary>
-    /// <param name="model">The model's name.</param>
-    /// <param name="reference">A version or alias; empty: the model's traffic decides.</param>
-    /// <param name="head">Bytes of JSON at the body's beginning; null: all of it is JSON; 0: none is.</param>
-    /// <param name="limit">The most bytes of the body.</param>
-    /// <param name="context">The request.</param>
+    /// <summary>Handles an Open Inference Protocol request.</summary>
+    /// <param name="reference">A version or alias; empty to route by the model's traffic policy.</param>
+    /// <param name="head">The length of the leading JSON; null if the whole body is JSON, 0 if there is none.</param>
+    /// <param name="limit">The body size limit in bytes.</param>
     public async Task InferAsync(
         string model,
         string reference,
@@ -111,7 +109,7 @@ internal sealed class InferenceService(
             isRunning = true;
             response = await PredictAsync(route, parsed.Request, context, aborted);
             Name(route, parsed.Request, response, context);
-            // Who began a sequence before its model moved on has the labels of its version.
+            // A sequence that began on an earlier version needs that version's labels.
             if (response.Version != version.Version)
                 labels = await LabelsAsync(
                     new ModelVersionId(version.Name, response.Version),
@@ -119,8 +117,7 @@ internal sealed class InferenceService(
                     aborted
                 );
         }
-        // What was refused nobody reads any more. Of a request that was given up a batch may still read: its memory is left to the
-        // collector.
+        // A rejected request's memory is safe to release. A batch may still read an abandoned request's, so that is left to the GC.
         catch (Exception error) when (!isRunning || IsRefusal(error))
         {
             memory.Release();
@@ -132,7 +129,7 @@ internal sealed class InferenceService(
         await InferenceResponder.SendAsync(context, response, parsed, labels);
     }
 
-    /// <summary>Whether a request failed so that no run has its tensors any more.</summary>
+    /// <summary>Checks whether a failure guarantees that no batch still holds the request's tensors.</summary>
     public static bool IsRefusal(Exception error) =>
         error
             is InvalidInputException
@@ -140,8 +137,8 @@ internal sealed class InferenceService(
                 or OverloadedException
                 or RequestException;
 
-    /// <summary>Answers a request that was read elsewhere.</summary>
-    /// <returns>The answer, with outputs as classes where they are asked so; the caller releases it.</returns>
+    /// <summary>Runs an already parsed request.</summary>
+    /// <returns>The response, with outputs converted to classes where requested. The caller releases it.</returns>
     public async ValueTask<InferenceResponse> InferAsync(
         string model,
         string reference,
@@ -224,7 +221,7 @@ internal sealed class InferenceService(
             response = await PredictAsync(route, request, context, context.RequestAborted);
             Name(route, request, response, context);
         }
-        // As for tensors: what a batch may still read is left to the collector.
+        // As with tensor requests, memory that a batch may still read is left to the GC.
         catch (Exception error) when (!isRunning || IsRefusal(error))
         {
             memory.Release();
@@ -306,7 +303,7 @@ internal sealed class InferenceService(
             )
             : throw RequestException.Invalid($"'{model}' is not a model name.");
 
-    // What keeps a caller on one version of a split.
+    // The key that keeps a caller on one version of a split.
     private static string? Key(HttpContext context)
     {
         var key = context.Request.Headers[KeyHeader].ToString();
@@ -330,7 +327,7 @@ internal sealed class InferenceService(
         return size;
     }
 
-    // The prediction's name, for its outcome; calls that no traffic governs have none. And whether it was computed for this call.
+    // Sets the cache header and the prediction ID for feedback. Only requests under a traffic policy have an ID.
     private static void Name(
         in InferenceRoute route,
         InferenceRequest request,

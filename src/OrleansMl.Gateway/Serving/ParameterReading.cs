@@ -4,10 +4,10 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Reads single parameters; an error says which one, where, and what it must be.</summary>
+/// <summary>Parses individual parameters. Errors give the parameter's name, location and expected value.</summary>
 internal static class ParameterReading
 {
-    /// <summary>Enters the object that comes next; false for null.</summary>
+    /// <summary>Enters the next object. Returns false for null.</summary>
     public static bool Enter(ref Utf8JsonReader reader, in JsonPlace where)
     {
         reader.Read();
@@ -21,7 +21,7 @@ internal static class ParameterReading
         };
     }
 
-    /// <summary>Reads true or false; null counts as not said.</summary>
+    /// <summary>Reads a boolean; null means unspecified.</summary>
     public static bool? Flag(ref Utf8JsonReader reader, in JsonPlace where, string name)
     {
         reader.Read();
@@ -36,7 +36,7 @@ internal static class ParameterReading
         };
     }
 
-    /// <summary>Reads a whole number from 0.</summary>
+    /// <summary>Reads a non-negative integer.</summary>
     public static long Integer(
         ref Utf8JsonReader reader,
         in JsonPlace where,

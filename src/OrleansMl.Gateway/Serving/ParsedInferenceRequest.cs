@@ -3,11 +3,11 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>An inference request as read from its body.</summary>
-/// <param name="Request">What the model gets.</param>
-/// <param name="Outputs">How its outputs are wanted; none means all.</param>
-/// <param name="Missing">The first null of each input that has one; the tensors hold what stands for a missing value there.</param>
-/// <param name="IsOutputBinary">Whether outputs that do not say otherwise come in binary.</param>
+/// <summary>A parsed inference request body.</summary>
+/// <param name="Request">The request passed to the model.</param>
+/// <param name="Outputs">The requested outputs and their formats; empty means all.</param>
+/// <param name="Missing">The first null of each input that has one. The tensors hold missing-value sentinels in place of nulls.</param>
+/// <param name="IsOutputBinary">Whether outputs are binary by default.</param>
 internal sealed record ParsedInferenceRequest(
     InferenceRequest Request,
     IReadOnlyList<RequestedOutput> Outputs,

@@ -4,10 +4,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Examples that were read by name.</summary>
-/// <param name="Inputs">One tensor an input of the model.</param>
-/// <param name="Explain">How their answers are to be explained; null: not at all.</param>
-/// <param name="Unseen">Categories that training never saw, in the examples' order.</param>
+/// <summary>The parsed instances of a prediction request.</summary>
+/// <param name="Inputs">One tensor per model input.</param>
+/// <param name="Explain">The explanation settings, or null for no explanation.</param>
+/// <param name="Unseen">Categories not seen in training, in instance order.</param>
 internal sealed record ParsedInstances(
     IReadOnlyList<InferenceTensor> Inputs,
     ExplanationRequest? Explain,

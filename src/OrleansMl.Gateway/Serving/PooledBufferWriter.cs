@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Takes what is written into pooled memory, which goes back when this is disposed.</summary>
+/// <summary>A buffer writer backed by pooled memory, which is returned on disposal.</summary>
 internal sealed class PooledBufferWriter(int capacity) : IBufferWriter<byte>, IDisposable
 {
     private byte[]? _buffer = ArrayPool<byte>.Shared.Rent(capacity);

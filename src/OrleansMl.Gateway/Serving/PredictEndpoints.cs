@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Serving.OpenInference;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Predictions for examples by name, for app developers.</summary>
+/// <summary>Prediction endpoints that take instances with named inputs, for application developers.</summary>
 internal static class PredictEndpoints
 {
     private const string TargetHelp =

@@ -31,13 +31,12 @@ internal sealed class PredictedClasses
             isBinary
         );
 
-    /// <summary>The classes.</summary>
     public IReadOnlyList<string> Names => _labels;
 
     /// <summary>The signature of an imported classifier, whose classes may have been renamed.</summary>
     private ModelSignature? Imported { get; init; }
 
-    /// <summary>Null when the answer has no classes.</summary>
+    /// <summary>Returns null if the response has no class outputs.</summary>
     public static PredictedClasses? Find(InferenceResponse response, ModelSignature signature)
     {
         if (ModelOutputs.FindClasses(signature, response.Outputs) is not { } found)
@@ -54,7 +53,7 @@ internal sealed class PredictedClasses
             };
     }
 
-    /// <summary>An example's answer.</summary>
+    /// <summary>Reads one instance's prediction.</summary>
     public ClassAnswer Read(int row)
     {
         if (_scores is null)
@@ -81,7 +80,7 @@ internal sealed class PredictedClasses
             if (scores[i] > scores[best])
                 best = i;
         }
-        // What the model itself calls the answer stands over the largest score: it may have a threshold of its own.
+        // The model's label output overrides the highest score, since the model may use its own threshold.
         var label = _labels[best];
         if (_label is not null)
         {
@@ -129,7 +128,7 @@ internal sealed class PredictedClasses
         return Imported?.LabelOf(value) ?? value;
     }
 
-    // As many digits as the model gave: a float widened to a double would show more.
+    // Keep the model's precision: widening a float to double would print spurious digits.
     private void WriteScore(Utf8JsonWriter writer, double score)
     {
         if (_scores?.Tensor.Datatype == "FP64")

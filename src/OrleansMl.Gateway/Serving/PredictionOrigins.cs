@@ -10,15 +10,15 @@ using OrleansMl.Gateway.Serving.Files;
 namespace OrleansMl.Gateway.Serving;
 
 /// <summary>
-/// Lets browsers predict from the web pages that <see cref="GatewayOptions.Origins"/> names (CORS). Callers show keys or tokens in headers, never
-/// cookies, so that a page can do nothing here in its reader's name.
+/// Enables CORS for predictions from <see cref="GatewayOptions.Origins"/>. Credentials are sent in headers, never cookies, so a page cannot act
+/// on behalf of its visitor.
 /// </summary>
 internal static class PredictionOrigins
 {
-    // As long as browsers keep it at most.
+    // The longest time that browsers cache a preflight response.
     private static readonly TimeSpan Remembered = TimeSpan.FromHours(2);
 
-    /// <summary>Answers browsers that ask whether a page may, and tells them with each answer.</summary>
+    /// <summary>Handles preflight requests and adds CORS headers to responses.</summary>
     public static void Use(IApplicationBuilder app)
     {
         var origins = app
@@ -54,7 +54,7 @@ internal static class PredictionOrigins
         );
     }
 
-    // The Open Inference Protocol without its repository, and what predicts and tells outcomes below a model.
+    // Matches the Open Inference Protocol routes except the repository, and a model's predict and feedback routes.
     private static bool IsPrediction(PathString path)
     {
         if (path.StartsWithSegments("/v2", StringComparison.OrdinalIgnoreCase, out var rest))
@@ -67,7 +67,7 @@ internal static class PredictionOrigins
             )
         )
             return false;
-        // Nothing, the model's name, what is asked of it.
+        // Segments: empty, model name, action.
         return below.Value?.ToLowerInvariant().Split('/')
             is [_, _, "predict" or "feedback", ..]
                 or [_, _, "versions", _, "predict", ..];

@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A model's answer, an example at a time, each as a <see cref="Prediction"/>.</summary>
+/// <summary>Splits an inference response into one <see cref="Prediction"/> per instance.</summary>
 internal sealed class PredictionRows
 {
     private readonly PredictedClasses? _classes;
@@ -20,7 +20,7 @@ internal sealed class PredictionRows
         _outputs = [.. response.Outputs.Select(output => new TensorRows(output))];
         var predicted = ModelOutputs.CountPredictionTensors(signature);
         _auxiliary = signature.Outputs.Count - predicted;
-        // An explanation's outputs come after the model's own.
+        // Explanation outputs follow the model's outputs.
         if (
             _classes is null
             && signature.Task == "regression"
@@ -32,13 +32,10 @@ internal sealed class PredictionRows
             _value = first;
     }
 
-    /// <summary>How many examples.</summary>
     public int Count => _outputs.Length > 0 ? _outputs[0].Count : 0;
 
-    /// <summary>Writes an example's answer as an object.</summary>
-    /// <param name="writer">Takes it.</param>
-    /// <param name="row">Which example.</param>
-    /// <param name="notes">What to say of it; none: no member.</param>
+    /// <summary>Writes one instance's prediction as a JSON object.</summary>
+    /// <param name="notes">Notes about the instance. The property is omitted if there are none.</param>
     public void Write(Utf8JsonWriter writer, int row, ReadOnlySpan<string> notes)
     {
         writer.WriteStartObject();

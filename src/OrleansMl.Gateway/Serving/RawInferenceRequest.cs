@@ -6,14 +6,13 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A body without JSON: the bytes of the model's only input, in a batch of one.</summary>
+/// <summary>Handles a raw body without JSON: the bytes of the model's only input, as a batch of one.</summary>
 internal static class RawInferenceRequest
 {
-    /// <summary>Makes the request.</summary>
+    /// <summary>Builds an inference request from a raw body.</summary>
     /// <param name="body">The element of a BYTES input, or all elements of any other.</param>
-    /// <param name="signature">The model's.</param>
-    /// <param name="memory">Whose the body is.</param>
-    /// <exception cref="InvalidInputException">The model takes no raw body, or none of this size.</exception>
+    /// <param name="memory">The owner of the body's memory.</param>
+    /// <exception cref="InvalidInputException">The model does not accept a raw body, or the size is wrong.</exception>
     public static ParsedInferenceRequest Make(
         ReadOnlyMemory<byte> body,
         ModelSignature signature,
@@ -56,7 +55,7 @@ internal static class RawInferenceRequest
                 $"input '{input.Name}': expected a multiple of {size} bytes, the size of a {input.Datatype} element, got {body.Length}."
             );
 
-    // The first dimension is the batch, of one row; another variable one follows from the body's length.
+    // The batch dimension is 1. Another dynamic dimension is inferred from the body's length.
     private static long[] Shape(TensorSignature input, long elements)
     {
         if (input.AnyRank)

@@ -5,20 +5,20 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A request's <c>parameters</c> that have a meaning here; others are passed over.</summary>
-/// <param name="Inference">What the model's server gets of them.</param>
-/// <param name="IsOutputBinary"><c>binary_data_output</c>: outputs that do not say otherwise come in binary.</param>
+/// <summary>The supported request <c>parameters</c>. Others are ignored.</summary>
+/// <param name="Inference">The parameters passed to the model server.</param>
+/// <param name="IsOutputBinary"><c>binary_data_output</c>: whether outputs are binary by default.</param>
 internal sealed record RequestParameters(InferenceParameters Inference, bool IsOutputBinary)
 {
     private static readonly JsonPlace Where = new("the request");
 
-    /// <summary>The longest sequence id, in characters: one becomes a grain's key.</summary>
+    /// <summary>Maximum sequence ID length in characters. The ID becomes a grain key.</summary>
     public const int MaxSequenceIdLength = 256;
 
     public static RequestParameters None { get; } = new(InferenceParameters.None, false);
 
-    /// <summary>Reads the object that comes next, or null.</summary>
-    /// <exception cref="InvalidInputException">A parameter has another type or value than it must.</exception>
+    /// <summary>Reads the next JSON value, which must be an object or null.</summary>
+    /// <exception cref="InvalidInputException">A parameter has an invalid type or value.</exception>
     public static RequestParameters Read(ref Utf8JsonReader reader)
     {
         if (!ParameterReading.Enter(ref reader, Where))
@@ -69,13 +69,12 @@ internal sealed record RequestParameters(InferenceParameters Inference, bool IsO
         return new(inference, isBinary);
     }
 
-    /// <summary>The longest timeout: a day.</summary>
     public const long MaxTimeoutMicroseconds = 24L * 3600 * 1_000_000;
 
     private static bool Flag(ref Utf8JsonReader reader, string name) =>
         ParameterReading.Flag(ref reader, Where, name) ?? false;
 
-    // Clients send 0 or an empty text with requests of no sequence.
+    // Clients send 0 or an empty string for requests outside a sequence.
     private static string? ReadSequenceId(ref Utf8JsonReader reader)
     {
         var ahead = reader;

@@ -1,7 +1,6 @@
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>An output that a request asks for.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Classes">As classes: how many of the best; 0: as it is.</param>
-/// <param name="IsBinary">Whether in binary; null: as the request says for all.</param>
+/// <summary>A requested output and its format.</summary>
+/// <param name="Classes">The number of top classes to return, or 0 for the raw tensor.</param>
+/// <param name="IsBinary">Whether to return binary data; null uses the request's default.</param>
 internal readonly record struct RequestedOutput(string Name, int Classes, bool? IsBinary = null);

@@ -4,27 +4,26 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Gateway.Serving;
 
 /// <summary>
-/// A request of one prediction, whose time counts from its head to its answer's end. Endpoints that have <see cref="Metadata"/> get one as a feature of
-/// the request.
+/// A single-prediction request, timed from its headers to the end of its response. Set as a request feature on endpoints that have
+/// <see cref="Metadata"/>.
 /// </summary>
 internal sealed class ServedCall(long started, ISocketTimes? socket)
 {
-    /// <summary>Marks an endpoint that answers one prediction a request.</summary>
+    /// <summary>Marks an endpoint that serves one prediction per request.</summary>
     public static object Metadata { get; } = new ServedCall(0, null);
 
-    /// <summary>The clock's timestamp of its arrival.</summary>
+    /// <summary>The timestamp of the request's arrival.</summary>
     public long Started { get; } = started;
 
-    /// <summary>Tells when its answer is sent; null: nothing does.</summary>
+    /// <summary>Reports when the response is sent; null if unavailable.</summary>
     public ISocketTimes? Socket { get; } = socket;
 
-    /// <summary>Which version answered; null: it never came to one.</summary>
+    /// <summary>The version that served the request, or null if it never reached one.</summary>
     public ModelVersionId? Version { get; private set; }
 
-    /// <summary>How the version's run ended.</summary>
     public CallOutcome Outcome { get; private set; }
 
-    /// <summary>The version's run is over.</summary>
+    /// <summary>Records the version and outcome once inference ends.</summary>
     public void End(ModelVersionId version, CallOutcome outcome) =>
         (Version, Outcome) = (version, outcome);
 }

@@ -4,14 +4,14 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Whether this silo is an active member of its cluster.</summary>
+/// <summary>Reports whether this silo is an active cluster member.</summary>
 internal sealed class ServerHealth(IClusterMembershipService membership, ILocalSiloDetails silo)
 {
-    /// <summary>What the cluster takes it for.</summary>
+    /// <summary>This silo's membership status.</summary>
     public SiloStatus Status => membership.CurrentSnapshot.GetSiloStatus(silo.SiloAddress);
 
-    /// <summary>Throws unless it is active.</summary>
-    /// <exception cref="UnavailableException">It is not yet, or no longer.</exception>
+    /// <summary>Throws unless the silo is active.</summary>
+    /// <exception cref="UnavailableException">The silo is not active.</exception>
     public void RequireReady()
     {
         if (Status is not SiloStatus.Active and var status)
@@ -20,7 +20,7 @@ internal sealed class ServerHealth(IClusterMembershipService membership, ILocalS
             );
     }
 
-    /// <summary>The status now and after each change of the cluster.</summary>
+    /// <summary>Streams the current status, then the status after each membership change.</summary>
     public async IAsyncEnumerable<SiloStatus> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )

@@ -7,7 +7,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>How long callers wait for models' answers.</summary>
+/// <summary>Records prediction latency as seen by callers.</summary>
 internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
 {
     private const int MaxRemembered = 4096;
@@ -24,22 +24,20 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
             "Prediction latency, from the request's arrival to the end of the response, by model, version and outcome."
         );
 
-    // The tags of a version, made once: one set for each outcome.
+    // Cached tags per version, one set for each outcome.
     private readonly ConcurrentDictionary<ModelVersionId, KeyValuePair<string, object?>[][]> _tags =
         new();
 
-    /// <summary>Whether anybody listens.</summary>
+    /// <summary>Whether the instrument has a listener.</summary>
     public bool IsOn => _duration.Enabled;
 
-    /// <summary>The clock's timestamp of what began now, or so long ago.</summary>
+    /// <summary>Returns the current timestamp minus the given interval.</summary>
     public long Start(TimeSpan ago = default) =>
         time.GetTimestamp() - (long)(ago.TotalSeconds * time.TimestampFrequency);
 
-    /// <summary>A version's run is over. What is one of many messages of its request is counted now, anything else when it is answered.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="version">The version that ran.</param>
-    /// <param name="started">When the run began.</param>
-    /// <param name="error">What went wrong; null: nothing.</param>
+    /// <summary>Marks the end of inference. A message of a streaming request is recorded now; other requests are recorded when the response is sent.</summary>
+    /// <param name="started">The timestamp at which inference started.</param>
+    /// <param name="error">The failure, or null on success.</param>
     public void End(HttpContext context, ModelVersionId version, long started, Exception? error)
     {
         if (!_duration.Enabled)
@@ -51,13 +49,13 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
             Record(version, started, time.GetTimestamp(), outcome);
     }
 
-    /// <summary>A request is answered. One that never came to a version is none's.</summary>
+    /// <summary>Records a completed request, unless it never reached a version.</summary>
     public void Record(ServedCall call)
     {
         if (call.Version is not { } version)
             return;
         var sent = call.Socket?.SentAt ?? 0;
-        // Nothing was sent for one whose caller is gone.
+        // If the caller disconnected, nothing was sent.
         Record(
             version,
             call.Started,

@@ -14,7 +14,6 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>How models are served.</summary>
 internal static class ServingPolicyEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -79,7 +78,7 @@ internal static class ServingPolicyEndpoints
         return set;
     }
 
-    // What is wrong with the section itself is for the model's grain to say.
+    // The model grain reports validation errors in the traffic section.
     private static Task WarmAsync(
         string model,
         TrafficPolicy traffic,

@@ -4,10 +4,7 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>
-/// Measures predictions as their callers do: from the moment the network brought the request, before everything that it may wait for, until
-/// its answer is sent.
-/// </summary>
+/// <summary>Measures prediction latency as callers see it: from the request's arrival on the network, before any queueing, until the response is sent.</summary>
 internal sealed class ServingTimeMiddleware
 {
     private readonly RequestDelegate _next;
@@ -32,7 +29,7 @@ internal sealed class ServingTimeMiddleware
             var socket = context.Feature<ISocketTimes>();
             var call = new ServedCall(_metrics.Start(socket?.SinceArrival ?? default), socket);
             context.SetFeature(call);
-            // The server flushes the answer after everything here is back.
+            // The server flushes the response after the middleware pipeline returns.
             context.Response.OnCompleted(_completed, call);
         }
         return _next(context);

@@ -4,14 +4,14 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A tensor's <c>parameters</c> that have a meaning here; others are passed over.</summary>
-/// <param name="Classes"><c>classification</c>: how many of the best classes; 0: the tensor itself.</param>
-/// <param name="IsBinary"><c>binary_data</c>; null: not said.</param>
-/// <param name="BinarySize"><c>binary_data_size</c>, in bytes; null: none.</param>
+/// <summary>The supported tensor <c>parameters</c>. Others are ignored.</summary>
+/// <param name="Classes"><c>classification</c>: the number of top classes, or 0 for the raw tensor.</param>
+/// <param name="IsBinary"><c>binary_data</c>, or null if unspecified.</param>
+/// <param name="BinarySize"><c>binary_data_size</c> in bytes, or null if unspecified.</param>
 internal readonly record struct TensorParameters(int Classes, bool? IsBinary, long? BinarySize)
 {
-    /// <summary>Reads the object that comes next, or null.</summary>
-    /// <exception cref="InvalidInputException">A parameter has another type or value than it must.</exception>
+    /// <summary>Reads the next JSON value, which must be an object or null.</summary>
+    /// <exception cref="InvalidInputException">A parameter has an invalid type or value.</exception>
     public static TensorParameters Read(ref Utf8JsonReader reader, in JsonPlace where)
     {
         var read = default(TensorParameters);

@@ -4,12 +4,12 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>A batched tensor by its examples.</summary>
+/// <summary>A row-wise view of a batched tensor.</summary>
 internal sealed class TensorRows
 {
     private readonly InferenceTensor _tensor;
 
-    // Texts differ in length: where each example's begin. Null for elements of one size.
+    // Row offsets for variable-length strings; null for fixed-size elements.
     private readonly int[]? _starts;
 
     public TensorRows(InferenceTensor tensor)
@@ -32,13 +32,11 @@ internal sealed class TensorRows
         }
     }
 
-    /// <summary>The tensor.</summary>
     public InferenceTensor Tensor => _tensor;
 
-    /// <summary>Examples; 1 for a tensor without dimensions.</summary>
+    /// <summary>The number of rows; 1 for a scalar.</summary>
     public int Count { get; }
 
-    /// <summary>One example's part.</summary>
     public TensorCursor this[int row]
     {
         get
@@ -57,6 +55,6 @@ internal sealed class TensorRows
         }
     }
 
-    /// <summary>The whole tensor, for one that isn't batched.</summary>
+    /// <summary>The whole tensor, for unbatched outputs.</summary>
     public TensorCursor All => new(_tensor);
 }

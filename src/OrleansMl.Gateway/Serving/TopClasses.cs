@@ -7,11 +7,11 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>The protocol's classification extension: an output as texts of its best classes, <c>score:index:label</c>.</summary>
+/// <summary>Implements the protocol's classification extension, which returns an output's top classes as <c>score:index:label</c> strings.</summary>
 internal static class TopClasses
 {
-    /// <summary>Whether an output can be given as classes: numbers, one a class in the last dimension.</summary>
-    /// <exception cref="InvalidInputException">It can't.</exception>
+    /// <summary>Checks that an output is numeric, with one score per class in the last dimension.</summary>
+    /// <exception cref="InvalidInputException">The output cannot be interpreted as class scores.</exception>
     public static void RequireScores(string name, string datatype, int rank)
     {
         if (datatype is "BYTES" or "BOOL" || rank < 1)
@@ -20,7 +20,7 @@ internal static class TopClasses
             );
     }
 
-    /// <summary>A tensor of texts with as many of the best classes, in place of the last dimension.</summary>
+    /// <summary>Returns a string tensor whose last dimension holds the top classes.</summary>
     public static InferenceTensor Of(
         InferenceTensor tensor,
         int classes,
@@ -39,7 +39,7 @@ internal static class TopClasses
         {
             for (var i = 0; i < columns; i++)
                 (scores[i], order[i]) = (-cursor.NextNumber(), i);
-            // A stable order: of equal scores the lower class comes first.
+            // Break ties by the lower class index.
             Array.Sort(
                 order,
                 (a, b) => scores[a] != scores[b] ? scores[a].CompareTo(scores[b]) : a.CompareTo(b)

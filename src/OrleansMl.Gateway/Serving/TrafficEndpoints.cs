@@ -10,7 +10,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Models' traffic: what was counted, comparisons, canaries and outcomes.</summary>
+/// <summary>Endpoints for traffic statistics, version comparisons, canaries and feedback.</summary>
 internal static class TrafficEndpoints
 {
     private const double DefaultConfidence = 0.95;

@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>What is seen of models' live calls.</summary>
+/// <summary>Endpoints for monitoring live predictions.</summary>
 internal static class WatchEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

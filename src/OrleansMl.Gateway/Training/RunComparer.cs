@@ -3,10 +3,10 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Training;
 
-/// <summary>Puts runs beside each other, where their scores mean the same.</summary>
+/// <summary>Compares training runs whose scores are comparable.</summary>
 internal static class RunComparer
 {
-    /// <exception cref="RequestException">The runs scored other rows than each other; the message says which.</exception>
+    /// <exception cref="RequestException">The runs were evaluated on different rows; the message gives details.</exception>
     public static RunComparison Compare(IReadOnlyList<TrainingRunSnapshot> runs, string split)
     {
         var datasets = runs.GroupBy(run => run.Spec.Dataset).ToList();
@@ -23,7 +23,7 @@ internal static class RunComparer
             throw RequestException.NotComparable(
                 $"These runs were not scored on the split '{split}': {string.Join("; ", unscored.Select(item => $"{item.Run.Id} ({item.Run.Phase}, scored on {Splits(item.Run)})"))}."
             );
-        // The same split of the same version has the same rows, unless a run passed over some.
+        // The same split of a dataset version has the same rows, unless a run skipped some.
         var sizes = scored.GroupBy(item => item.Score!.Examples).ToList();
         if (sizes.Count > 1)
             throw RequestException.NotComparable(

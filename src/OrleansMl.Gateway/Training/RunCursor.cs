@@ -1,13 +1,13 @@
 namespace OrleansMl.Gateway.Training;
 
-/// <summary>Where a watcher of a run was: the id of its last event, <c>sequence.step</c>. A run's grain may begin its sequence anew when it moves; steps stay.</summary>
+/// <summary>A position in a run's event stream: the last event ID, <c>sequence.step</c>. The sequence may restart when the run's grain moves; steps are stable.</summary>
 /// <param name="Sequence">The last event's number.</param>
-/// <param name="Step">The last step whose metrics were sent; −1: none.</param>
+/// <param name="Step">The last step whose metrics were sent, or −1.</param>
 internal readonly record struct RunCursor(long Sequence, long Step)
 {
     public static RunCursor Start => new(-1, -1);
 
-    /// <summary>Reads an id that was sent; anything else is the start.</summary>
+    /// <summary>Parses an event ID. Invalid input yields the start position.</summary>
     public static RunCursor Parse(string? text)
     {
         var dot = text?.IndexOf('.') ?? -1;

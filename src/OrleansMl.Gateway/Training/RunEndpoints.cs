@@ -17,7 +17,7 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Gateway.Training;
 
-/// <summary>Submit, list, show, watch, cancel, resume and compare training runs.</summary>
+/// <summary>Endpoints to submit, list, get, watch, cancel, resume and compare training runs.</summary>
 internal static class RunEndpoints
 {
     private const int DefaultPoints = 1000;
@@ -206,7 +206,7 @@ internal static class RunEndpoints
         );
         try
         {
-            // Editors put a byte order mark in front, which is no part of the text.
+            // Strip the byte order mark that some editors add.
             return (StrictUtf8.GetString(body.Span).TrimStart('\uFEFF'), runId);
         }
         catch (DecoderFallbackException e)

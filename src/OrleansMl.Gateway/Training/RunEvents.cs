@@ -10,8 +10,8 @@ using OrleansMl.Gateway.Operations;
 namespace OrleansMl.Gateway.Training;
 
 /// <summary>
-/// A run's events as Server-Sent Events. A watch that breaks because a silo went away is taken up again here; what was missed in
-/// between is filled in from the stored metrics, as it is for a caller that connects again.
+/// Streams a run's events as Server-Sent Events. If a silo failure interrupts the watch, resumes it and backfills the gap from stored metrics,
+/// as for a reconnecting client.
 /// </summary>
 internal sealed partial class RunEvents(
     IGrainFactory grains,
@@ -108,7 +108,7 @@ internal sealed partial class RunEvents(
         }
     }
 
-    // The run's events; the first one carries the points past the cursor's step that this watch did not see.
+    // The first event also carries the missed metric points after the cursor's step.
     private async IAsyncEnumerable<TrainingEvent> FollowAsync(
         TrainingRunId id,
         RunCursor cursor,
@@ -152,7 +152,7 @@ internal sealed partial class RunEvents(
     private static RunCursor Advance(RunCursor cursor, TrainingEvent item) =>
         new(
             item.Sequence,
-            // A new attempt may go on from an earlier step than the last one reached: then so does the cursor.
+            // A new attempt may resume from an earlier step, in which case the cursor rewinds too.
             item.Points.Count > 0
                 ? item.Points[^1].Step
                 : cursor.Step

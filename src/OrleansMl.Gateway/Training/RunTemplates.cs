@@ -8,12 +8,12 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Training;
 
-/// <summary>Finds the dataset that a template is asked for.</summary>
+/// <summary>Resolves the dataset for a training configuration template.</summary>
 internal static class RunTemplates
 {
-    /// <summary>The YAML.</summary>
+    /// <summary>Generates the template's YAML.</summary>
     /// <exception cref="NotFoundException">No such dataset.</exception>
-    /// <exception cref="InvalidInputException">No such column, or nothing can be learned of it.</exception>
+    /// <exception cref="InvalidInputException">The column does not exist or cannot be used as a target.</exception>
     public static async Task<string> WriteAsync(
         IGrainFactory grains,
         RunTemplateRequest ask,

@@ -3,7 +3,7 @@ namespace OrleansMl.Gateway.Training;
 /// <summary>A run submitted as JSON.</summary>
 internal sealed record SubmitRunRequest
 {
-    /// <summary>The configuration, YAML.</summary>
+    /// <summary>The training configuration in YAML.</summary>
     public required string Config { get; init; }
 
     /// <summary>The run's id.</summary>

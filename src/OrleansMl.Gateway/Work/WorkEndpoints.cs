@@ -16,7 +16,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Work;
 
-/// <summary>Submit, list, show, watch, cancel and resume work of any kind that has no routes of its own, and fetch its files.</summary>
+/// <summary>Endpoints to submit, list, get, watch, cancel and resume tasks that have no dedicated routes, and to download their files.</summary>
 internal static class WorkEndpoints
 {
     private const int MaxSlots = 256;
@@ -27,7 +27,7 @@ internal static class WorkEndpoints
         var work = routes
             .MapGroup("/api/v1/work")
             .InArea("Work")
-            // Documents and results are the kinds' own, and may tell of any model.
+            // Documents and results are specific to the task kind and may expose any model.
             .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "name");
         work.MapGet("/", ListAsync)
@@ -36,7 +36,7 @@ internal static class WorkEndpoints
             .WithName("listWork")
             .TakesPage()
             .TakesQuery("status", "Only tasks in this phase.", isList: true);
-        // Named as below: to OpenAPI one path can't have two names for its parameter.
+        // Same parameter name as below, because OpenAPI forbids paths that differ only in parameter names.
         work.MapPost("/{name}", SubmitAsync)
             .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
@@ -116,7 +116,7 @@ internal static class WorkEndpoints
         HttpContext context
     )
     {
-        // To the grain this silo asks, which may have work of any kind done.
+        // Check here: the grain sees this silo as the caller, and silos may submit any task kind.
         var kind = WorkKind.Find(kinds.All, name, fromOutside: true);
         var request = context.Request;
         var id =

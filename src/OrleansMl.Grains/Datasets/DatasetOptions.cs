@@ -5,7 +5,7 @@ namespace OrleansMl.Grains.Datasets;
 /// <summary>Limits for each dataset, such as the number of versions and the size of a version's metadata.</summary>
 public sealed class DatasetOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Datasets";
 
     /// <summary>Maximum versions per dataset. Each version adds about 300 bytes to the dataset's stored record. Default 1,000.</summary>

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Grains.Features;
 
-/// <summary>A version of a feature view.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureViewVersion")]
 internal sealed record FeatureViewVersion

@@ -8,7 +8,7 @@ namespace OrleansMl.Grains.Models;
 /// </summary>
 public sealed class ModelOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Models";
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed record ModelWatchState
     [Id(1)]
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
-    /// <summary>Changes of alerts that are still to be published, oldest first.</summary>
+    /// <summary>Unpublished alert changes, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<AlertNotice> Unpublished { get; init; } = [];
 

@@ -15,7 +15,7 @@ internal sealed record VersionWatchState
     [Id(1)]
     public required string Profile { get; init; }
 
-    /// <summary>All closed windows together; null: none yet.</summary>
+    /// <summary>The total over all closed windows, or null if there are none.</summary>
     [Id(2)]
     public WindowCounts? Total { get; init; }
 

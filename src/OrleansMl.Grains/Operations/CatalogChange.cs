@@ -3,8 +3,6 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Grains.Operations;
 
 /// <summary>An update or removal of a grain's catalogue row.</summary>
-/// <param name="Kind">The row's kind.</param>
-/// <param name="Key">The row's key.</param>
 /// <param name="Row">The row; null removes it.</param>
 internal sealed record CatalogChange(string Kind, string Key, CatalogEntry? Row)
 {

@@ -29,7 +29,7 @@ internal sealed partial class DurableState<T>(
     public Task CommitAsync(T next) => WriteAsync(next, storage.WriteStateAsync);
 
     /// <summary>Removes the state.</summary>
-    /// <exception cref="UnavailableException">It could not be removed.</exception>
+    /// <exception cref="UnavailableException">The state could not be removed.</exception>
     public async Task ClearAsync()
     {
         await WriteAsync(

@@ -10,7 +10,7 @@ namespace OrleansMl.Grains.Schedules;
 /// </summary>
 public sealed class ScheduleOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Schedules";
 
     /// <summary>

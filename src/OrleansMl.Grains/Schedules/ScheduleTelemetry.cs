@@ -3,7 +3,6 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>Metrics of schedules.</summary>
 internal static class ScheduleTelemetry
 {
     private static readonly Meter Meter = new(GrainTelemetry.Name);

@@ -37,7 +37,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
     [Id(6)]
     public IReadOnlyList<JobChunk> Chunks { get; init; } = [];
 
-    /// <summary>Rows done before the newest attempt.</summary>
+    /// <summary>Rows completed before the latest attempt.</summary>
     [Id(7)]
     public long RowsBefore { get; init; }
 

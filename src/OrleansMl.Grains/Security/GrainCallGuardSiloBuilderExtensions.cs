@@ -11,7 +11,6 @@ public static class GrainCallGuardSiloBuilderExtensions
     /// Adds the cluster's keys and, depending on <paramref name="check"/>, filters that authenticate outgoing and incoming calls.
     /// It needs Core's <see cref="TrustServiceCollectionExtensions.AddOrleansMlTrust"/>, <see cref="IClusterKeys"/> and <see cref="IAuditLog"/>.
     /// </summary>
-    /// <param name="services">The silo's services.</param>
     /// <param name="check">The mode. The caller must resolve <see cref="GrainCallCheck.Auto"/> first.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="check"/> is Auto.</exception>
     public static IServiceCollection AddGrainCallGuard(

@@ -8,7 +8,7 @@ namespace OrleansMl.Grains.Training;
 /// </summary>
 public sealed class TrainingRunOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:TrainingRuns";
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace OrleansMl.Grains.Work;
 /// </summary>
 public sealed class TrainingPoolOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:TrainingPool";
 
     /// <summary>

@@ -3,12 +3,12 @@ using OrleansMl.Storage.Artifacts;
 
 namespace OrleansMl.Hosting.Artifacts;
 
-/// <summary>Where other silos fetch the artifacts of this silo's disk.</summary>
+/// <summary>Serves this silo's local artifacts to other silos.</summary>
 internal static class ArtifactPeerEndpoints
 {
     private const string Route = "/internal/artifacts/{id}";
 
-    /// <summary>Maps the route. It has an authentication of its own, the cluster's secret, and answers nobody without one.</summary>
+    /// <summary>Maps the route, which does its own authentication and requires the cluster secret.</summary>
     public static void MapArtifactPeers(this WebApplication app) =>
         app.MapMethods(Route, [HttpMethods.Get, HttpMethods.Head], AnswerAsync)
             .IsOpen()

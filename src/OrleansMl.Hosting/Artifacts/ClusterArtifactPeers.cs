@@ -5,7 +5,7 @@ using OrleansMl.Storage.Artifacts;
 
 namespace OrleansMl.Hosting.Artifacts;
 
-/// <summary>The other silos of the cluster that are alive, where their HTTP listens.</summary>
+/// <summary>Lists the HTTP addresses of the other live silos.</summary>
 internal sealed class ClusterArtifactPeers(
     ISiloStatusOracle silos,
     ILocalSiloDetails self,

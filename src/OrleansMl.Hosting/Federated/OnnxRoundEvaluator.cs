@@ -13,14 +13,14 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Hosting.Federated;
 
-/// <summary>Scores a round's weights as the trainer scores its own: the same rows, the same metrics, by the engine that will serve them.</summary>
+/// <summary>Evaluates a round's weights in the serving engine, with the same rows and metrics as the trainer.</summary>
 internal sealed class OnnxRoundEvaluator(
     IInferenceEngine engine,
     IDatasetShards shards,
     ILocalArtifacts artifacts
 ) : IRoundEvaluator
 {
-    /// <summary>Rows of one run of the model: enough to keep it busy, and few megabytes of images.</summary>
+    /// <summary>Rows per batch: enough to keep the model busy, yet only a few megabytes of images.</summary>
     private const int BatchRows = 256;
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Hosting.Federated;
 
-/// <summary>An output of a model beside the column that holds what is true.</summary>
+/// <summary>A model output paired with its ground-truth column.</summary>
 internal sealed class ScoredHead
 {
     private readonly HeadPlan _head;
@@ -23,11 +23,11 @@ internal sealed class ScoredHead
             .ToDictionary(static c => c.name, static c => c.i);
     }
 
-    /// <summary>The column with the truth.</summary>
+    /// <summary>The ground-truth column.</summary>
     public DatasetColumn Column { get; }
 
     /// <summary>Finds an output's column.</summary>
-    /// <exception cref="InvalidInputException">The dataset lacks it.</exception>
+    /// <exception cref="InvalidInputException">The dataset lacks the column.</exception>
     public static ScoredHead Of(HeadPlan head, IReadOnlyList<DatasetColumn> schema) =>
         new(
             head,
@@ -37,12 +37,12 @@ internal sealed class ScoredHead
                 )
         );
 
-    /// <summary>Compares some rows.</summary>
-    /// <param name="metrics">Gets the result.</param>
-    /// <param name="index">The head's place there.</param>
-    /// <param name="outputs">Of the model for these rows.</param>
+    /// <summary>Scores rows against the ground truth.</summary>
+    /// <param name="metrics">Accumulates the results.</param>
+    /// <param name="index">The head's index in the metrics.</param>
+    /// <param name="outputs">The model's outputs for these rows.</param>
     /// <param name="truth">The column's values for the whole batch.</param>
-    /// <param name="rows">Which rows of the batch.</param>
+    /// <param name="rows">The row indexes within the batch.</param>
     public void Add(
         ModelMetrics metrics,
         int index,

@@ -5,7 +5,6 @@ using OrleansMl.Platform;
 namespace OrleansMl.Hosting.History;
 
 /// <summary>Reads the CPU and memory use of the silo's container or machine, which includes its workers.</summary>
-/// <param name="time">The clock.</param>
 /// <param name="root">The folder that contains <c>proc</c> and <c>sys</c>.</param>
 internal sealed class MachineUsage(TimeProvider time, string root = "/")
 {

@@ -4,7 +4,7 @@ using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Hosting.Lineage;
 
-/// <summary>Has the lineage of versions recorded that release 0.1.0 made, once no silo of it makes more.</summary>
+/// <summary>Backfills lineage for versions created by release 0.1.0, once no silo of that release can create more.</summary>
 internal sealed partial class OldVersions(
     IGrainFactory grains,
     ICatalog catalog,
@@ -30,7 +30,7 @@ internal sealed partial class OldVersions(
             var versions = await catalog.CountAsync(CatalogKinds.Dataset, cancellationToken);
             var known = await catalog.CountAsync(CatalogKinds.Derivation, cancellationToken);
             if (versions.Count > 0 && known.Count == 0)
-                // The same id again is the same work, however many silos ask for it.
+                // A fixed ID deduplicates submissions from all silos.
                 await grains
                     .GetGrain<IWorkGrain>($"{LineageWork.Kind}-of-old-versions")
                     .SubmitAsync(

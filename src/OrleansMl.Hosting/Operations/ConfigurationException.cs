@@ -1,9 +1,8 @@
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>The configuration or command line is wrong; each error names the key, what was expected and what came.</summary>
+/// <summary>The configuration or command line is invalid. Each error gives the key and the expected and actual values.</summary>
 internal sealed class ConfigurationException(IReadOnlyList<string> errors)
     : InvalidOperationException(string.Join(Environment.NewLine, errors))
 {
-    /// <summary>What is wrong.</summary>
     public IReadOnlyList<string> Errors { get; } = errors;
 }

@@ -7,17 +7,17 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
-/// Fills options from configuration and collects every error: a key that no option has, a value of the wrong kind. The
-/// framework's binder passes over unknown keys, adds to default lists and stops at the first error.
+/// Binds options and collects all errors, such as unknown keys and wrong types. The framework's binder ignores unknown keys, appends to default
+/// lists and stops at the first error.
 /// </summary>
 internal sealed class ConfigurationReader(IConfiguration configuration)
 {
     private readonly List<string> _errors = [];
 
-    /// <summary>What was wrong so far; each entry names the key.</summary>
+    /// <summary>The errors so far, each naming its key.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>Sets the options' properties that the section has.</summary>
+    /// <summary>Binds a section to the options.</summary>
     public T Fill<T>(string section, T options)
         where T : class
     {
@@ -25,7 +25,7 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
         return options;
     }
 
-    /// <summary>Refuses sections below one, or at the root when it is empty, that nobody reads.</summary>
+    /// <summary>Reports unknown sections under a parent, or at the root if the parent is empty.</summary>
     public void CheckSections(string parent)
     {
         var known = ConfigurationSections.Below(parent);
@@ -105,7 +105,7 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
         return true;
     }
 
-    // Options by names of the user's, each with the keys of its class.
+    // Binds a dictionary of options objects with user-defined names.
     private bool TryReadNamed(IConfigurationSection section, Type type, out object? value)
     {
         value = null;
@@ -129,7 +129,7 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
         return true;
     }
 
-    // Children from the file give way to one comma-separated value from the environment or the command line.
+    // A comma-separated value from the environment or command line overrides the file's list.
     private static bool TryReadList(IConfigurationSection section, out object? value)
     {
         var items = string.IsNullOrEmpty(section.Value)

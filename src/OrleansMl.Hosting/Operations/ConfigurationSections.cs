@@ -30,7 +30,7 @@ using OrleansMl.Storage;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>Every section of a silo's configuration that fills options: what is read, what is refused as unknown, and what docs/reference/configuration.md lists.</summary>
+/// <summary>All configuration sections bound to options. Drives binding, unknown-section errors and docs/reference/configuration.md.</summary>
 internal static class ConfigurationSections
 {
     /// <summary>The section of <see cref="StorageOptions"/>.</summary>
@@ -92,7 +92,7 @@ internal static class ConfigurationSections
         (ClusterTokenOptions.Section, () => new ClusterTokenOptions()),
     ];
 
-    /// <summary>The names that may follow a section's, or stand at the root when it is empty.</summary>
+    /// <summary>Returns the valid child names of a section, or of the root if the parent is empty.</summary>
     public static IReadOnlyCollection<string> Below(string parent)
     {
         var prefix = parent.Length == 0 ? "" : parent + ':';

@@ -3,13 +3,13 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>What the control groups of this process leave it of the machine's memory. .NET tells only the part of it that it would use itself.</summary>
+/// <summary>Reads this process's cgroup memory limit. .NET reports only the portion that it would use itself.</summary>
 internal static class ContainerMemory
 {
     private const string Groups = "sys/fs/cgroup";
 
-    /// <summary>The smallest limit of the process's group and those around it, in bytes; null where the machine's memory is all that limits it.</summary>
-    /// <param name="root">Where <c>proc</c> and <c>sys</c> are.</param>
+    /// <summary>Returns the lowest limit of the process's cgroup and its ancestors, in bytes, or null if only physical memory limits it.</summary>
+    /// <param name="root">The directory that contains <c>proc</c> and <c>sys</c>.</param>
     public static long? ReadLimit(string root = "/")
     {
         var file = Path.Combine(root, "proc/self/cgroup");
@@ -26,7 +26,7 @@ internal static class ContainerMemory
                 continue;
             var top = Path.Combine(root, isSecond ? Groups : $"{Groups}/memory");
             var name = isSecond ? "memory.max" : "memory.limit_in_bytes";
-            // A container may be shown the machine's path, of which only the top is there.
+            // A container may see the host's cgroup path, of which only the root exists.
             for (
                 var group = Path.Combine(top, parts[2].Trim('/')).TrimEnd('/');
                 group.Length >= top.Length;

@@ -11,11 +11,10 @@ internal sealed class DataDirectory : IDisposable
         _lock = @lock;
     }
 
-    /// <summary>Its absolute path.</summary>
     public string Path { get; }
 
-    /// <summary>Makes the folder if need be and locks it. The lock ends with the process, however that ends.</summary>
-    /// <exception cref="ConfigurationException">It can't be made or another process holds it.</exception>
+    /// <summary>Creates the directory if needed and locks it. The lock is released when the process exits, even on a crash.</summary>
+    /// <exception cref="ConfigurationException">The directory cannot be created, or another process has locked it.</exception>
     public static DataDirectory Lock(string directory)
     {
         var path = System.IO.Path.GetFullPath(directory);
@@ -39,7 +38,7 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>A number that grows with each start, also when the clock was set back.</summary>
+    /// <summary>Returns a number that increases with each start, even if the clock was set back.</summary>
     public long NextIncarnation(TimeProvider time)
     {
         var file = System.IO.Path.Combine(Path, Incarnation);
@@ -55,8 +54,8 @@ internal sealed class DataDirectory : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _lock.Dispose();
 
-    // Earlier releases left the folder open to other users. One that was no silo's before may be somebody's shared folder, and a volume
-    // that belongs to another user is closed by him.
+    // Earlier releases left the directory accessible to other users. Skip directories that no silo has used, which may be shared. A volume
+    // owned by another user is left to its owner.
     private static void Close(string path)
     {
         if (OperatingSystem.IsWindows() || !File.Exists(System.IO.Path.Combine(path, Incarnation)))
@@ -70,7 +69,7 @@ internal sealed class DataDirectory : IDisposable
         }
         catch (UnauthorizedAccessException)
         {
-            // Its owner's.
+            // Only the owner can change the mode.
         }
     }
 

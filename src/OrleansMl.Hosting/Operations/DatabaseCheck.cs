@@ -3,7 +3,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>Whether the database answers this silo.</summary>
+/// <summary>Checks that this silo can reach the database.</summary>
 internal sealed class DatabaseCheck(IDatabaseHealth database) : IHealthCheck
 {
     /// <inheritdoc/>

@@ -101,9 +101,9 @@ internal static class DatabaseProviders
         var probe = TimeSpan.FromSeconds(membership.ProbeTimeoutSeconds);
 
         options.ProbeTimeout = probe;
-        // Not below the configured time: Orleans would shorten it to the fastest answers, which a busy trainer misses.
+        // Otherwise Orleans adapts the timeout to the fastest responses, which a busy training silo would miss.
         options.MinProbeTimeout = probe;
-        // Its product with the missed probes is how long a stopped process's open connection still counts as life.
+        // This times the missed probe limit is how long a suspended process with an open connection counts as alive.
         options.MaxProbeTimeout = probe * 2;
         options.NumMissedProbesLimit = membership.MissedProbes;
         options.NumVotesForDeathDeclaration = membership.VotesForDeath;

@@ -3,14 +3,13 @@ using System.Globalization;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>A folder that the silo writes to.</summary>
-/// <param name="Name">What it is for, as metrics call it.</param>
-/// <param name="Path">Where it is.</param>
+/// <param name="Name">The directory's purpose, as named in metrics.</param>
 internal sealed record DiskPlace(string Name, string Path)
 {
-    // A small volume is not full from the start.
+    // Keeps a small volume from always counting as full.
     private const int LeastShare = 10;
 
-    /// <summary>Makes the folder if it can; <see cref="Look"/> says what is wrong when it can't.</summary>
+    /// <summary>Tries to create the directory. <see cref="Look"/> reports any failure.</summary>
     public void Make()
     {
         try
@@ -23,9 +22,9 @@ internal sealed record DiskPlace(string Name, string Path)
         }
     }
 
-    /// <summary>Looks whether more can be written there.</summary>
-    /// <param name="minFreeBytes">Bytes that are to be free; of a volume smaller than ten times that, a tenth is enough.</param>
-    /// <returns>The free bytes, and what is wrong; null: nothing.</returns>
+    /// <summary>Checks that the directory is writable and has free space.</summary>
+    /// <param name="minFreeBytes">The required free bytes, capped at a tenth of the volume's size.</param>
+    /// <returns>The free bytes, and the problem or null.</returns>
     public (long Free, string? Problem) Look(long minFreeBytes)
     {
         try

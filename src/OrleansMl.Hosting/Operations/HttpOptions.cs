@@ -9,7 +9,7 @@ namespace OrleansMl.Hosting.Operations;
 /// </summary>
 internal sealed class HttpOptions
 {
-    /// <summary>The section's name.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "Http";
 
     /// <summary>
@@ -44,7 +44,7 @@ internal sealed class HttpOptions
     /// <summary>
     /// Grace period in seconds at the start of each upload or download. The minimum transfer rates apply only after this period. Default 5.
     /// </summary>
-    // The server looks at its connections once a second.
+    // Kestrel checks its connections once a second.
     [Range(1.1, 3_600)]
     public double GraceSeconds { get; set; } = 5;
 

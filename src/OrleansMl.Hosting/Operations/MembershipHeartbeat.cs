@@ -3,8 +3,8 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
-/// Marks this silo alive in the membership table as often as Orleans does, but without its pauses of minutes after the database was
-/// away: by these marks a starting silo tells a database that came back from a copy (<see cref="Storage.Operations.IFormerMembers"/>).
+/// Writes this silo's heartbeat to the membership table as often as Orleans does, but without its minutes-long backoff after a database outage.
+/// A starting silo uses heartbeats to distinguish a recovered database from a copy (<see cref="Storage.Operations.IFormerMembers"/>).
 /// </summary>
 internal sealed partial class MembershipHeartbeat(
     IMembershipTable table,

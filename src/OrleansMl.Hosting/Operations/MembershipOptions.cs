@@ -9,7 +9,7 @@ namespace OrleansMl.Hosting.Operations;
 /// </summary>
 internal sealed class MembershipOptions : ICheckedOptions
 {
-    /// <summary>The section's name.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "Membership";
 
     /// <summary>

@@ -1,23 +1,23 @@
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
-/// How a silo and its workers share memory. The kernel ends processes of a container that reaches its limit, perhaps all of
-/// them: the parts come to less than it, and a worker that outgrows its own is ended before.
+/// The memory budgets of a silo and its workers. At a container's limit the kernel kills processes, possibly all of them, so the budgets total
+/// less than the limit and a worker that exceeds its own is killed first.
 /// </summary>
-/// <param name="Total">What the container, or else the machine, has, in bytes.</param>
-/// <param name="Worker">For the worker of each slot.</param>
-/// <param name="Heap">For the silo's own heap; null outside a container, where the runtime decides.</param>
-/// <param name="Models">For loaded models; null likewise.</param>
+/// <param name="Total">The container's limit, or else physical memory, in bytes.</param>
+/// <param name="Worker">The budget of each slot's worker.</param>
+/// <param name="Heap">The silo's heap limit. Null outside a container, where the runtime decides.</param>
+/// <param name="Models">The budget for loaded models. Null outside a container.</param>
 internal sealed record MemoryShares(long Total, long Worker, long? Heap, long? Models)
 {
     private const double WorkersOfMachine = 0.75;
     private const double WorkersOfContainer = 0.5;
 
-    // Of what the workers leave. The rest is for libraries, threads and what native code gives back late.
+    // Fractions of the memory that workers leave. The rest covers libraries, threads and native memory that is released late.
     private const double HeapOfSilo = 0.5;
     private const double ModelsOfSilo = 0.3;
 
-    /// <summary>Splits what this process and its workers have.</summary>
+    /// <summary>Computes the budgets for this process and its workers.</summary>
     public static MemoryShares Of(SiloOptions silo) =>
         Of(
             ContainerMemory.ReadLimit(),
@@ -25,10 +25,10 @@ internal sealed record MemoryShares(long Total, long Worker, long? Heap, long? M
             silo.TrainingDevices().Count
         );
 
-    /// <summary>Splits what there is.</summary>
+    /// <summary>Computes the budgets from the given limits.</summary>
     /// <param name="container">The container's limit in bytes; null without one.</param>
     /// <param name="machine">The machine's memory in bytes.</param>
-    /// <param name="slots">Workers that may run at a time.</param>
+    /// <param name="slots">The maximum number of concurrent workers.</param>
     public static MemoryShares Of(long? container, long machine, int slots)
     {
         if (container is not { } limit)
@@ -47,7 +47,7 @@ internal sealed record MemoryShares(long Total, long Worker, long? Heap, long? M
         );
     }
 
-    /// <summary>Holds this process's heap to its part, unless its environment says how large it may be.</summary>
+    /// <summary>Limits the GC heap to its budget, unless the environment already sets a limit.</summary>
     public void LimitHeap(IEnumerable<string> environment)
     {
         if (

@@ -30,7 +30,7 @@ internal static partial class NativeEnvironment
             );
     }
 
-    /// <summary>Leaves whatever this process and its children write from now on to their user alone: keys, data, sockets, logs.</summary>
+    /// <summary>Sets the umask so that new files of this process and its children (keys, data, sockets, logs) are accessible only to their owner.</summary>
     public static void KeepFilesPrivate()
     {
         if (!OperatingSystem.IsWindows())

@@ -4,12 +4,12 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>What this silo publishes of itself for placement and status.</summary>
+/// <summary>The metadata that this silo publishes for placement and status.</summary>
 internal static class PublishedMetadata
 {
     private const int CommitDigits = 8;
 
-    /// <summary>The metadata by <see cref="SiloMetadataKeys"/>.</summary>
+    /// <summary>Builds the metadata, keyed by <see cref="SiloMetadataKeys"/>.</summary>
     public static Dictionary<string, string> Create(
         SiloConfiguration configuration,
         string? url,

@@ -2,12 +2,12 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>What is wrong with this silo, as its checks last found it: probes, people and metrics read it without asking anything.</summary>
+/// <summary>Caches the latest health check failures, so that probes, status output and metrics can read them without running checks.</summary>
 internal sealed partial class SiloCondition(ILogger<SiloCondition> logger) : IHealthCheckPublisher
 {
     private volatile Dictionary<string, string> _problems = new Dictionary<string, string>();
 
-    /// <summary>The checks that found something, and what.</summary>
+    /// <summary>The failing checks and their descriptions.</summary>
     public IReadOnlyDictionary<string, string> Problems => _problems;
 
     /// <inheritdoc/>

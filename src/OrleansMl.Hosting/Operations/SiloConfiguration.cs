@@ -11,31 +11,23 @@ using OrleansMl.Storage;
 
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>All of a silo's options, read, checked, and completed with what follows from others: the one place where defaults meet.</summary>
+/// <summary>All of a silo's options, bound and validated. The only place that derives defaults from other options.</summary>
 internal sealed class SiloConfiguration
 {
-    /// <summary>The silo.</summary>
     public required SiloOptions Silo { get; init; }
 
-    /// <summary>Its workers.</summary>
     public required WorkerOptions Workers { get; init; }
 
-    /// <summary>Failure detection.</summary>
     public required MembershipOptions Membership { get; init; }
 
-    /// <summary>Traces, metrics, logs.</summary>
     public required TelemetryOptions Telemetry { get; init; }
 
-    /// <summary>Database and artifacts.</summary>
     public required StorageOptions Storage { get; init; }
 
-    /// <summary>The HTTP API.</summary>
     public required GatewayOptions Gateway { get; init; }
 
-    /// <summary>What its connections may take.</summary>
     public required HttpOptions Http { get; init; }
 
-    /// <summary>Who may call it.</summary>
     public required SecurityOptions Security { get; init; }
 
     /// <summary>The audit log's retention.</summary>
@@ -62,7 +54,7 @@ internal sealed class SiloConfiguration
         Silo.Roles.Contains(SiloRoles.Gateway)
         && Fill(ConsoleOptions.Section, new ConsoleOptions()).Enabled;
 
-    /// <summary>The whole, for sections that others read.</summary>
+    /// <summary>The root configuration, for sections bound elsewhere.</summary>
     public required IConfiguration Root { get; init; }
 
     /// <exception cref="ConfigurationException">The configuration is invalid; every error names its key.</exception>
@@ -70,7 +62,7 @@ internal sealed class SiloConfiguration
     {
         var reader = new ConfigurationReader(root);
         var silo = reader.Fill(SiloOptions.Section, new SiloOptions());
-        // Orleans' Kubernetes hosting names the silo after its pod; slots and metadata must say the same.
+        // Orleans' Kubernetes hosting names the silo after its pod. Slots and metadata must use the same name.
         if (silo.Kubernetes && pod is not null)
             silo.Name = pod;
         var storage = DefaultStorage(silo);
@@ -90,7 +82,7 @@ internal sealed class SiloConfiguration
             ConfigFile = file,
             Root = root,
         };
-        // The owning projects fill and check these for themselves; here only their keys are.
+        // The owning projects bind and validate these. Only their keys are checked here.
         foreach (var (section, create) in ConfigurationSections.Others)
             reader.Fill(section, create());
         reader.CheckSections("");
@@ -114,7 +106,7 @@ internal sealed class SiloConfiguration
         return errors.Length == 0 ? configuration : throw new ConfigurationException(errors);
     }
 
-    /// <summary>Fills options that a project's own registration makes.</summary>
+    /// <summary>Binds options created by a project's own registration.</summary>
     public T Fill<T>(string section, T options)
         where T : class => new ConfigurationReader(Root).Fill(section, options);
 
@@ -169,7 +161,7 @@ internal sealed class SiloConfiguration
             yield return $"{section}:{nameof(Security.ClusterTls)}: expected both {nameof(cluster.Certificate)} and {nameof(cluster.Authority)} or neither, got only one.";
     }
 
-    // Rules over more than one section.
+    // Cross-section validation.
     private IEnumerable<string> CheckTogether()
     {
         foreach (

@@ -5,8 +5,8 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
-/// Whether this silo can write where it has to. A full disk is one silo's trouble: it goes on answering, and leaves what needs room to
-/// others. Looked at every few seconds. Thread-safe.
+/// Checks the silo's writable directories every few seconds. With a full disk, the silo keeps serving and leaves work that needs space to other
+/// silos. Thread-safe.
 /// </summary>
 internal sealed partial class SiloDisks(
     IReadOnlyList<DiskPlace> places,
@@ -17,20 +17,20 @@ internal sealed partial class SiloDisks(
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    // What found no room frees its part of it, and would find none again.
+    // Remember disk-full errors: the failed write frees its partial data, but a retry would fail again.
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(1);
     private readonly Lock _gate = new();
     private string? _problem;
     private string? _refused;
     private long _refusedAt;
 
-    /// <summary>Raised when a problem came or went; must return at once.</summary>
+    /// <summary>Raised when a problem appears or clears. Handlers must not block.</summary>
     public event EventHandler? Changed;
 
-    /// <summary>What is wrong, in words; null: nothing.</summary>
+    /// <summary>A description of the current problem, or null.</summary>
     public string? Problem => Volatile.Read(ref _problem);
 
-    /// <summary>Whether something failed because a disk of this silo is full, which is noted. A database's disk is everybody's trouble.</summary>
+    /// <summary>Checks whether an error was caused by a full local disk, and records it. Database errors are excluded, since they affect all silos.</summary>
     public bool Refused(Exception error)
     {
         for (var e = error; e is not null; e = e.InnerException)
@@ -44,7 +44,7 @@ internal sealed partial class SiloDisks(
         return true;
     }
 
-    /// <summary>Notes that something found no room.</summary>
+    /// <summary>Records a disk-full error.</summary>
     public void Refused(string error)
     {
         lock (_gate)
@@ -52,14 +52,14 @@ internal sealed partial class SiloDisks(
         Look();
     }
 
-    /// <summary>Looks now.</summary>
+    /// <summary>Checks the disks now.</summary>
     public void Look()
     {
         bool isNew;
         lock (_gate)
         {
             var before = _problem;
-            // A little more than what was too little: runs that are handed over free some, and would be back at once.
+            // Hysteresis: runs that are handed over free some space and would otherwise return immediately.
             var wanted = before is null ? minFreeBytes : minFreeBytes + minFreeBytes / 4;
             string? problem = null;
             foreach (var place in places)
@@ -94,7 +94,7 @@ internal sealed partial class SiloDisks(
     ) =>
         Task.FromResult(
             Problem is { } problem
-                // What is loaded is answered all the same.
+                // Degraded, because loaded models are still served.
                 ? HealthCheckResult.Degraded($"The silo accepts no training runs: {problem}.")
                 : HealthCheckResult.Healthy("The silo has enough free disk space.")
         );
@@ -102,7 +102,7 @@ internal sealed partial class SiloDisks(
     /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        // Some are made by what first writes there; one that is missing later on was taken away.
+        // Some directories are otherwise created on first write. Creating them now means that a missing one was removed.
         foreach (var place in places)
             place.Make();
         Look();

@@ -1,9 +1,7 @@
 namespace OrleansMl.Hosting.Operations;
 
-/// <summary>Who this silo process is.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Incarnation">Grows with each start.</param>
-/// <param name="Labels">Its labels.</param>
+/// <summary>Identifies this silo process.</summary>
+/// <param name="Incarnation">Increases with each start.</param>
 internal sealed record SiloIdentity(
     string Name,
     long Incarnation,

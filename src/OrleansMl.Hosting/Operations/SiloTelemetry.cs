@@ -41,7 +41,7 @@ internal static class SiloTelemetry
     public static Gauge<long> ResidentBytes { get; } =
         Meter.CreateGauge<long>("oml.worker.memory", "By", "Resident memory of a slot's worker");
 
-    /// <summary>1 while a <c>check</c> of the silo's health finds something wrong, else 0.</summary>
+    /// <summary>1 while a health <c>check</c> fails, otherwise 0.</summary>
     public static Gauge<int> Problems { get; } =
         Meter.CreateGauge<int>(
             "oml.health.problem",

@@ -7,7 +7,7 @@ namespace OrleansMl.Hosting.Operations;
 /// <summary>Where and in how much detail this silo exports traces, metrics and logs.</summary>
 internal sealed class TelemetryOptions : ICheckedOptions
 {
-    /// <summary>The section's name.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "Telemetry";
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace OrleansMl.Hosting.Operations;
 /// </summary>
 internal sealed class WorkerOptions : ICheckedOptions
 {
-    /// <summary>The section's name.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "Workers";
 
     /// <summary>

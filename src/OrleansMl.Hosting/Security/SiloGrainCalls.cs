@@ -4,10 +4,10 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Hosting.Security;
 
-/// <summary>Whether this silo checks the grain calls that reach it.</summary>
+/// <summary>Configures authorization of incoming grain calls.</summary>
 internal static class SiloGrainCalls
 {
-    /// <summary>Adds the cluster's keys and the check.</summary>
+    /// <summary>Adds the cluster's keys and the grain call guard.</summary>
     public static void UseGrainCallGuard(this ISiloBuilder silo, SiloConfiguration configuration)
     {
         var options = new ClusterTokenOptions();
@@ -17,7 +17,7 @@ internal static class SiloGrainCalls
         silo.Services.AddGrainCallGuard(Decide(options.GrainCalls, configuration));
     }
 
-    /// <summary>What <see cref="GrainCallCheck.Auto"/> means for this silo: no check on one developer's machine, where nothing else asks for credentials either.</summary>
+    /// <summary>Resolves <see cref="GrainCallCheck.Auto"/>. Checks are off on a single development machine, where nothing else requires credentials either.</summary>
     public static GrainCallCheck Decide(GrainCallCheck asked, SiloConfiguration configuration)
     {
         if (asked != GrainCallCheck.Auto)

@@ -9,12 +9,12 @@ using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>What a worker needs on this machine; kept there until disposed.</summary>
+/// <summary>The local files that a worker needs, leased until disposal.</summary>
 internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquire) : IDisposable
 {
     private readonly List<IArtifactLease> _leases = [];
 
-    /// <summary>An artifact's path.</summary>
+    /// <summary>Fetches an artifact and returns its local path.</summary>
     public async Task<string> FetchAsync(ArtifactId artifact)
     {
         _leases.Add(await acquire(artifact));
@@ -53,7 +53,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         return packs;
     }
 
-    /// <summary>A run's job, its dataset and start fetched.</summary>
+    /// <summary>Fetches a run's dataset and initial model, and builds the worker's input.</summary>
     public async Task<AttemptInput> PrepareAsync(
         TrainingRunSpec spec,
         DatasetManifest dataset,

@@ -6,8 +6,8 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>
-/// What a worker sent and its run has not been told yet. Bounded: points up to a limit, past which the writer waits, and
-/// the newest checkpoint alone, since an older one that nobody acknowledged is of no more use. One writer, one reader.
+/// Buffers worker messages not yet reported to the run. Holds a bounded number of metric points, beyond which the writer waits, and only the
+/// latest checkpoint, which supersedes unacknowledged ones. Single writer, single reader.
 /// </summary>
 internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoint> onSuperseded)
 {
@@ -22,7 +22,7 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
     private DiagnosticsUpdate? _diagnostics;
     private TaskCompletionSource _room = Completed();
 
-    /// <summary>Ends when there is room for more points.</summary>
+    /// <summary>Completes when there is capacity for more points.</summary>
     public Task Room
     {
         get
@@ -49,7 +49,7 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
         _arrived.Writer.TryWrite(0);
     }
 
-    /// <summary>Adds a checkpoint, in place of one that was not taken yet.</summary>
+    /// <summary>Adds a checkpoint, replacing any pending one.</summary>
     public void Add(WorkerCheckpoint message)
     {
         WorkerCheckpoint? superseded;
@@ -63,12 +63,12 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
         _arrived.Writer.TryWrite(0);
     }
 
-    /// <summary>Nothing more will be added.</summary>
+    /// <summary>Marks the end of the messages.</summary>
     public void Complete() => _arrived.Writer.TryComplete();
 
     /// <summary>
-    /// The next part to tell the run, or null when all was taken and nothing more comes. Points come before the
-    /// checkpoint that followed them, so that a resumed run never lacks points of steps that its checkpoint contains.
+    /// Takes the next batch, or returns null once the mailbox is completed and empty. Points are delivered before the checkpoint that followed
+    /// them, so a resumed run has all points up to its checkpoint.
     /// </summary>
     public async ValueTask<Batch?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -111,10 +111,10 @@ internal sealed class AttemptMailbox(int maxPendingPoints, Action<WorkerCheckpoi
         return source;
     }
 
-    /// <summary>A part of what a worker sent.</summary>
+    /// <summary>A batch of worker messages.</summary>
     /// <param name="Progress">Null when there is only a checkpoint.</param>
     /// <param name="Points">At most 1,000.</param>
-    /// <param name="Checkpoint">To store after the points were told.</param>
+    /// <param name="Checkpoint">The checkpoint to store after the points are reported.</param>
     /// <param name="Diagnostics">New results of the diagnostics, if there are any.</param>
     internal sealed record Batch(
         TrainingProgress? Progress,

@@ -11,8 +11,8 @@ using Polly;
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>
-/// Tells the run what its attempt does, each time with the attempt's number, and again until it is accepted. Bytes are
-/// durable in the artifact store before the run hears of them.
+/// Reports an attempt's progress to its run, tagged with the attempt number and retried until accepted. Artifacts are stored durably before
+/// they are reported.
 /// </summary>
 internal sealed partial class AttemptReporter
 {
@@ -38,7 +38,7 @@ internal sealed partial class AttemptReporter
         );
     }
 
-    /// <summary>Tells all that comes into the mailbox, until it is completed and empty or the run wants no more.</summary>
+    /// <summary>Reports the mailbox's contents until it is completed and empty, or the run accepts no more.</summary>
     public async Task<AttemptDirective> PumpAsync(
         AttemptMailbox mailbox,
         Action<AttemptDirective> onDirective,
@@ -74,7 +74,7 @@ internal sealed partial class AttemptReporter
         return directive;
     }
 
-    /// <summary>Stores a model's files and registers it, while the attempt goes on.</summary>
+    /// <summary>Stores and registers an intermediate model while the attempt continues.</summary>
     public async Task PublishAsync(TrainingOutcome outcome, CancellationToken cancellationToken)
     {
         using var writes = new ArtifactWriteScope();
@@ -83,7 +83,7 @@ internal sealed partial class AttemptReporter
         await CallAsync(token => _grain.PublishAsync(result, token), cancellationToken);
     }
 
-    /// <summary>Tells that the attempt ended without a model.</summary>
+    /// <summary>Reports that the attempt ended without a model.</summary>
     public async Task EndAsync(
         AttemptOutcome outcome,
         string error,
@@ -104,7 +104,7 @@ internal sealed partial class AttemptReporter
         );
     }
 
-    /// <summary>Gets an artifact as a local file, with the same patience.</summary>
+    /// <summary>Gets an artifact as a local file, with the same retry policy as reports.</summary>
     public async Task<IArtifactLease> AcquireAsync(
         ArtifactId id,
         CancellationToken cancellationToken

@@ -7,7 +7,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Hosting.Training;
 
-// The worker's part: data, process, connection, messages.
+// Worker handling: data, process, connection and messages.
 internal sealed partial class AttemptSession
 {
     private async Task RunWorkerAsync(string scratch, Task reports)
@@ -181,7 +181,7 @@ internal sealed partial class AttemptSession
         catch (Exception e)
             when (e is IOException and not WorkerProtocolException or ObjectDisposedException)
         {
-            // The process ended with the socket open: the same as a close.
+            // The process exited with the socket open. Treat that as a close.
             return null;
         }
     }

@@ -8,8 +8,8 @@ using OrleansMl.Hosting.Operations;
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>
-/// One attempt on one slot: fetches its data, runs a worker process for it, watches that, passes on what it says, and
-/// delivers the end. The first verdict stands; a worker's own last message comes second.
+/// Runs one attempt on one slot: fetches the data, starts and monitors a worker process, forwards its messages and reports the outcome. The
+/// first verdict wins and takes precedence over the worker's final message.
 /// </summary>
 internal sealed partial class AttemptSession(
     SupervisorServices services,
@@ -37,10 +37,9 @@ internal sealed partial class AttemptSession(
     private WorkerMessage? _last;
     private IReadOnlyList<string> _logTail = [];
 
-    /// <summary>What it works on.</summary>
     public AttemptAssignment Assignment { get; } = assignment;
 
-    /// <summary>Ends when no worker process of it is left; the slot's device is free then.</summary>
+    /// <summary>Completes when the worker process has exited and the slot's device is free.</summary>
     public Task WorkerEnded => _workerEnded.Task;
 
     /// <summary>Runs the attempt to its end; never throws.</summary>
@@ -57,7 +56,7 @@ internal sealed partial class AttemptSession(
             try
             {
                 await deviceFree;
-                // On a full disk there may not be room for so much as a folder.
+                // On a full disk, even creating a directory can fail.
                 scratch = services.Directories.CreateScratch(
                     Assignment.Run.Value,
                     Assignment.Attempt
@@ -91,7 +90,7 @@ internal sealed partial class AttemptSession(
         }
         catch (Exception e)
         {
-            // The run finds out by itself: the slot no longer names it, so its lease is lost.
+            // The slot stops reporting this attempt, so the run sees a lost lease.
             LogUndelivered(e, Assignment.Run, Assignment.Attempt);
             outcome = AttemptOutcome.LeaseLost;
         }
@@ -126,7 +125,7 @@ internal sealed partial class AttemptSession(
     }
 
     /// <summary>Asks the worker for a checkpoint and to stop.</summary>
-    /// <param name="reason">For people, where it had not started yet.</param>
+    /// <param name="reason">The user-facing reason, used if the worker has not started.</param>
     public void RequestHandOver(string reason)
     {
         if (!SendSoon(new HandOverTraining()))
@@ -140,7 +139,7 @@ internal sealed partial class AttemptSession(
         Cancel(_kill);
     }
 
-    /// <summary>Kills the worker and gives up what was not reported yet.</summary>
+    /// <summary>Kills the worker and discards unreported messages.</summary>
     public void Abandon(AttemptVerdict verdict)
     {
         Kill(verdict);
@@ -204,7 +203,7 @@ internal sealed partial class AttemptSession(
         return await EndAsync(_verdict ?? Judge(_last));
     }
 
-    // For want of room an attempt ends on this silo alone: another goes on, and nothing has failed.
+    // A full disk is local to this silo, so the attempt is handed over instead of failing.
     private AttemptVerdict? JudgeRoom(Exception error) =>
         services.Disks.Refused(error)
             ? new AttemptVerdict(AttemptOutcome.HandedOver, services.Disks.Problem ?? error.Message)
@@ -212,7 +211,7 @@ internal sealed partial class AttemptSession(
 
     private async Task<AttemptOutcome> EndAsync(AttemptVerdict end)
     {
-        // A worker that ends by itself while the disk is full has hardly ended for another reason.
+        // A worker that exits while the disk is full most likely failed for that reason.
         if (
             end.Outcome is AttemptOutcome.Error or AttemptOutcome.Crashed
             && services.Disks.Problem is { } problem
@@ -224,7 +223,7 @@ internal sealed partial class AttemptSession(
         return end.Outcome;
     }
 
-    /// <summary>Why the model must not be registered, or null.</summary>
+    /// <summary>Verifies the model. Returns a verdict if it must not be registered, otherwise null.</summary>
     private async Task<AttemptVerdict?> CheckAsync(TrainingOutcome outcome)
     {
         try

@@ -3,9 +3,9 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Why the supervisor ends an attempt before its worker does.</summary>
-/// <param name="Outcome">What the run is told.</param>
-/// <param name="Error">For people.</param>
+/// <summary>The supervisor's reason for ending an attempt early.</summary>
+/// <param name="Outcome">The outcome reported to the run.</param>
+/// <param name="Error">The user-facing message.</param>
 /// <param name="MustReport">Whether the run is told at all: a stale attempt has nothing to say.</param>
 internal sealed record AttemptVerdict(AttemptOutcome Outcome, string Error, bool MustReport = true)
 {

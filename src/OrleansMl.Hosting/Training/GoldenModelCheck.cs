@@ -13,7 +13,7 @@ internal sealed partial class GoldenModelCheck(
 {
     /// <inheritdoc/>
     public Task VerifyAsync(TrainingOutcome outcome, CancellationToken cancellationToken) =>
-        // Loading a model takes seconds for a large one: a thread of its own, not the pool's.
+        // Large models take seconds to load, so stay off the thread pool.
         Task.Factory.StartNew(
             () => Verify(outcome),
             cancellationToken,

@@ -2,10 +2,10 @@ using OrleansMl.Core.Training;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Looks at what a worker made before the run hears of it.</summary>
+/// <summary>Verifies a worker's model before it is reported to the run.</summary>
 internal interface ITrainedModelCheck
 {
     /// <summary>Checks an outcome's files.</summary>
-    /// <exception cref="Contracts.InvalidInputException">The exported model can't be loaded or isn't the trained one; another try would end alike.</exception>
+    /// <exception cref="Contracts.InvalidInputException">The exported model cannot be loaded or differs from the trained one. Not retryable.</exception>
     Task VerifyAsync(TrainingOutcome outcome, CancellationToken cancellationToken);
 }

@@ -2,9 +2,8 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Where the supervisor finds the run that an attempt reports to.</summary>
+/// <summary>Resolves the run grain that an attempt reports to.</summary>
 internal interface ITrainingRuns
 {
-    /// <summary>The run's grain.</summary>
     ITrainingRunGrain Get(TrainingRunId run);
 }

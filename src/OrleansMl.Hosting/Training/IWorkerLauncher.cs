@@ -3,7 +3,7 @@ namespace OrleansMl.Hosting.Training;
 /// <summary>Starts worker processes.</summary>
 internal interface IWorkerLauncher
 {
-    /// <summary>Whether this machine has the worker program. It comes in a package of its own, which may be installed while the silo runs.</summary>
+    /// <summary>Whether the worker is installed. It ships as a separate package, which may be installed while the silo runs.</summary>
     bool IsInstalled { get; }
 
     /// <summary>Starts a worker that connects to the socket.</summary>

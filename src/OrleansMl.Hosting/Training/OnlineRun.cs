@@ -9,7 +9,7 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>An attempt that learns from a topic: reads its events for the worker, and registers the versions that it makes on the way.</summary>
+/// <summary>Supports an online learning attempt: feeds a topic's events to the worker and registers the versions that it produces.</summary>
 internal sealed partial class OnlineRun(
     SupervisorServices services,
     IEventLog log,
@@ -19,7 +19,7 @@ internal sealed partial class OnlineRun(
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long a worker waits for the first event before it hears that there is none: it may have to hand over.</summary>
+    /// <summary>The wait for events before an empty reply, which lets the worker react to a handover.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logger;
@@ -28,7 +28,7 @@ internal sealed partial class OnlineRun(
     protected override bool IsForMe(WorkerMessage message) =>
         message is EventsRequested or VersionExported;
 
-    /// <summary>A topic that was deleted or made anew does not come back.</summary>
+    /// <summary>Treats a deleted or recreated topic as a permanent failure.</summary>
     protected override AttemptOutcome OutcomeOf(Exception error) =>
         error is NotFoundException or InvalidInputException or AccessRefusedException
             ? AttemptOutcome.InvalidInput
@@ -95,7 +95,7 @@ internal sealed partial class OnlineRun(
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // The next version comes; the training goes on.
+            // Training continues and publishes a later version.
             LogUnpublished(e, Assignment.Run, made.Outcome.Progress!.Step);
         }
         finally

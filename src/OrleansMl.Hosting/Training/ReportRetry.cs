@@ -5,17 +5,16 @@ using Polly.Retry;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>How reports are tried again while the cluster, the database or the artifact store is away.</summary>
+/// <summary>The retry policy for reports while the cluster, database or artifact store is unavailable.</summary>
 internal static class ReportRetry
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Retries until it succeeds, fails for good, or the patience is over.</summary>
-    /// <param name="patience">The longest.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="isFull">Whether it failed because this silo's own disk is full: another silo's may not be.</param>
-    /// <param name="onRetry">Told of each further try, and why.</param>
+    /// <summary>Creates a pipeline that retries until success, a permanent failure or the timeout.</summary>
+    /// <param name="patience">The total retry timeout.</param>
+    /// <param name="isFull">Detects a full local disk, which may not affect other silos.</param>
+    /// <param name="onRetry">Called before each retry, with the error.</param>
     public static ResiliencePipeline Create(
         TimeSpan patience,
         TimeProvider time,
@@ -44,7 +43,10 @@ internal static class ReportRetry
             )
             .Build();
 
-    /// <summary>Whether another try may end otherwise. An error of a database or of Orleans that this process can't name comes through as some exception of theirs, so only what is known to be final is.</summary>
+    /// <summary>
+    /// Checks whether an error is retryable. Database and Orleans errors can surface as types unknown to this process, so only known permanent
+    /// errors are excluded.
+    /// </summary>
     public static bool IsTransient(Exception? exception) =>
         exception
             is not (

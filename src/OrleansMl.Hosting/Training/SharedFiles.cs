@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Files that workers hand over for a round.</summary>
+/// <summary>Files that workers exchange in distributed training rounds.</summary>
 internal static class SharedFiles
 {
-    /// <summary>Puts a worker's file into the store, and deletes it here.</summary>
+    /// <summary>Moves a worker's file into the artifact store.</summary>
     public static async Task<ArtifactId> StoreAsync(
         SupervisorServices services,
         string path,

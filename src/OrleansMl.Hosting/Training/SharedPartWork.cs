@@ -14,7 +14,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>A slot's part of a training that another one leads. A part whose slot or silo is lost is work that waits again: the next slot takes the round that is open then.</summary>
+/// <summary>Runs a follower slot in distributed training. If its slot or silo is lost, the task is requeued and the next slot joins the current round.</summary>
 internal sealed partial class SharedPartWork(
     SupervisorServices services,
     DeviceMonitor devices,
@@ -244,7 +244,7 @@ internal sealed partial class SharedPartWork(
         }
     }
 
-    /// <summary>A round's weights; null: the round was over before they were here.</summary>
+    /// <summary>Fetches a round's weights. Returns null if the round ended first.</summary>
     private async Task<IArtifactLease?> FindAsync(
         ArtifactId weights,
         CancellationToken cancellationToken
@@ -260,7 +260,7 @@ internal sealed partial class SharedPartWork(
         }
     }
 
-    /// <summary>The run, as long as it is in the attempt for which the slot was asked for.</summary>
+    /// <summary>Gets the run if it is still in the attempt that requested this slot.</summary>
     private async Task<TrainingRunSnapshot?> FindRunAsync(
         SharedPart ask,
         CancellationToken cancellationToken

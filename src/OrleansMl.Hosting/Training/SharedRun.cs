@@ -11,8 +11,8 @@ using OrleansMl.Services.Training.Distributed;
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>
-/// An attempt that trains with other slots: asks the pool for them, and passes rounds on between its own worker, which leads, and theirs.
-/// Their files are artifacts, deleted once the next round is over.
+/// Leads a distributed training attempt: requests follower slots from the pool and relays rounds between its worker and theirs. Round files are
+/// artifacts, deleted after the following round.
 /// </summary>
 internal sealed partial class SharedRun(
     SupervisorServices services,
@@ -21,13 +21,13 @@ internal sealed partial class SharedRun(
     string accelerator
 ) : WorkerPartner(services, assignment)
 {
-    /// <summary>How long a run waits for the slots that it asked for; then it goes on with those that are there.</summary>
+    /// <summary>How long a run waits for its requested slots before continuing with those that joined.</summary>
     private static readonly TimeSpan GatherPatience = TimeSpan.FromSeconds(20);
 
-    /// <summary>Silos that start together tell of their slots one after the other, each within this time.</summary>
+    /// <summary>The time allowed for silos that start together to report their slots.</summary>
     private static readonly TimeSpan TellPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The least that a slot gets for its part after the leader has done its own, and what it gets in the first round, in which it starts.</summary>
+    /// <summary>The minimum time that followers get after the leader finishes a round, and the longer allowance for the first round, which includes startup.</summary>
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(60);
 
@@ -40,12 +40,12 @@ internal sealed partial class SharedRun(
     private List<ArtifactId> _current = [];
     private long _openedAt;
 
-    /// <summary>Asks for the other slots and waits for them.</summary>
-    /// <returns>The leader's part.</returns>
+    /// <summary>Requests the follower slots and waits for them.</summary>
+    /// <returns>The leader's data partition.</returns>
     public async Task<TrainingPart> GatherAsync(CancellationToken cancellationToken)
     {
         var spec = Assignment.Spec;
-        // The first call decides where they meet: here, so that only this silo's death parts them.
+        // The first call places the rendezvous grain on this silo, so that no other silo's failure can lose it.
         await _meeting.GatherAsync(1, cancellationToken);
         foreach (var place in Places)
             await Work(place)
@@ -81,7 +81,7 @@ internal sealed partial class SharedRun(
         return new TrainingPart(0, of);
     }
 
-    /// <summary>Slots that can come: what the cluster doesn't have isn't waited for.</summary>
+    /// <summary>Counts the available slots, to avoid waiting for more than the cluster has.</summary>
     private async Task<int> CountSlotsAsync(CancellationToken cancellationToken)
     {
         var spec = Assignment.Spec;
@@ -142,7 +142,7 @@ internal sealed partial class SharedRun(
         }
         catch (Exception e)
         {
-            // The others ask the run whether it goes on.
+            // Followers check the run's state themselves.
             LogUnreachable(e, Assignment.Run, Assignment.Attempt);
         }
     }

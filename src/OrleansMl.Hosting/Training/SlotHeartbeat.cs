@@ -29,7 +29,7 @@ internal sealed partial class SlotHeartbeat(
     private bool _failing;
     private bool _lacking;
 
-    /// <summary>Tells the pool that this silo has no slots any more.</summary>
+    /// <summary>Reports to the pool that this silo has no slots left.</summary>
     public async Task SayGoodbyeAsync(CancellationToken cancellationToken)
     {
         try
@@ -38,7 +38,7 @@ internal sealed partial class SlotHeartbeat(
         }
         catch (Exception e)
         {
-            // The leases run out by themselves.
+            // The leases will expire.
             LogGoodbyeFailed(e.Message);
         }
     }
@@ -91,7 +91,7 @@ internal sealed partial class SlotHeartbeat(
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // The pool's silo or the database may be away; the next report says the same again.
+            // The pool's silo or the database may be unavailable. The next report repeats this one.
             if (!_failing)
                 LogFailed(e.Message);
             _failing = true;
@@ -102,7 +102,7 @@ internal sealed partial class SlotHeartbeat(
         }
     }
 
-    // A run that got a slot here without a worker would fail, though another silo could train it.
+    // Offer no slots if the worker is not installed, or runs would fail here although another silo could train them.
     private IReadOnlyList<SlotReport> LentSlots()
     {
         var slots = supervisor.Slots;

@@ -22,7 +22,10 @@ namespace OrleansMl.Hosting.Training;
 /// <summary>Registers this silo's compute slots.</summary>
 internal static class SupervisionServiceCollectionExtensions
 {
-    /// <summary>Adds the supervisor; with the role train it has the configured slots. All the silo's slots are reported, and what works on them is handed over when the silo leaves.</summary>
+    /// <summary>
+    /// Adds the supervisor, which has the configured slots if the silo has the train role. All slots are reported to the pool, and their work
+    /// is handed over at shutdown.
+    /// </summary>
     public static IServiceCollection AddWorkerSupervision(
         this IServiceCollection services,
         SiloConfiguration configuration,
@@ -79,7 +82,7 @@ internal static class SupervisionServiceCollectionExtensions
             SharedPart.Kind,
             options =>
             {
-                // They take the slots that trainings take.
+                // These tasks use the training slots.
                 options.Slots = _ => 0;
                 options.KeepFor = TimeSpan.FromHours(1);
             }

@@ -6,18 +6,13 @@ using OrleansMl.Hosting.Training.Devices;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>What every attempt's session works with.</summary>
-/// <param name="Options">Limits and times.</param>
-/// <param name="Directories">Where sockets and scratch folders go.</param>
+/// <summary>Dependencies shared by all attempt sessions.</summary>
+/// <param name="Directories">The socket and scratch directories.</param>
 /// <param name="MemoryLimitBytes">Resident bytes past which a worker is killed.</param>
-/// <param name="Launcher">Starts worker processes.</param>
-/// <param name="Runs">Whom to report to.</param>
-/// <param name="ModelCheck">Looks at a model before its run hears of it.</param>
-/// <param name="Store">Where checkpoints and models go.</param>
-/// <param name="Local">Where shards come from.</param>
-/// <param name="Disks">Whether there is room for an attempt's files.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="Logger">The supervisor's log.</param>
+/// <param name="ModelCheck">Verifies a model before it is reported.</param>
+/// <param name="Store">Stores checkpoints and models.</param>
+/// <param name="Local">Provides local copies of shards.</param>
+/// <param name="Disks">Monitors free disk space.</param>
 internal sealed record SupervisorServices(
     WorkerOptions Options,
     WorkerDirectories Directories,
@@ -32,13 +27,13 @@ internal sealed record SupervisorServices(
     ILogger Logger
 )
 {
-    /// <summary>A slot's share of the machine's cores.</summary>
+    /// <summary>The number of cores per slot.</summary>
     public int Cores { get; init; } = 1;
 
-    /// <summary>The cluster, for trainings on several slots; null: each attempt is alone.</summary>
+    /// <summary>Used for distributed training. If null, every attempt uses one slot.</summary>
     public IGrainFactory? Grains { get; init; }
 
-    /// <summary>Topics, for trainings on events.</summary>
+    /// <summary>Used for online learning.</summary>
     public IEventLog? Events { get; init; }
 
     /// <summary>Determines which resources a run may read.</summary>

@@ -2,15 +2,15 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>How trials of a search share a machine: beside those on the compute slots, others run on cores that no slot has.</summary>
-/// <param name="Spare">Trials that run beside the compute slots.</param>
-/// <param name="All">With those on the compute slots.</param>
+/// <summary>A machine's capacity for search trials: the compute slots, plus extra trials on spare cores.</summary>
+/// <param name="Spare">The number of trials in addition to the compute slots.</param>
+/// <param name="All">The total, including the compute slots.</param>
 internal sealed record TrialSlots(int Spare, int All)
 {
-    /// <summary>What a worker and its rows need at least.</summary>
+    /// <summary>The minimum memory for a worker and its data.</summary>
     private const long Least = 2L << 30;
 
-    /// <summary>Of a silo with compute slots; a container's memory is shared out among these alone.</summary>
+    /// <summary>Computes a silo's trial slots. In a container, memory is divided among the compute slots only.</summary>
     public static TrialSlots Of(SiloOptions silo) =>
         Of(
             silo.TrainingDevices().Count,
@@ -18,14 +18,13 @@ internal sealed record TrialSlots(int Spare, int All)
             ContainerMemory.ReadLimit() is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : 0
         );
 
-    /// <summary>Of what there is.</summary>
     public static TrialSlots Of(int slots, int cores, long memory)
     {
         var spare = slots == 0 ? 0 : (int)Math.Max(0, Math.Min(cores, memory / Least) - slots);
         return new TrialSlots(spare, slots + spare);
     }
 
-    /// <summary>A trial's part of what the silo's workers may use.</summary>
+    /// <summary>Scales the worker resource limits down to one trial.</summary>
     public SupervisorServices Share(SupervisorServices services) =>
         Spare == 0
             ? services

@@ -6,14 +6,12 @@ namespace OrleansMl.Hosting.Training;
 /// <summary>Runs one job of a task in a new or idle worker process, and watches the process.</summary>
 internal static class WorkerCall
 {
-    /// <summary>Lets a worker do a job.</summary>
-    /// <param name="services">The silo's.</param>
+    /// <summary>Runs a job in a worker process.</summary>
     /// <param name="slot">The slot's id.</param>
-    /// <param name="job">What to train.</param>
-    /// <param name="kill">Ends the process; cancelled in the end.</param>
-    /// <param name="refused">Told why the worker had to be killed.</param>
-    /// <param name="follow">Reads what the worker says to its last word.</param>
-    /// <param name="givesWay">Whether others on the machine go first.</param>
+    /// <param name="kill">Kills the process. Always cancelled at the end.</param>
+    /// <param name="refused">Receives the reason if the worker is killed.</param>
+    /// <param name="follow">Reads the worker's messages through the final one.</param>
+    /// <param name="givesWay">Whether the worker runs at lower priority.</param>
     public static async Task<T> RunAsync<T>(
         SupervisorServices services,
         string slot,
@@ -69,7 +67,7 @@ internal static class WorkerCall
         }
     }
 
-    /// <summary>The device of a slot: <c>cpu:0</c> of <c>silo-1/cpu:0</c>.</summary>
+    /// <summary>Returns a slot's device: <c>cpu:0</c> for <c>silo-1/cpu:0</c>.</summary>
     public static string DeviceOf(string slot) =>
         slot[(slot.IndexOf('/', StringComparison.Ordinal) + 1)..];
 }

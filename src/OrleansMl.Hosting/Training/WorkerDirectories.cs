@@ -2,16 +2,16 @@ using System.Text;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Folders that this silo process owns for its workers. The silo holds its data folder alone, so whatever is there at the start was left by a dead one.</summary>
+/// <summary>The silo's directories for workers. The data directory is locked exclusively, so anything found at startup was left by a dead process.</summary>
 internal sealed class WorkerDirectories : IDisposable
 {
-    /// <summary>The kernel's limit for a Unix socket's path is 108 bytes, its final zero included; the file's own name needs some.</summary>
+    /// <summary>Unix socket paths are limited to 108 bytes including the terminator, and the file name needs some of them.</summary>
     private const int MaxSocketDirectoryBytes = 80;
     private readonly string _sockets;
     private readonly bool _temporary;
     private int _next;
 
-    /// <summary>Makes the folders anew.</summary>
+    /// <summary>Recreates the directories.</summary>
     public WorkerDirectories(string dataDirectory)
     {
         Scratch = Path.GetFullPath(Path.Combine(dataDirectory, "scratch"));
@@ -30,7 +30,7 @@ internal sealed class WorkerDirectories : IDisposable
         }
     }
 
-    /// <summary>Where attempts have their folders.</summary>
+    /// <summary>The parent of the attempts' scratch directories.</summary>
     public string Scratch { get; }
 
     /// <summary>The cache of frozen encoders' outputs. Unlike the other folders, it is kept across restarts.</summary>
@@ -58,7 +58,7 @@ internal sealed class WorkerDirectories : IDisposable
 
     private static void Recreate(string path)
     {
-        // What is in it, not itself: it may be a disk of its own.
+        // Delete only the contents, since the directory may be a mount point.
         var left = new DirectoryInfo(path);
         foreach (var folder in left.Exists ? left.GetDirectories() : [])
             folder.Delete(recursive: true);

@@ -3,7 +3,7 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Hands the silo's work over before anything of it stops: the cluster and HTTP are still up in <see cref="StoppingAsync"/>.</summary>
+/// <summary>Hands over the silo's work before shutdown. The cluster and HTTP are still up during <see cref="StoppingAsync"/>.</summary>
 internal sealed partial class WorkerDrain(
     WorkerSupervisor supervisor,
     SlotHeartbeat heartbeat,

@@ -50,7 +50,7 @@ internal sealed partial class WorkerLauncher(
         return start;
     }
 
-    /// <summary>Sets what must stand in the environment before native libraries load, and takes the silo's secrets out.</summary>
+    /// <summary>Sets the variables that native libraries read on load, and removes the silo's secrets.</summary>
     internal static void SetEnvironment(
         IDictionary<string, string?> environment,
         int threads,
@@ -77,16 +77,16 @@ internal sealed partial class WorkerLauncher(
         var count = threads.ToString(CultureInfo.InvariantCulture);
         environment["OMP_NUM_THREADS"] = count;
         environment["MKL_NUM_THREADS"] = count;
-        // Barriers that spin took 39 s in place of 0.5 s on a crowded machine.
+        // Spinning barriers took 39 s instead of 0.5 s on an oversubscribed machine.
         environment["OMP_WAIT_POLICY"] = "passive";
-        // Some microseconds of it cost nobody anything, and trees learn with them in two thirds of the time.
+        // Spinning for a few microseconds is harmless and cuts tree training time by a third.
         environment["GOMP_SPINCOUNT"] = "3000";
         // Activations are large and short-lived: returning them to the kernel after each step costs a third of the speed.
         environment["MALLOC_MMAP_THRESHOLD_"] = "1000000000";
         environment["MALLOC_TRIM_THRESHOLD_"] = "1000000000";
         // By default the runtime optimizes whatever is called 30 times, which takes more CPU time than most trials. The value is hexadecimal.
         environment.TryAdd("DOTNET_TC_CallCountThreshold", "400");
-        // Else it would take the whole machine's or container's memory for its own when it judges what it can load.
+        // Otherwise the worker would assume all of the machine's or container's memory when deciding how much to load.
         if (memoryLimit is { } bytes)
             environment["DOTNET_GCHeapHardLimit"] = bytes.ToString(
                 "x",

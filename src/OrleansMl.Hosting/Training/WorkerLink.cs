@@ -10,15 +10,14 @@ internal sealed class WorkerLink(string path) : IDisposable
     private readonly ILocalListener _listener = HostPlatform.Transport.Listen(path);
     private WorkerChannel? _channel;
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The socket path.</summary>
     public string Path { get; } = path;
 
-    /// <summary>The connection.</summary>
     public WorkerChannel Channel =>
         _channel ?? throw new InvalidOperationException("No worker has connected yet.");
 
     /// <summary>Waits for the worker and exchanges hellos.</summary>
-    /// <exception cref="WorkerProtocolException">What connected is no worker of this version.</exception>
+    /// <exception cref="WorkerProtocolException">The peer is not a worker of this version.</exception>
     public async Task ConnectAsync(SiloHello hello, CancellationToken cancellationToken)
     {
         var stream = await _listener.AcceptAsync(cancellationToken);
@@ -36,11 +35,10 @@ internal sealed class WorkerLink(string path) : IDisposable
     }
 
     /// <summary>Waits until the worker that was just started connects.</summary>
-    /// <param name="process">The worker.</param>
-    /// <param name="options">How long it may take.</param>
-    /// <param name="kill">Ends the wait.</param>
-    /// <exception cref="InvalidOperationException">It ended before.</exception>
-    /// <exception cref="TimeoutException">It took too long.</exception>
+    /// <param name="options">Supplies the timeout.</param>
+    /// <param name="kill">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The worker exited before connecting.</exception>
+    /// <exception cref="TimeoutException">The worker did not connect in time.</exception>
     public async Task ConnectAsync(
         WorkerProcess process,
         WorkerOptions options,

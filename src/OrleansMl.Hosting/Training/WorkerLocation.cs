@@ -2,13 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Where the worker program is: beside an installed silo, or in its own build output in a source tree, so that a build never copies LibTorch twice.</summary>
+/// <summary>Locates the worker executable: next to an installed silo, or in its own build output in a source tree, so that builds never copy LibTorch twice.</summary>
 internal static class WorkerLocation
 {
     private const string Program = "OrleansMl.Worker";
 
-    /// <summary>The program to start.</summary>
-    /// <exception cref="InvalidOperationException">There is none; the message names the places looked at.</exception>
+    /// <summary>Returns the worker's path.</summary>
+    /// <exception cref="InvalidOperationException">The worker was not found; the message lists the paths searched.</exception>
     public static string Find(string? configured, string baseDirectory)
     {
         if (configured is not null)
@@ -27,7 +27,7 @@ internal static class WorkerLocation
             );
     }
 
-    /// <summary>Whether the program is where an installed silo or a source tree has it.</summary>
+    /// <summary>Checks whether the worker exists in a default location.</summary>
     public static bool IsInstalled(string baseDirectory) =>
         Candidates(baseDirectory).Any(File.Exists);
 

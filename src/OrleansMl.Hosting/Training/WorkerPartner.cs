@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>What a worker needs of the cluster while it trains: other slots, or events. It is answered one message after the other.</summary>
+/// <summary>Serves a worker's requests to the cluster during training, for other slots or for events. Handles one message at a time.</summary>
 internal abstract partial class WorkerPartner(
     SupervisorServices services,
     AttemptAssignment assignment
@@ -13,18 +13,15 @@ internal abstract partial class WorkerPartner(
     private readonly Channel<WorkerMessage> _heard = Channel.CreateUnbounded<WorkerMessage>();
     private readonly ILogger _logger = services.Logger;
 
-    /// <summary>What it works with.</summary>
     protected SupervisorServices Services => services;
 
-    /// <summary>The attempt.</summary>
     protected AttemptAssignment Assignment => assignment;
 
-    /// <summary>Whether a message is for it; it is then taken care of.</summary>
+    /// <summary>Queues a message if this partner handles it, and returns whether it did.</summary>
     public bool Hear(WorkerMessage message) => IsForMe(message) && _heard.Writer.TryWrite(message);
 
-    /// <summary>Answers the worker until cancelled; never throws.</summary>
-    /// <param name="channel">The way to the worker.</param>
-    /// <param name="kill">Ends a worker that would wait for ever, as the cluster can't be reached.</param>
+    /// <summary>Handles the worker's messages until cancelled. Never throws.</summary>
+    /// <param name="kill">Kills a worker that would otherwise wait forever for an unreachable cluster.</param>
     public async Task RunAsync(
         WorkerChannel channel,
         Action<AttemptVerdict> kill,
@@ -47,13 +44,13 @@ internal abstract partial class WorkerPartner(
 
     public abstract ValueTask DisposeAsync();
 
-    /// <summary>What it means for the attempt that something could not be answered. Nothing is wrong with the training: another attempt goes on from the last checkpoint.</summary>
+    /// <summary>Maps a failed request to the attempt's outcome. By default training is not at fault, and another attempt resumes from the last checkpoint.</summary>
     protected virtual AttemptOutcome OutcomeOf(Exception error) => AttemptOutcome.HandedOver;
 
-    /// <summary>Whether a message is for it.</summary>
+    /// <summary>Checks whether this partner handles a message.</summary>
     protected abstract bool IsForMe(WorkerMessage message);
 
-    /// <summary>Does what a message asks for.</summary>
+    /// <summary>Handles a message.</summary>
     protected abstract Task AnswerAsync(
         WorkerMessage message,
         WorkerChannel channel,

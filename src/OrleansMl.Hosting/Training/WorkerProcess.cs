@@ -4,7 +4,7 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>A started worker process, its last lines, and its end.</summary>
+/// <summary>A started worker process, with its log tail and exit status.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
     private const int MaxLineLength = 1_000;
@@ -26,13 +26,12 @@ internal sealed class WorkerProcess : IDisposable
         Exited = process.WaitForExitAsync(CancellationToken.None);
     }
 
-    /// <summary>Its process id.</summary>
     public int Id { get; }
 
-    /// <summary>Ends with the process, after its last line.</summary>
+    /// <summary>Completes once the process has exited and its output is read.</summary>
     public Task Exited { get; }
 
-    /// <summary>Bytes resident; 0 when it has ended.</summary>
+    /// <summary>Resident memory in bytes, or 0 after exit.</summary>
     public long ResidentBytes
     {
         get
@@ -45,7 +44,7 @@ internal sealed class WorkerProcess : IDisposable
             catch (Exception e)
                 when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
             {
-                // It ended between the two reads.
+                // The process exited between the two reads.
                 return 0;
             }
         }
@@ -54,13 +53,13 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>The exit code, once the process has ended.</summary>
     public int ExitCode => _process.ExitCode;
 
-    /// <summary>How it ended, for people.</summary>
+    /// <summary>A human-readable description of the exit.</summary>
     public string ExitDescription =>
         !OperatingSystem.IsWindows() && _process.ExitCode is > 128 and < 128 + 65
             ? $"was killed by signal {(_process.ExitCode - 128).ToString(CultureInfo.InvariantCulture)}"
             : $"ended with exit code {_process.ExitCode.ToString(CultureInfo.InvariantCulture)}";
 
-    /// <summary>Its last lines, standard output and error together.</summary>
+    /// <summary>The last lines of standard output and standard error, interleaved.</summary>
     public IReadOnlyList<string> LogTail
     {
         get
@@ -80,15 +79,14 @@ internal sealed class WorkerProcess : IDisposable
             _tail.Clear();
     }
 
-    /// <summary>Lets others on the machine go first. Threads that it starts do so, too.</summary>
+    /// <summary>Lowers the process's scheduling priority, which its new threads inherit.</summary>
     public void GiveWay()
     {
         GivesWay = true;
         HostPlatform.Processes.LowerPriority(_process);
     }
 
-    /// <summary>Starts the process.</summary>
-    /// <exception cref="InvalidOperationException">It can't be started.</exception>
+    /// <exception cref="InvalidOperationException">The process cannot be started.</exception>
     public static WorkerProcess Start(ProcessStartInfo start, int tailLines, Action<string> onLine)
     {
         start.RedirectStandardOutput = true;
@@ -112,7 +110,7 @@ internal sealed class WorkerProcess : IDisposable
         }
     }
 
-    /// <summary>Kills it and its children; nothing happens when it has ended.</summary>
+    /// <summary>Kills the process and its children, unless it has exited.</summary>
     public void Kill() => HostPlatform.Processes.KillTree(_process);
 
     /// <inheritdoc/>

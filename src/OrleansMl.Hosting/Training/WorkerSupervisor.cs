@@ -14,7 +14,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
     private readonly Dictionary<AttemptSession, Task> _open = [];
     private bool _draining;
 
-    /// <summary>Makes slots <c>silo/device</c> for the devices.</summary>
+    /// <summary>Creates one slot per device, named <c>silo/device</c>.</summary>
     public WorkerSupervisor(SupervisorServices services, string silo, IReadOnlyList<string> devices)
     {
         _services = services;
@@ -29,7 +29,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         ];
     }
 
-    /// <summary>Raised when a slot begins or ends an attempt, or the silo begins to drain; must return at once.</summary>
+    /// <summary>Raised when an attempt starts or ends, or draining begins. Handlers must not block.</summary>
     public event EventHandler? Changed;
 
     /// <summary>Whether the silo is leaving and takes no attempts.</summary>
@@ -42,7 +42,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         }
     }
 
-    /// <summary>Why it takes no attempts for now; null: it does.</summary>
+    /// <summary>The reason the silo currently rejects attempts, or null.</summary>
     public string? Problem => _services.Disks.Problem;
 
     /// <inheritdoc/>
@@ -89,7 +89,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
                 deviceFree = current.WorkerEnded;
                 if (!deviceFree.IsCompleted)
                 {
-                    // A newer attempt of the same run proves that the one at work is stale.
+                    // A newer attempt of the same run proves that the running one is stale.
                     if (current.Assignment.Run != assignment.Run)
                         throw new ConflictException(
                             $"Run '{assignment.Run}' cannot start: slot '{slot}' is busy with attempt {current.Assignment.Attempt} of run '{current.Assignment.Run}'."
@@ -127,7 +127,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         await ended.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Takes no more attempts, lets every worker write a checkpoint and hand over, and kills those that are late. Ends when all was reported or given up.</summary>
+    /// <summary>Stops accepting attempts, has every worker checkpoint and hand over, and kills those that time out. Completes when all are reported or abandoned.</summary>
     public async Task DrainAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         KeyValuePair<AttemptSession, Task>[] open;
@@ -155,7 +155,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         }
     }
 
-    // What needs room goes on where there is some, from its last checkpoint.
+    // On a disk problem, hands attempts over to resume elsewhere from their last checkpoint.
     private void FollowDisks()
     {
         if (Problem is { } problem)

@@ -4,7 +4,7 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Hosting.Training;
 
-/// <summary>Pings a worker and judges it: no heartbeat, no activity, or too much memory ends it.</summary>
+/// <summary>Pings a worker and kills it on missed heartbeats, inactivity or excessive memory use.</summary>
 internal sealed partial class WorkerWatch(
     SupervisorServices services,
     string slot,
@@ -21,7 +21,6 @@ internal sealed partial class WorkerWatch(
     private long _activity = -1;
     private volatile bool _paused;
 
-    /// <summary>Notes that a message came.</summary>
     public void RecordMessage(WorkerMessage message)
     {
         var now = _time.GetTimestamp();
@@ -33,10 +32,10 @@ internal sealed partial class WorkerWatch(
         Volatile.Write(ref _activeAt, now);
     }
 
-    /// <summary>The silo itself reads no messages for now: silence is no sign.</summary>
+    /// <summary>Suspends liveness checks while the silo is not reading messages.</summary>
     public void Pause() => _paused = true;
 
-    /// <summary>The silo reads again.</summary>
+    /// <summary>Resumes liveness checks.</summary>
     public void Resume()
     {
         Restart(_time.GetTimestamp());
@@ -55,8 +54,7 @@ internal sealed partial class WorkerWatch(
             {
                 await channel.SendAsync(new WorkerPing(), cancellationToken);
                 var now = _time.GetTimestamp();
-                // This process was stopped or starved meanwhile: what the worker sent waits to be read, so its
-                // silence starts counting now.
+                // This process was suspended or starved, so worker messages may be unread. Restart the timeouts.
                 if (_time.GetElapsedTime(before, now) > interval * 3)
                     Restart(now);
                 before = now;
@@ -70,7 +68,7 @@ internal sealed partial class WorkerWatch(
         catch (Exception e)
             when (e is OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // The worker or the session ended: whoever reads from the worker deals with it.
+            // The worker or session ended. The message reader handles that.
             LogPingsEnded(slot, e.GetType().Name);
         }
     }

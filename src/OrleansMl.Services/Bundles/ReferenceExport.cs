@@ -22,7 +22,6 @@ public sealed class ReferenceExport(
     private readonly DistanceDetectors _samples = new(artifacts, shards);
 
     /// <summary>Returns a <see cref="BundledReference"/> as JSON, or null if nothing is known about the version's data.</summary>
-    /// <param name="version">The version.</param>
     /// <param name="policy">The model's monitoring settings.</param>
     /// <param name="mayRead">Whether the caller may read a dataset.</param>
     /// <param name="notes">Receives what is missing, and which rows are included.</param>

@@ -5,7 +5,6 @@ namespace OrleansMl.Services.Code;
 /// <summary>What this silo's configuration means for the code that it runs.</summary>
 public sealed record CodeSilo
 {
-    /// <summary>The silo's name.</summary>
     public required string Name { get; init; }
 
     /// <summary>The address at which workers on other silos reach this one.</summary>

@@ -10,12 +10,12 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Lets a model's traffic bring a version in, and waits for the end. Who cancels the work ends the canary.</summary>
+/// <summary>Rolls out a version as a canary and waits for the outcome. Cancelling the task ends the canary.</summary>
 public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>What became of a version that deserves its alias.</summary>
+    /// <summary>Runs the canary for a version that passed the promotion checks.</summary>
     internal async Task<PromotedVersion> RunAsync(
         WorkContext<PromoteDocument, PromotedVersion> work,
         PromotedVersion found,
@@ -48,7 +48,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         var (model, version) = (found.Model.Name, found.Model.Version);
         try
         {
-            // The same canary again would be the one that has ended. A later attempt repeats both commands, which change nothing then.
+            // Clear first, or an identical canary would be taken for the one that already ended. Both commands are idempotent on retry.
             await SetAsync(model, null, work.Id, stop);
             await FindAsync(found.Model, stop);
             await SetAsync(model, keys.ToPolicy(version, found.Alias), work.Id, stop);

@@ -7,7 +7,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>A version that answers rows, and what of its answers is judged.</summary>
+/// <summary>One version in a comparison, with the outputs to evaluate.</summary>
 internal sealed record ComparedSide(
     ModelVersionId Model,
     RowInputs Inputs,

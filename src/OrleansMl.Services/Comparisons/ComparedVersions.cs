@@ -15,9 +15,8 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
     private const string Model = "model/";
 
     /// <summary>The exact versions: the model, the other one where there is one, their feature views with their tables, and last the rows.</summary>
-    /// <param name="document">What was asked.</param>
-    /// <param name="alias">The alias of the other one, where the document names none.</param>
-    /// <exception cref="NotFoundException">One of them isn't there.</exception>
+    /// <param name="alias">The baseline's alias, used if the document specifies no baseline.</param>
+    /// <exception cref="NotFoundException">A version does not exist.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(
         EvaluateDocument document,
         string alias,
@@ -70,7 +69,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) => new(grains, comparer.WithModel(model));
 
-    /// <summary>Compares what was found.</summary>
+    /// <summary>Compares the resolved versions.</summary>
     public async Task<ModelComparison> CompareAsync(
         IReadOnlyList<string> found,
         EvaluateDocument document,

@@ -6,12 +6,11 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Scores a version beside another one, by slices.</summary>
+/// <summary>Evaluates a version against a baseline, by slice.</summary>
 public sealed class EvaluateWork(IGrainFactory grains, ComparedVersions versions)
     : IWork<EvaluateDocument, ModelComparison>,
         IDerivedWork<EvaluateDocument, ModelComparison>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "evaluate";
 
     /// <inheritdoc/>

@@ -14,7 +14,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Has two versions answer the same rows, by the way that all calls go, and compares what they say with what is true.</summary>
+/// <summary>Scores the same rows with two versions through the normal serving path, and compares their predictions with the ground truth.</summary>
 public sealed class ModelComparer(
     IGrainFactory grains,
     ScoringCalls calls,
@@ -34,14 +34,12 @@ public sealed class ModelComparer(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) => new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions);
 
-    /// <summary>Compares.</summary>
-    /// <param name="model">The version.</param>
-    /// <param name="other">The one before; null: none.</param>
-    /// <param name="dataset">The rows.</param>
+    /// <summary>Evaluates a version, and optionally a baseline, on a dataset.</summary>
+    /// <param name="other">The baseline version, or null.</param>
     /// <param name="featureSources">The versions of the feature views' tables, from <see cref="FindFeatureSourcesAsync"/>.</param>
-    /// <param name="document">Which of them, and their slices.</param>
-    /// <param name="report">Told how many rows are done.</param>
-    /// <exception cref="InvalidInputException">There is nothing to compare: no such rows, or none that says what is true.</exception>
+    /// <param name="document">Selects the rows and slices.</param>
+    /// <param name="report">Receives the number of rows processed.</param>
+    /// <exception cref="InvalidInputException">No rows match, or none has ground truth.</exception>
     public async Task<ModelComparison> CompareAsync(
         ModelVersionSnapshot model,
         ModelVersionSnapshot? other,
@@ -150,7 +148,7 @@ public sealed class ModelComparer(
             );
             warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
         }
-        // Where the version has no answers, that is what is to be told.
+        // If the candidate failed to predict rows, report that instead.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
                 $"{dataset.Id} has no rows with ground truth in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
@@ -214,7 +212,7 @@ public sealed class ModelComparer(
     private static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
         [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
 
-    /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
+    /// <summary>Rejects a version that is never correct: its labels do not match the data's, so any model would beat it.</summary>
     private static void RequireFit(
         ComparedSide side,
         IReadOnlyDictionary<string, double> metrics,
@@ -231,7 +229,7 @@ public sealed class ModelComparer(
             );
     }
 
-    /// <summary>Counts a row for each output that all have answered; false where the other one alone has.</summary>
+    /// <summary>Counts a row for each output that all versions predicted. Returns false if only the baseline predicted an output.</summary>
     private static bool Add(
         OutputComparisonAccumulator[] tallies,
         List<Dictionary<int, ScoredPrediction>[]> answers,
@@ -254,7 +252,7 @@ public sealed class ModelComparer(
         return isAnswered;
     }
 
-    /// <summary>The versions, each with the outputs that all have, in the same order.</summary>
+    /// <summary>Prepares each version with the outputs common to all, in the same order.</summary>
     private async Task<List<ComparedSide>> SidesAsync(
         ModelVersionSnapshot[] models,
         DatasetManifest dataset,
@@ -273,7 +271,7 @@ public sealed class ModelComparer(
         return sides;
     }
 
-    /// <summary>For each output, the judged answers by their rows.</summary>
+    /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
     private async Task<Dictionary<int, ScoredPrediction>[]> AskAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,

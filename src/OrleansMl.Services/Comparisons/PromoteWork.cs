@@ -15,7 +15,10 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Gives a version an alias if it beats the one that has it, loads everywhere and answers in time. The reason stands in the alias's history.</summary>
+/// <summary>
+/// Assigns an alias to a version if it beats the current holder, loads on all silos and meets the latency limit. The reason is recorded in the
+/// alias history.
+/// </summary>
 public sealed class PromoteWork(
     IGrainFactory grains,
     ComparedVersions versions,
@@ -28,7 +31,6 @@ public sealed class PromoteWork(
     TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "promote";
 
     private const int MaxReason = 500;
@@ -65,7 +67,7 @@ public sealed class PromoteWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var ask = work.Document;
-        // What an earlier attempt has found holds for this one, too: the alias may have moved since.
+        // Reuse an earlier attempt's comparison, since the alias may have moved.
         var found = work.Checkpoint?.Comparison is { } before
             ? work.Checkpoint
             : await GrainRetry.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
@@ -74,7 +76,7 @@ public sealed class PromoteWork(
             : found;
     }
 
-    /// <summary>Gives the alias to a version that deserves it; may be repeated.</summary>
+    /// <summary>Assigns the alias to a version that passed the checks. Idempotent.</summary>
     private async Task<PromotedVersion> HandOverAsync(
         WorkContext<PromoteDocument, PromotedVersion> work,
         PromotedVersion found,
@@ -97,7 +99,7 @@ public sealed class PromoteWork(
             && await AwaitsAsync(found, work.Id, stop) is { } why
         )
             return found with { IsPromoted = false, Reason = why };
-        // It was compared with the one that had it then, or with none; whoever moved it meanwhile had a reason.
+        // The comparison was against the alias's holder at that time, if any. Do not override a later move.
         if (
             ask.Against is null
             && found.Comparison is { } compared
@@ -337,7 +339,7 @@ public sealed class PromoteWork(
         return decision with { Reason = string.Join(". ", problems.Prepend(decision.Reason)) };
     }
 
-    /// <summary>Where people decide: proposes the version, and says how that stands. Null: it may take over.</summary>
+    /// <summary>Proposes the version if manual approval is required, and returns the proposal's status. Returns null if promotion may proceed.</summary>
     private async Task<string?> AwaitsAsync(
         PromotedVersion found,
         string id,

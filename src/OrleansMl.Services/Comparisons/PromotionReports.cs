@@ -18,11 +18,9 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
 {
     /// <summary>Returns a version's reports, after trying the short and then the full one for any missing metric.</summary>
     /// <param name="promotion">The ID of the promotion's task.</param>
-    /// <param name="version">The version.</param>
     /// <param name="metrics">The metrics that the rules name.</param>
     /// <param name="rows">The dataset that the promotion names, and its split; null if it names no dataset.</param>
     /// <param name="problems">Receives the reason if a report cannot be computed, and a warning if one evaluated blocked rows.</param>
-    /// <param name="stop">Ends the wait.</param>
     internal async Task<IReadOnlyList<ReportSummary>> GetAsync(
         string promotion,
         ModelVersionSnapshot version,

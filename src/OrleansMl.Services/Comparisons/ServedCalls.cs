@@ -8,7 +8,7 @@ using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Measures what calls of a served version take.</summary>
+/// <summary>Measures the latency of a served version.</summary>
 public sealed class ServedCalls(
     IGrainFactory grains,
     ScoringCalls calls,
@@ -21,8 +21,8 @@ public sealed class ServedCalls(
 
     private readonly ScoringCalls _calls = calls.WithoutMonitoring();
 
-    /// <summary>Milliseconds that 99 of 100 calls of one row stay below.</summary>
-    /// <exception cref="InvalidInputException">The version has no rows of its own to be called with.</exception>
+    /// <summary>Measures the p99 latency of single-row requests, in milliseconds.</summary>
+    /// <exception cref="InvalidInputException">The version has no rows to use as sample inputs.</exception>
     public async Task<double> MeasureAsync(
         ModelVersionId model,
         CancellationToken cancellationToken

@@ -5,7 +5,6 @@ using OrleansMl.Core.Browsing;
 namespace OrleansMl.Services.Datasets;
 
 /// <summary>What an import would store. For a private dataset, only the schema is filled in.</summary>
-/// <param name="Schema">The columns.</param>
 /// <param name="Existing">The dataset as it is now; null if it does not exist.</param>
 public sealed record ImportPreview(IReadOnlyList<DatasetColumn> Schema, DatasetSnapshot? Existing)
 {

@@ -48,7 +48,7 @@ internal sealed class ImportStages(
             bool hasEnded;
             do
             {
-                // Looked at first, so that what was read last is told too.
+                // Check completion first, so that the final progress is reported too.
                 hasEnded = import.IsCompleted;
                 if (progress.Value != told && progress.Value is { } newest)
                 {
@@ -71,7 +71,7 @@ internal sealed class ImportStages(
         }
         finally
         {
-            // Whatever ended the reports, nothing may read the files after this returns.
+            // However reporting ended, the import must stop reading the files before this returns.
             if (!import.IsCompleted)
                 await refused.CancelAsync();
             await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -19,7 +19,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Datasets;
 
-/// <summary>Turns files into a committed dataset version. An attempt that another one follows began from the first row: the same files make the same version.</summary>
+/// <summary>Imports files into a committed dataset version. Retries restart from the first row; identical files produce the same version.</summary>
 public sealed class ImportWork(
     IGrainFactory grains,
     IDatasetImporter importer,
@@ -36,10 +36,9 @@ public sealed class ImportWork(
     SourceImport? sources = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "import";
 
-    /// <summary>What progress counts beside bytes.</summary>
+    /// <summary>The progress counter reported in addition to bytes.</summary>
     public const string Rows = "rows";
 
     private readonly ImportStages _stages = new(
@@ -185,7 +184,10 @@ public sealed class ImportWork(
             Bytes = new FileInfo(file.Path).Length,
         };
 
-    /// <summary>What makes the version: a reader of another build may read the same files otherwise. Null for files whose bytes are not known.</summary>
+    /// <summary>
+    /// Computes the version's origin. It includes the reader, since another build may parse the same files differently. Returns null if a
+    /// file's content hash is unknown.
+    /// </summary>
     private DatasetOrigin? OriginOf(ImportSpec ask, PersonalDataPlan personalData)
     {
         if (ask.Files.Any(file => file.Artifact is null))
@@ -209,7 +211,7 @@ public sealed class ImportWork(
         };
     }
 
-    /// <summary>Makes the version of the rows that the same files gave before, as long as some version has them; null: none does.</summary>
+    /// <summary>Commits a version that reuses the rows of an earlier import of the same files. Returns null if no version still has them.</summary>
     private async Task<ImportedDataset?> CommitFoundAsync(
         WorkContext<ImportSpec, ImportedDataset> work,
         DatasetOrigin origin,
@@ -262,7 +264,7 @@ public sealed class ImportWork(
         }
     }
 
-    // A store may keep the bytes on the silo that took them, which comes back sooner or later.
+    // The store may hold the bytes only on the silo that received them, so retry until that silo is back.
     private Task<IArtifactLease> AcquireAsync(ImportFile file, CancellationToken stop) =>
         GrainRetry.CallAsync(
             async () =>

@@ -3,20 +3,19 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Services.Datasets;
 
-/// <summary>Versions of data sets that grow by themselves: the newest has the rows of all before it.</summary>
+/// <summary>Prunes versions of automatically growing datasets, where the latest version contains all earlier rows.</summary>
 internal static class OutgrownVersions
 {
     /// <summary>Marks a deletion that bypasses the trash.</summary>
     public const string PruningHeader = "oml.pruning";
 
-    // Deleting is many small writes; what is left goes the next time.
+    // Deletion takes many small writes. The remainder is deleted next time.
     private const int DeletionsAtOnce = 10;
 
-    /// <summary>Deletes the oldest that nothing needs, beyond those that are kept.</summary>
-    /// <param name="dataset">The data set.</param>
-    /// <param name="there">Its versions and who needs them.</param>
-    /// <param name="kept">How many of the newest stay.</param>
-    /// <param name="source">Only those that were made of this; null: all.</param>
+    /// <summary>Deletes the oldest unreferenced versions beyond the retention count.</summary>
+    /// <param name="there">The dataset's versions and their holds.</param>
+    /// <param name="kept">The number of recent versions to keep.</param>
+    /// <param name="source">Restricts deletion to versions from this source; null for all.</param>
     public static async Task DeleteAsync(
         IDatasetGrain dataset,
         DatasetSnapshot there,
@@ -44,7 +43,7 @@ internal static class OutgrownVersions
             }
             catch (Exception error) when (error is ConflictException or NotFoundException)
             {
-                // Somebody began to need it, or another silo was first.
+                // The version gained a hold, or another silo deleted it first.
             }
         }
     }

@@ -10,7 +10,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Datasets;
 
-/// <summary>Checks the rows that a data set version brought, beside those of an earlier one.</summary>
+/// <summary>Validates the rows that a dataset version added against an earlier version.</summary>
 public sealed class ValidateWork(
     IGrainFactory grains,
     DataValidation validation,
@@ -18,7 +18,6 @@ public sealed class ValidateWork(
     TimeProvider time
 ) : IWork<ValidateDocument, DataReport>, IDerivedWork<ValidateDocument, DataReport>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "validate";
 
     private const string Data = "data/";
@@ -106,7 +105,7 @@ public sealed class ValidateWork(
             };
         if (!work.Document.Mark)
             return report;
-        // The oldest first, so that none of them is the newest in between. What a person has decided stands.
+        // Mark oldest first, so that none of them briefly becomes the latest. Manual verdicts are preserved.
         var judged = rows.Select(shard => shard.GetImportVersion())
             .Append(manifest.Id.Version)
             .Intersect(dataset.Versions)
@@ -123,13 +122,13 @@ public sealed class ValidateWork(
     private static DatasetVersionId VersionOf(string input) =>
         DatasetVersionId.Parse(input[Data.Length..], CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a person has let the version through; who compares it with another one asks something else.</summary>
+    /// <summary>Checks whether the version was approved manually. Approval does not apply to a comparison with an explicit baseline.</summary>
     private static bool IsBlessed(ValidateDocument ask, DatasetSnapshot? dataset, int version) =>
         ask.Against is null
         && dataset?.Verdicts.FirstOrDefault(verdict => verdict.Version == version)
             is { IsBlocked: false, By.Length: > 0 };
 
-    /// <summary>The last version that is not blocked; for a check that marks, the last that passed, so that no rows in between go unchecked.</summary>
+    /// <summary>Finds the baseline: the last unblocked version or, if the check records verdicts, the last that passed, so that no intervening rows go unchecked.</summary>
     private static int? Before(DatasetSnapshot dataset, int version, bool marks)
     {
         var isBlocked = dataset.Verdicts.ToDictionary(

@@ -9,7 +9,7 @@ namespace OrleansMl.Services.Events;
 /// </summary>
 public sealed class EventConsumerOptions : ICheckedOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Events";
 
     /// <summary>

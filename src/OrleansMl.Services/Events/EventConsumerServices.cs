@@ -3,13 +3,10 @@ using OrleansMl.Core.Events;
 
 namespace OrleansMl.Services.Events;
 
-/// <summary>What this silo's consumers share.</summary>
+/// <summary>Dependencies shared by this silo's consumers.</summary>
 /// <param name="Groups">Leases and commits.</param>
-/// <param name="Signals">Signals of topics.</param>
-/// <param name="Gate">Bounds the batches at work.</param>
-/// <param name="Options">Their options.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="Logger">The log.</param>
+/// <param name="Signals">Topic notifications.</param>
+/// <param name="Gate">Limits concurrent batches.</param>
 internal sealed record EventConsumerServices(
     IConsumerGroups Groups,
     EventSignals Signals,

@@ -11,8 +11,8 @@ using OrleansMl.Services.Serving;
 namespace OrleansMl.Services.Events;
 
 /// <summary>
-/// Consumes events on this silo for the groups that the cluster itself consumes: renews the leases, shares partitions with the other
-/// silos, and keeps one <see cref="PartitionConsumer"/> for each lease.
+/// Runs the cluster's built-in consumer groups on this silo: renews leases, balances partitions with other silos, and keeps one
+/// <see cref="PartitionConsumer"/> per lease.
 /// </summary>
 internal sealed partial class EventConsumers : BackgroundService
 {
@@ -39,7 +39,7 @@ internal sealed partial class EventConsumers : BackgroundService
         _handlers = [.. handlers];
         _gate = new SemaphoreSlim(options.Value.MaxConcurrentBatches);
         _services = new EventConsumerServices(groups, signals, _gate, options.Value, time, logger);
-        // Its generation tells a silo from the one before it under the same name.
+        // The generation distinguishes a silo from its predecessor with the same name.
         _member = $"{silo.Name}/{silo.SiloAddress.Generation}";
         _logger = logger;
     }
@@ -92,7 +92,7 @@ internal sealed partial class EventConsumers : BackgroundService
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // Consumers go on: whether they still may is decided at each commit.
+            // Consumers keep running; each commit validates the lease.
             if (!_failing)
                 LogFailed(e);
             _failing = true;
@@ -131,7 +131,7 @@ internal sealed partial class EventConsumers : BackgroundService
                 wanted.TryGetValue(lease, out var now) && now.Group.Revision == running.Revision;
             if (isCurrent && !running.Work.IsCompleted)
                 continue;
-            // Nobody waits for its end: a call that hangs would cost the other leases, and what it commits too late is refused.
+            // Not awaited: a hung call would let the other leases expire. Late commits are rejected.
             _ = StopAsync(running);
             _running.Remove(lease);
         }
@@ -146,7 +146,7 @@ internal sealed partial class EventConsumers : BackgroundService
         }
     }
 
-    // What this silo has goes to others at once, not when its leases run out.
+    // Releases this silo's partitions immediately, instead of at lease expiry.
     private async Task LeaveAsync()
     {
         await Task.WhenAll(_running.Values.Select(StopAsync));

@@ -13,7 +13,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Events;
 
-/// <summary>Subscriptions: a model answers each event, by the same way as any other call.</summary>
+/// <summary>Handles subscriptions by running a prediction for each event through the normal serving path.</summary>
 public sealed class InferenceEventHandler(
     ModelPredictor models,
     ModelSignatures signatures,

@@ -11,8 +11,8 @@ using OrleansMl.Services.Serving;
 namespace OrleansMl.Services.Events;
 
 /// <summary>
-/// Consumes one leased partition, batch after batch: fetch, handle, commit effect and position together. It ends when the lease is
-/// lost; what it was at then comes to nothing, because its commit is refused.
+/// Consumes one leased partition in batches: fetches, handles, then commits the effect and position atomically. Stops when the lease is lost;
+/// the in-flight batch has no effect, because its commit is rejected.
 /// </summary>
 internal sealed partial class PartitionConsumer(
     PartitionLease lease,
@@ -45,20 +45,20 @@ internal sealed partial class PartitionConsumer(
             }
             catch (StaleAttemptException e)
             {
-                // Someone else goes on, or this silo does with its next lease.
+                // Another silo takes over, or this one does under a new lease.
                 LogLost(lease.Group, lease.Partition, e.Message);
                 return;
             }
             catch (Exception e)
             {
-                // The database is away, or the topic of the answers is full: the same batch comes again.
+                // The database is unavailable or the output topic is full. Retry the batch.
                 LogAgain(e, lease.Group, lease.Partition, _pause);
                 await PauseAsync(cancellationToken);
             }
         }
     }
 
-    // One batch; false when there was none.
+    // Processes one batch. Returns false if there was none.
     private async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
         var batch = await services.Groups.FetchAsync(
@@ -83,7 +83,7 @@ internal sealed partial class PartitionConsumer(
         }
         catch (Exception e) when (e is InvalidInputException or AccessRefusedException)
         {
-            // One of them can never be taken, or its answer can't: the others are not to suffer for it.
+            // One event or its result is permanently invalid. Isolate it so that the others succeed.
             await OneByOneAsync(batch, isExhausted: false, cancellationToken);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -96,7 +96,7 @@ internal sealed partial class PartitionConsumer(
         return true;
     }
 
-    // Each event alone, so that the ones that fail are known; up to the first that is to be tried again.
+    // Processes events individually to identify failures, stopping at the first that must be retried.
     private async Task OneByOneAsync(
         PartitionBatch batch,
         bool isExhausted,
@@ -142,7 +142,7 @@ internal sealed partial class PartitionConsumer(
         }
     }
 
-    // Notes a failed try of what is at the group's position. The cluster's own failures don't count.
+    // Records a failed attempt at the group's position. Cluster failures do not count toward the limit.
     private async Task<bool> IsLastTryAsync(
         long position,
         Exception error,
@@ -211,7 +211,7 @@ internal sealed partial class PartitionConsumer(
             Outputs = outputs,
         };
 
-    // The effect is there already; while the topic of the answers is full, it waits, and its partition with it.
+    // The result is already computed. While the output topic is full, the commit waits and blocks the partition.
     private async Task CommitAsync(EventCommit commit, CancellationToken cancellationToken)
     {
         while (true)
@@ -261,7 +261,8 @@ internal sealed partial class PartitionConsumer(
         }
     }
 
-    // No event's fault: the model is loading, overloaded, moved or not there yet, or a part of the cluster is gone. It is waited for.
+    // Failures not caused by the event, which are waited out: the model is loading, overloaded, moved or not yet registered, or part of the
+    // cluster is down.
     private static bool IsClusterAway(Exception error) =>
         error
             is UnavailableException

@@ -6,7 +6,7 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Puts features into columns, a row at a time.</summary>
+/// <summary>Writes feature values into columns, one row at a time.</summary>
 internal struct ColumnSink(ColumnBatch[] columns) : IFeatureSink
 {
     public int Row { get; set; }

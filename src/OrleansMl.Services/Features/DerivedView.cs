@@ -5,10 +5,10 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Features that are computed of another view's, as these are at the asked moment.</summary>
-/// <param name="columns">What it adds.</param>
-/// <param name="of">The other view, all of it.</param>
-/// <param name="prepare">Gets the expressions ready, one a column.</param>
+/// <summary>Features derived from another view's values at the requested time.</summary>
+/// <param name="columns">The columns to add.</param>
+/// <param name="of">The source view, with all its features.</param>
+/// <param name="prepare">Compiles the expressions, one per column.</param>
 internal sealed class DerivedView(
     IReadOnlyList<DatasetColumn> columns,
     JoinedView of,

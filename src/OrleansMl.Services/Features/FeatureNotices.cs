@@ -8,7 +8,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Tells of views that get nothing new: in the log, in metrics, and as events of the topic <c>alerts</c>.</summary>
+/// <summary>Reports stale feature views in the log, in metrics and on the <c>alerts</c> topic.</summary>
 internal sealed partial class FeatureNotices(
     IEventPublisher publisher,
     IProjects projects,
@@ -18,7 +18,7 @@ internal sealed partial class FeatureNotices(
 {
     private const string Topic = "alerts";
 
-    /// <summary>Tells of a change; false when it could not be told and must be told again. The same twice is one event.</summary>
+    /// <summary>Publishes a staleness change. Returns false if it must be retried. Duplicates produce one event.</summary>
     public async Task<bool> TryTellAsync(PublishedView view, bool isStale)
     {
         var change = isStale ? "raised" : "cleared";

@@ -4,7 +4,7 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Features that were asked for, of one snapshot. Thread-safe.</summary>
+/// <summary>A prepared lookup of features in one snapshot. Thread-safe.</summary>
 public sealed class FeatureReading
 {
     private readonly IReadOnlyList<(ServedView View, int[] Asked)> _parts;
@@ -25,24 +25,24 @@ public sealed class FeatureReading
         Keys = [.. _parts.SelectMany(part => part.View.View.Keys).Distinct()];
     }
 
-    /// <summary>What all values are read from.</summary>
+    /// <summary>The number of the snapshot that all values are read from.</summary>
     public long Snapshot { get; }
 
-    /// <summary>The features with their views, in the order in which they were asked for.</summary>
+    /// <summary>The features with their views, in request order.</summary>
     public IReadOnlyList<(string View, FeatureDescription Feature)> Features { get; }
 
     /// <summary>For each of <see cref="Features"/>, whether its text is a JSON array.</summary>
     public IReadOnlyList<bool> AreArrays { get; }
 
-    /// <summary>The keys by which they are found.</summary>
+    /// <summary>The entity keys that the lookup requires.</summary>
     public IReadOnlyList<string> Keys { get; }
 
-    /// <summary>Reads all of them for a key.</summary>
-    /// <param name="keys">The keys' values by their names, as people write them; null: missing.</param>
-    /// <param name="at">The moment, in microseconds since 1970.</param>
-    /// <param name="sink">Takes the values, by their places in <see cref="Features"/>.</param>
-    /// <param name="tell">Told of each view, and where its features begin: whether it knew anything, and since when.</param>
-    /// <exception cref="InvalidInputException">A key isn't given.</exception>
+    /// <summary>Reads all requested features for one entity.</summary>
+    /// <param name="keys">Unnormalized key values by name; null means missing.</param>
+    /// <param name="at">The lookup time, in microseconds since the Unix epoch.</param>
+    /// <param name="sink">Receives the values, indexed as in <see cref="Features"/>.</param>
+    /// <param name="tell">Called for each view with the position of its features, the lookup status and the values' timestamp.</param>
+    /// <exception cref="InvalidInputException">A required key is absent.</exception>
     public void Read(
         IReadOnlyDictionary<string, string?> keys,
         long at,

@@ -4,11 +4,9 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Rows that features are asked for.</summary>
-/// <param name="Schema">Their columns.</param>
-/// <param name="Columns">The columns' values.</param>
-/// <param name="Rows">How many.</param>
-/// <param name="Moments">Each row's, in microseconds; null: no feature changes with time.</param>
+/// <summary>The entity rows of a feature lookup.</summary>
+/// <param name="Schema">The rows' columns.</param>
+/// <param name="Moments">Each row's timestamp in microseconds, or null if no feature is time-dependent.</param>
 internal sealed record FeatureRequestRows(
     IReadOnlyList<DatasetColumn> Schema,
     IReadOnlyList<ColumnBatch> Columns,

@@ -6,12 +6,10 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Registers feature views.</summary>
 public static class FeatureServiceCollectionExtensions
 {
-    /// <summary>Adds views, the work that publishes them and joins them to rows, and their part in predictions.</summary>
-    /// <param name="services">The silo's.</param>
-    /// <param name="work">How such work is run.</param>
+    /// <summary>Registers feature views, their publishing and join tasks, and feature lookup for predictions.</summary>
+    /// <param name="work">Configures the tasks.</param>
     public static IServiceCollection AddOrleansMlFeatures(
         this IServiceCollection services,
         Action<WorkKindRules>? work = null
@@ -23,7 +21,7 @@ public static class FeatureServiceCollectionExtensions
             .AddSingleton<TopicTables>()
             .AddSingleton<TrainingSets>()
             .AddSingleton<IInputFeatures, InputFeatures>()
-            // Predictions ask for features, and these may be what a model answers: each finds the other only when it is needed.
+            // Lazy breaks a cycle: predictions look up features, which may themselves be model predictions.
             .AddSingleton(provider => new Lazy<IInputFeatures>(
                 provider.GetRequiredService<IInputFeatures>
             ))

@@ -1,8 +1,7 @@
 namespace OrleansMl.Services.Features;
 
-/// <summary>What all answers of the cluster are given from: every version of every view, changed in one step.</summary>
-/// <param name="Number">Grows with each change; answers name it.</param>
-/// <param name="Views">The views.</param>
+/// <summary>The cluster-wide set of served feature view versions, replaced atomically.</summary>
+/// <param name="Number">Increases with each change and is included in responses.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureSnapshot")]
 internal sealed record FeatureSnapshot(

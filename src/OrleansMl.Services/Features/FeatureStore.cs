@@ -14,8 +14,8 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Services.Features;
 
 /// <summary>
-/// Features as this silo answers from them. The first who asks has the cluster's snapshot fetched; from then on each newer one takes the
-/// place of the last in one step, once all of it is here. Thread-safe.
+/// This silo's online feature store. Fetches the cluster's snapshot on first use, then swaps in each newer one atomically once it is fully
+/// loaded. Thread-safe.
 /// </summary>
 public sealed partial class FeatureStore(
     IGrainFactory grains,
@@ -31,7 +31,7 @@ public sealed partial class FeatureStore(
     ILogger<FeatureStore> logger
 )
 {
-    // The most keys of one ask.
+    // Maximum number of entities per request.
     private const int MaxRows = 10_000;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
@@ -40,9 +40,9 @@ public sealed partial class FeatureStore(
     private volatile ServedFeatures? _current;
     private Task<ServedFeatures>? _first;
 
-    /// <summary>Features of some keys.</summary>
-    /// <exception cref="InvalidInputException">A feature or key isn't there.</exception>
-    /// <exception cref="NotFoundException">A view isn't there.</exception>
+    /// <summary>Reads features for a set of entities.</summary>
+    /// <exception cref="InvalidInputException">A feature is unknown or a key is missing.</exception>
+    /// <exception cref="NotFoundException">A view does not exist.</exception>
     /// <exception cref="UnavailableException">A view isn't published yet.</exception>
     public async Task<FeatureResponse> ReadAsync(
         FeatureRequest request,
@@ -81,30 +81,30 @@ public sealed partial class FeatureStore(
             )
         );
 
-    /// <summary>Finds features to read, all of one snapshot.</summary>
+    /// <summary>Prepares a lookup of features in a single snapshot.</summary>
     /// <param name="features">Such as <c>carriers</c> and <c>carriers:late_share</c>.</param>
     public async ValueTask<FeatureReading> FindAsync(
         IReadOnlyList<string> features,
         CancellationToken cancellationToken
     ) => (await GetAsync(features, cancellationToken)).Read(features);
 
-    /// <summary>A moment as features know it.</summary>
+    /// <summary>Converts a time, by default the current one, to a feature timestamp.</summary>
     public long MomentOf(DateTimeOffset? at) =>
         DatasetDates.Of((at ?? time.GetUtcNow()).UtcDateTime);
 
-    /// <summary>Refuses asks for nobody, or for too many.</summary>
-    /// <exception cref="InvalidInputException">There are none, or too many.</exception>
+    /// <summary>Validates a request's row count.</summary>
+    /// <exception cref="InvalidInputException">There are no rows, or too many.</exception>
     public static void RequireRows(int rows)
     {
         if (rows is < 1 or > MaxRows)
             throw new InvalidInputException($"rows: expected 1 to {MaxRows:N0}, got {rows:N0}.");
     }
 
-    /// <summary>What is answered from now.</summary>
+    /// <summary>Gets the currently served snapshot.</summary>
     internal ValueTask<ServedFeatures> GetAsync(CancellationToken cancellationToken) =>
         _current is { } current ? new(current) : new(BeginAsync(cancellationToken));
 
-    /// <summary>What is answered from now, or once these views are in it, if the cluster has them.</summary>
+    /// <summary>Gets the served snapshot, first catching up with the cluster if it lacks the requested views.</summary>
     internal async ValueTask<ServedFeatures> GetAsync(
         IReadOnlyList<string> features,
         CancellationToken cancellationToken
@@ -118,7 +118,7 @@ public sealed partial class FeatureStore(
         return served;
     }
 
-    // Whoever was told that a view is published finds it, on every silo.
+    // Read-your-writes: a view reported as published must be visible on every silo.
     private async Task<ServedFeatures> CatchUpAsync(CancellationToken cancellationToken)
     {
         var there = await Snapshots.GetAsync();
@@ -133,7 +133,7 @@ public sealed partial class FeatureStore(
         Task<ServedFeatures> first;
         lock (_lock)
         {
-            // What failed is tried again by whoever comes next.
+            // After a failure, the next caller retries.
             if (_first is null or { IsFaulted: true } or { IsCanceled: true })
                 _first = Task.Run(FirstAsync, CancellationToken.None);
             first = _first;
@@ -165,7 +165,7 @@ public sealed partial class FeatureStore(
                     continue;
                 var next = await LoadAsync(snapshot, now);
                 _current = next;
-                // Readers that have the last one still read what they found: files stay mapped, tails as they are.
+                // Readers of the previous snapshot are unaffected: files stay mapped and tails stay readable.
                 foreach (var view in now.Views.Except(next.Views))
                     view.Dispose();
                 LogServes(next.Number, next.Views.Count);
@@ -187,7 +187,7 @@ public sealed partial class FeatureStore(
     {
         var stop = lifetime.ApplicationStopping;
         List<ServedView> served = [];
-        // Those that others are computed of come first.
+        // Load source views before derived views.
         foreach (var view in snapshot.Views.OrderBy(view => view.Dataset is null))
         {
             var known = before?.Views.FirstOrDefault(old =>
@@ -203,7 +203,7 @@ public sealed partial class FeatureStore(
             }
             catch (Exception error) when (error is NotFoundException or InvalidInputException)
             {
-                // What it rests on is gone: the others are read all the same.
+                // This view's source is gone. Keep serving the others.
                 served.Add(new ServedView(view, null) { Error = error.Message });
             }
         }

@@ -6,7 +6,6 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Metrics of features.</summary>
 internal static class FeatureTelemetry
 {
     private static readonly Meter Meter = new(GrainTelemetry.Name);
@@ -51,10 +50,10 @@ internal static class FeatureTelemetry
         }
     }
 
-    /// <summary>A timestamp, where somebody wants to know.</summary>
+    /// <summary>Returns a start timestamp, or 0 if the metric has no listener.</summary>
     public static long Begin() => Duration.Enabled ? Stopwatch.GetTimestamp() : 0;
 
-    /// <summary>A key's features were found.</summary>
+    /// <summary>Records the duration of one entity's lookup.</summary>
     public static void End(long began)
     {
         if (began != 0)

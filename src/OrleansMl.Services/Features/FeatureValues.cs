@@ -4,10 +4,10 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Tells columns' values as features.</summary>
+/// <summary>Writes column values to feature sinks.</summary>
 internal static class FeatureValues
 {
-    /// <summary>Tells a row's value.</summary>
+    /// <summary>Writes one row's value to the sink.</summary>
     public static void WriteTo<TSink>(ColumnBatch values, int row, int place, ref TSink sink)
         where TSink : IFeatureSink
     {

@@ -17,7 +17,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Finds views with what their values come from, and gets them ready to be put beside rows.</summary>
+/// <summary>Resolves feature views against their sources and prepares them for joins.</summary>
 public sealed class FeatureViews(
     IGrainFactory grains,
     IModelSource models,
@@ -33,9 +33,9 @@ public sealed class FeatureViews(
 {
     private const int MaxDepth = 8;
 
-    /// <summary>A view with what its values come from; the document may be new.</summary>
-    /// <exception cref="InvalidInputException">It doesn't fit its source.</exception>
-    /// <exception cref="NotFoundException">Its source isn't there.</exception>
+    /// <summary>Resolves a view document, which may be unsaved, against its source.</summary>
+    /// <exception cref="InvalidInputException">The view is incompatible with its source.</exception>
+    /// <exception cref="NotFoundException">The source does not exist.</exception>
     internal async Task<ResolvedFeatureView> MeetAsync(
         string name,
         FeatureViewDocument view,
@@ -53,7 +53,7 @@ public sealed class FeatureViews(
         return met;
     }
 
-    /// <summary>Finds a view that is asked for beside rows, and checks that it can be.</summary>
+    /// <summary>Resolves a selected view and checks that it can be joined.</summary>
     internal async Task<ResolvedFeatureView> FindAsync(
         FeatureSelection ask,
         FeaturePins pins,
@@ -61,7 +61,7 @@ public sealed class FeatureViews(
     ) => await FindAsync(ask.View, pins, 0, cancellationToken);
 
     /// <summary>The columns that a view adds to rows, under their new names.</summary>
-    /// <exception cref="InvalidInputException">A feature or key is lacking.</exception>
+    /// <exception cref="InvalidInputException">A feature or key is missing.</exception>
     internal static IReadOnlyList<DatasetColumn> Added(
         FeatureSelection ask,
         ResolvedFeatureView view,
@@ -111,12 +111,10 @@ public sealed class FeatureViews(
         ];
     }
 
-    /// <summary>Gets a view ready to be put beside rows.</summary>
-    /// <param name="view">The view.</param>
-    /// <param name="columns">What it adds.</param>
+    /// <summary>Prepares a view for joining to rows.</summary>
+    /// <param name="columns">The columns to add.</param>
     /// <param name="schema">The rows' own columns.</param>
     /// <param name="dataset">The rows' dataset, which holds their image files; null if only keys are joined.</param>
-    /// <param name="stop">Ends it.</param>
     internal async Task<JoinedView> JoinAsync(
         ResolvedFeatureView view,
         IReadOnlyList<DatasetColumn> columns,
@@ -181,7 +179,7 @@ public sealed class FeatureViews(
         );
     }
 
-    /// <summary>A view's events by key: those that answers are given from where they are of the same rows, else a file of its own.</summary>
+    /// <summary>Opens a view's events, indexed by key. Reuses the published file if it covers the same rows; otherwise writes a new one.</summary>
     private async Task<(
         IFeatureFile File,
         IDisposable Owner,
@@ -203,14 +201,14 @@ public sealed class FeatureViews(
             }
             catch (ArtifactNotFoundException)
             {
-                // A newer one took its place just now.
+                // A newer file has just replaced it.
             }
         }
         var (writer, notes) = await WriteAsync(view, stop);
         return (files.Open(writer.FilePath), writer, notes);
     }
 
-    /// <summary>Writes a view's events into a file of its own. The caller disposes of it.</summary>
+    /// <summary>Writes a view's events to a new file. The caller disposes the writer.</summary>
     internal async Task<(
         IFeatureFileWriter Writer,
         IReadOnlyList<FeatureViewNote> Notes
@@ -314,7 +312,7 @@ public sealed class FeatureViews(
             $"{table.Id}",
             table.Schema
         );
-        // What is wrong with an expression is told now.
+        // Compile now to report expression errors early.
         using (new FeatureRows(plan, sql))
             return new ResolvedFeatureView(id, view)
             {

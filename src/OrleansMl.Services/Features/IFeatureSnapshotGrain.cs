@@ -2,29 +2,28 @@ using Orleans.Concurrency;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Keeps the cluster's snapshot of features, and has newer data published.</summary>
+/// <summary>Holds the cluster's feature snapshot and triggers publication of newer data.</summary>
 [Alias("oml.IFeatureSnapshotGrain")]
 internal interface IFeatureSnapshotGrain : IGrainWithStringKey
 {
-    /// <summary>The key of the only one.</summary>
+    /// <summary>The singleton grain's key.</summary>
     const string Key = "features";
 
-    /// <summary>The snapshot.</summary>
     [Alias("Get")]
     Task<FeatureSnapshot> GetAsync();
 
-    /// <summary>The snapshot once it has another number than the one seen, or as it is after some 15 s.</summary>
+    /// <summary>Long-polls until the snapshot number differs from the one seen. Returns the current snapshot after about 15 s.</summary>
     [AlwaysInterleave]
     [Alias("Wait")]
     Task<FeatureSnapshot> WaitAsync(long seen, CancellationToken cancellationToken);
 
-    /// <summary>Wants a view's versions published, and no others of it. Repeating is harmless.</summary>
+    /// <summary>Sets the exact versions of a view to publish. Idempotent.</summary>
     /// <param name="name">The view.</param>
-    /// <param name="versions">Without what is known once they are published; empty: the view is gone.</param>
+    /// <param name="versions">The versions, without publication results. Empty removes the view.</param>
     [Alias("Want")]
     Task WantAsync(string name, IReadOnlyList<PublishedView> versions);
 
-    /// <summary>Takes what was published: all of it counts from one moment on. Versions that nobody wants any more are passed over.</summary>
+    /// <summary>Activates published views atomically, ignoring versions that are no longer requested.</summary>
     [Alias("Publish")]
     Task<FeatureSnapshot> PublishAsync(IReadOnlyList<PublishedView> views);
 }

@@ -6,16 +6,15 @@ using OrleansMl.Core.Features.Windows;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Features that are found by key and time.</summary>
-/// <param name="source">What the view's rows come from, for people.</param>
-/// <param name="columns">What it adds.</param>
+/// <summary>Features looked up by key and time.</summary>
+/// <param name="source">The display name of the view's source.</param>
+/// <param name="columns">The columns to add.</param>
 /// <param name="keyKinds">The types of the view's key columns.</param>
 /// <param name="schema">The columns of the rows that it is joined to.</param>
-/// <param name="reader">Reads the view.</param>
-/// <param name="asked">Places of the features in it, in the columns' order.</param>
+/// <param name="asked">The features' indexes in the view, in column order.</param>
 /// <param name="notes">The rows of its table that it could not use or treats specially.</param>
-/// <param name="file">Its events.</param>
-/// <param name="owner">What the file goes with.</param>
+/// <param name="file">The view's events.</param>
+/// <param name="owner">Owns the file's lifetime.</param>
 internal sealed class LookedUpView(
     string source,
     IReadOnlyList<DatasetColumn> columns,
@@ -28,7 +27,7 @@ internal sealed class LookedUpView(
     IDisposable owner
 ) : JoinedView(columns)
 {
-    // So many look-ups wait for memory at once.
+    // The number of lookups batched to overlap their memory latency.
     private const int Together = 64;
 
     private readonly long[] _counts = new long[3];

@@ -9,12 +9,10 @@ using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Features that a model answers to the rows themselves.</summary>
-/// <param name="columns">What it adds.</param>
-/// <param name="model">The model.</param>
-/// <param name="plan">Its inputs and outputs as columns.</param>
-/// <param name="asked">Places of the outputs, in the columns' order.</param>
-/// <param name="calls">Asks it.</param>
+/// <summary>Features computed by running a model on the rows.</summary>
+/// <param name="columns">The columns to add.</param>
+/// <param name="plan">Maps the model's inputs and outputs to columns.</param>
+/// <param name="asked">The output indexes, in column order.</param>
 /// <param name="openImages">Fetches the image files with the given hashes.</param>
 internal sealed class ModelFeatureView(
     IReadOnlyList<DatasetColumn> columns,

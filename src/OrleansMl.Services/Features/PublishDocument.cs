@@ -4,10 +4,10 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>The ask to publish feature views.</summary>
+/// <summary>A request to publish feature views.</summary>
 public sealed record PublishDocument : IUsesResources
 {
-    /// <summary>Which.</summary>
+    /// <summary>The feature views to publish.</summary>
     [Key(
         "The feature views whose latest data is published for serving.",
         Unset = "all feature views in the task's project"

@@ -1,9 +1,9 @@
 namespace OrleansMl.Services.Features;
 
-/// <summary>What came of publishing.</summary>
-/// <param name="Snapshot">The snapshot that answers are given from now.</param>
+/// <summary>The result of publishing feature views.</summary>
+/// <param name="Snapshot">The number of the snapshot now served.</param>
 /// <param name="Published">Views with newer data.</param>
-/// <param name="Notes">What there is to say, a sentence each.</param>
+/// <param name="Notes">Human-readable notes, one sentence each.</param>
 public sealed record PublishResult(
     long Snapshot,
     IReadOnlyList<string> Published,

@@ -14,7 +14,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Writes views' newest data into files that answers are given from, and puts them into use in one step.</summary>
+/// <summary>Materializes the views' latest data into serving files and activates them atomically.</summary>
 public sealed class PublishWork(
     IGrainFactory grains,
     FeatureViews views,
@@ -25,7 +25,6 @@ public sealed class PublishWork(
     TimeProvider time
 ) : IWork<PublishDocument, PublishResult>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "features";
 
     /// <inheritdoc/>
@@ -86,8 +85,8 @@ public sealed class PublishWork(
             );
             if (view.HasCurrentFile() && view.Table == met.Table!.Id)
                 return view;
-            // What answers are given from isn't deleted: a silo that starts reads its columns again. The hold also tells whose files are no
-            // longer needed, should this process die before the snapshot names them.
+            // Hold the served dataset version, because a starting silo rereads its columns. The hold also identifies orphaned files if this
+            // process dies before the snapshot references them.
             var holder = HolderOf(view.Id, met.Table!.Id);
             await grains
                 .GetGrain<IDatasetGrain>(met.Table.Id.Name)
@@ -145,7 +144,7 @@ public sealed class PublishWork(
                         or AccessRefusedException
             )
         {
-            // The others go on, and this one answers as before.
+            // Continue with the other views. This one keeps serving its previous data.
             var known = view.Facts ?? new PublishedFeatures { Snapshot = 0 };
             return view with
             {
@@ -165,7 +164,7 @@ public sealed class PublishWork(
             KeepFor = TimeSpan.FromHours(1),
         };
 
-    /// <summary>Who needs a table, and the file that was made of it.</summary>
+    /// <summary>Returns the holder ID for a table and the file materialized from it.</summary>
     internal static string HolderOf(string view, DatasetVersionId? table) =>
         $"feature/{view} of {table}";
 }

@@ -12,51 +12,49 @@ internal sealed record PublishedView
     /// <summary>Is raised when the same rows would give another file, so that older files are written again.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>The view's name.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Its version.</summary>
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The dataset that its values come from, to look for newer ones; null: they are computed when they are asked for.</summary>
+    /// <summary>The source dataset, checked for newer versions. Null if the values are computed on demand.</summary>
     [Id(2)]
     public string? Dataset { get; init; }
 
-    /// <summary>The topic whose events it gets.</summary>
+    /// <summary>The source topic.</summary>
     [Id(3)]
     public string? Topic { get; init; }
 
-    /// <summary>How long nothing new may come.</summary>
+    /// <summary>The time without new data after which the view is stale.</summary>
     [Id(4)]
     public TimeSpan? StaleAfter { get; init; }
 
-    /// <summary>Its events by key; null: it is not published yet.</summary>
+    /// <summary>The file of events indexed by key, or null if unpublished.</summary>
     [Id(5)]
     public ArtifactId? File { get; init; }
 
-    /// <summary>The dataset's version that these are.</summary>
+    /// <summary>The dataset version that the file was built from.</summary>
     [Id(6)]
     public DatasetVersionId? Table { get; init; }
 
-    /// <summary>The first position of each partition that these don't have.</summary>
+    /// <summary>The first position in each partition that the file does not contain.</summary>
     [Id(7)]
     public string? Next { get; init; }
 
-    /// <summary>What people are told of it.</summary>
+    /// <summary>User-facing publication metadata.</summary>
     [Id(8)]
     public PublishedFeatures? Facts { get; init; }
 
-    /// <summary>When it was last tried to publish it.</summary>
+    /// <summary>The time of the last publication attempt.</summary>
     [Id(9)]
     public DateTimeOffset TriedAt { get; init; }
 
-    /// <summary>Whether it names a version of the dataset, which never changes.</summary>
+    /// <summary>Whether the view is pinned to an immutable dataset version.</summary>
     [Id(10)]
     public bool IsPinned { get; init; }
 
-    /// <summary>The view that it is computed of.</summary>
+    /// <summary>The source view of a derived view.</summary>
     [Id(11)]
     public string? Of { get; init; }
 
@@ -74,7 +72,7 @@ internal sealed record PublishedView
     /// <summary>Checks whether the view has a file that this release would write the same way.</summary>
     public bool HasCurrentFile() => File is not null && Format >= CurrentFormat;
 
-    /// <summary>Since when nothing new came for longer than it says it may; null: it is fresh, or doesn't say.</summary>
+    /// <summary>Returns when the view became stale, or null if it is fresh or has no staleness limit.</summary>
     public DateTimeOffset? StaleSince(DateTimeOffset now) =>
         StaleAfter is { } after && Facts?.Newest + after is { } since && since < now ? since : null;
 }

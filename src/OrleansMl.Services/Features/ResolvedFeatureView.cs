@@ -8,21 +8,18 @@ using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>A version of a view that met what its values come from: a table, another view, or a model.</summary>
+/// <summary>A view version resolved against its source: a table, another view or a model.</summary>
 /// <param name="Id">The view's version, <c>name@version</c>.</param>
-/// <param name="Document">The view.</param>
 internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Document)
 {
-    /// <summary>Whose values they are.</summary>
+    /// <summary>The entity keys.</summary>
     public required IReadOnlyList<string> Keys { get; init; }
 
-    /// <summary>What it gives.</summary>
     public required IReadOnlyList<FeatureDescription> Features { get; init; }
 
-    /// <summary>The table.</summary>
     public DatasetManifest? Table { get; init; }
 
-    /// <summary>What is read of it.</summary>
+    /// <summary>The plan for reading the table.</summary>
     public FeatureViewPlan? Plan { get; init; }
 
     /// <summary>The table at the bottom; null: the features are a model's predictions.</summary>
@@ -31,25 +28,24 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
     /// <summary>Whether the features change with time, so that a point-in-time join needs each row's time.</summary>
     public bool IsTimed => Of?.IsTimed ?? Plan?.Time is not null;
 
-    /// <summary>The other view.</summary>
+    /// <summary>The source view of a derived view.</summary>
     public ResolvedFeatureView? Of { get; init; }
 
-    /// <summary>What is computed of it, one a feature.</summary>
+    /// <summary>Expressions over the source view, one per feature.</summary>
     public IReadOnlyList<RowExpression> Expressions { get; init; } = [];
 
-    /// <summary>The model.</summary>
     public ModelVersionId? Model { get; init; }
 
-    /// <summary>Its outputs, one a feature, and their shapes.</summary>
+    /// <summary>The model's outputs, one per feature.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
     /// <summary>The features' shapes, where they have any.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Shapes { get; init; } = [];
 
-    /// <summary>The version of the view or model that it is computed of; null: it has a table.</summary>
+    /// <summary>The source view or model version, or null if the source is a table.</summary>
     public string? Base => Of?.Id ?? Model?.ToString();
 
-    /// <summary>What it is made of, as lineages name it.</summary>
+    /// <summary>The source's lineage node ID.</summary>
     public string Source =>
         Table is not null ? LineageNodeIds.Of(Table.Id)
         : Model is { } model ? LineageNodeIds.Of(model)
@@ -90,8 +86,8 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
         };
     }
 
-    /// <summary>A feature's place.</summary>
-    /// <exception cref="InvalidInputException">There is none of this name.</exception>
+    /// <summary>Returns a feature's index.</summary>
+    /// <exception cref="InvalidInputException">The feature does not exist.</exception>
     public int PlaceOf(string feature)
     {
         for (var i = 0; i < Features.Count; i++)

@@ -3,7 +3,7 @@ using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Keys of some rows, spelt and hashed once for all views that have the same.</summary>
+/// <summary>Row keys, encoded and hashed once for all views with the same entity keys.</summary>
 internal sealed class RowKeys
 {
     private readonly byte[] _bytes;
@@ -31,15 +31,14 @@ internal sealed class RowKeys
         Array.Sort(Ordered, Order);
     }
 
-    /// <summary>The rows by the hashes of their keys, in which order files have them: one look-up after the other finds its memory near the last one's.</summary>
+    /// <summary>Row indexes sorted by key hash. This matches the file order, so consecutive lookups have good memory locality.</summary>
     public int[] Order { get; }
 
-    /// <summary>The hashes in that order.</summary>
+    /// <summary>The hashes in sorted order.</summary>
     public ulong[] Ordered { get; }
 
-    /// <summary>Each key's.</summary>
     public ulong[] Hashes { get; }
 
-    /// <summary>A row's key; empty: it has none.</summary>
+    /// <summary>A row's key, or empty if missing.</summary>
     public ReadOnlySpan<byte> this[int row] => _bytes.AsSpan(_ends[row].._ends[row + 1]);
 }

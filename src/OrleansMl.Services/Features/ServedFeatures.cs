@@ -6,10 +6,10 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>All views as of one snapshot. Whoever reads takes one of these and answers from it alone. Immutable.</summary>
+/// <summary>All views in one snapshot. Each read uses a single instance throughout. Immutable.</summary>
 internal sealed class ServedFeatures
 {
-    // Callers ask for the same features over and over.
+    // Cache limits. Callers request the same features repeatedly.
     private const int MostReadings = 1_000;
     private const int MostLetters = 16_384;
 
@@ -23,25 +23,23 @@ internal sealed class ServedFeatures
         foreach (var view in views.OrderBy(view => view.Published.Version))
         {
             _views[view.Published.Id] = view;
-            // The newest is what the name alone means.
+            // An unversioned name resolves to the latest version.
             _views[view.Published.Name] = view;
         }
     }
 
-    /// <summary>The snapshot's number.</summary>
     public long Number { get; }
 
-    /// <summary>The views.</summary>
     public IReadOnlyList<ServedView> Views { get; }
 
-    /// <summary>A view by its name, or by name and version.</summary>
-    /// <exception cref="NotFoundException">There is none.</exception>
+    /// <summary>Finds a view by name, or by name and version.</summary>
+    /// <exception cref="NotFoundException">The view does not exist.</exception>
     public ServedView Find(string view) =>
         _views.GetValueOrDefault(view)
         ?? throw new NotFoundException($"Feature view '{view}' was not found{Suggestion(view)}");
 
-    /// <summary>Gets the reading of such asks ready.</summary>
-    /// <exception cref="InvalidInputException">A view has no such feature, or nothing is asked for.</exception>
+    /// <summary>Prepares a lookup for the feature references.</summary>
+    /// <exception cref="InvalidInputException">A feature does not exist, or the list is empty.</exception>
     public FeatureReading Read(IReadOnlyList<string> asks)
     {
         var all = string.Join('\n', asks);
@@ -53,7 +51,7 @@ internal sealed class ServedFeatures
         return reading;
     }
 
-    /// <summary>Whether all views of such asks can be read.</summary>
+    /// <summary>Checks whether all referenced views are readable.</summary>
     public bool Knows(IReadOnlyList<string> asks)
     {
         var views = _views.GetAlternateLookup<ReadOnlySpan<char>>();
@@ -86,8 +84,8 @@ internal sealed class ServedFeatures
         }
     }
 
-    /// <summary>What asks such as <c>carriers</c> and <c>carriers:late_share</c> mean, with those of one view that follow each other together.</summary>
-    /// <exception cref="InvalidInputException">A view has no such feature, or nothing is asked for.</exception>
+    /// <summary>Resolves references such as <c>carriers</c> and <c>carriers:late_share</c>, grouping consecutive ones of the same view.</summary>
+    /// <exception cref="InvalidInputException">A feature does not exist, or the list is empty.</exception>
     public IReadOnlyList<(ServedView View, int[] Asked)> Select(IReadOnlyList<string> asks)
     {
         List<(ServedView, int[])> parts = [];
@@ -101,7 +99,7 @@ internal sealed class ServedFeatures
             if (current is not null && view != current)
                 Close();
             current = view;
-            // What is asked for twice is told once.
+            // Duplicates are returned once.
             int[] asked = colon < 0 ? view.All : [view.View.PlaceOf(ask[(colon + 1)..])];
             places.AddRange(asked.Where(place => seen.Add((view, place))));
         }

@@ -9,39 +9,37 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>A view's version as this silo answers from it. Thread-safe.</summary>
-/// <param name="published">What the cluster says of it.</param>
-/// <param name="view">The view; null: it can't be read yet.</param>
+/// <summary>A view version served by this silo. Thread-safe.</summary>
+/// <param name="published">The view's entry in the cluster's snapshot.</param>
+/// <param name="view">The resolved view, or null if it is not yet readable.</param>
 internal sealed class ServedView(PublishedView published, ResolvedFeatureView? view) : IDisposable
 {
     private readonly ConcurrentBag<IRowProgram> _programs = [];
 
-    /// <summary>What the cluster says of it.</summary>
     public PublishedView Published => published;
 
-    /// <summary>Its events by key.</summary>
+    /// <summary>The view's events, indexed by key.</summary>
     public IFeatureFile? File { get; init; }
 
     /// <summary>Keeps the file in the silo's cache.</summary>
     public IArtifactLease? Lease { get; init; }
 
-    /// <summary>What its topic got since.</summary>
+    /// <summary>Topic events received since the file was written.</summary>
     public TopicTail? Tail { get; init; }
 
-    /// <summary>The view that it is computed of.</summary>
+    /// <summary>The source view of a derived view.</summary>
     public ServedView? Of { get; init; }
 
-    /// <summary>Gets its expressions ready.</summary>
+    /// <summary>Compiles the view's expressions.</summary>
     public Func<IRowProgram>? Prepare { get; init; }
 
-    /// <summary>Why it can't be read, where that lasts.</summary>
+    /// <summary>The persistent error that prevents reading, if any.</summary>
     public string? Error { get; init; } = published.Facts?.Error;
 
-    /// <summary>Whether it can be read.</summary>
     public bool IsReady => view is not null;
 
-    /// <summary>The view.</summary>
-    /// <exception cref="UnavailableException">It can't be read yet.</exception>
+    /// <summary>The resolved view.</summary>
+    /// <exception cref="UnavailableException">The view is not yet readable.</exception>
     public ResolvedFeatureView View =>
         view
         ?? throw new UnavailableException(
@@ -53,7 +51,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     /// <summary>The sources of the view.</summary>
     public IReadOnlyList<ResourceUse> Uses { get; } = [.. view?.Document.GetUses() ?? []];
 
-    /// <summary>Places of all its features.</summary>
+    /// <summary>The indexes of all features.</summary>
     public int[] All { get; } = [.. Enumerable.Range(0, view?.Features.Count ?? 0)];
 
     /// <summary>Reads features of a key at a time in microseconds since 1970, including the events of exactly that time.</summary>
@@ -65,11 +63,10 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     )
         where TSink : IFeatureSink => Read(parts, new FeatureReadTime(at), asked, ref sink);
 
-    /// <summary>Reads features of a key.</summary>
-    /// <param name="parts">The key's parts, in the view's order, as people write them; null: missing.</param>
+    /// <summary>Reads one entity's features.</summary>
+    /// <param name="parts">The unnormalized key components, in the view's order; null means missing.</param>
     /// <param name="at">The point in time.</param>
-    /// <param name="asked">Places of the features.</param>
-    /// <param name="sink">Takes them.</param>
+    /// <param name="asked">The feature indexes.</param>
     public (FeatureStatus Status, long Time) Read<TSink>(
         IReadOnlyList<string?> parts,
         FeatureReadTime at,
@@ -105,7 +102,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
             return (FeatureStatus.Unseen, 0);
         }
         var found = plan.Reader.Read(events, at, asked, ref sink);
-        // Unmapped once nobody refers to it, and a span doesn't.
+        // The file is unmapped once unreferenced, and a span does not keep it alive.
         GC.KeepAlive(File);
         return found;
     }
@@ -139,7 +136,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
         return found;
     }
 
-    // As tables have them: 7 for 7.0 and ' 7', 2025-03-31 for a moment with a time of midnight.
+    // Normalizes keys as tables store them: 7 for 7.0 and ' 7', 2025-03-31 for a timestamp at midnight.
     internal static string? Spell(string? text, ColumnKind kind)
     {
         if (text is null || kind is ColumnKind.Text)

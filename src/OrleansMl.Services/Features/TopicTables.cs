@@ -13,8 +13,8 @@ using OrleansMl.Services.Scoring;
 namespace OrleansMl.Services.Features;
 
 /// <summary>
-/// Datasets that get a topic's events, so that these are there for longer than the topic keeps them. How far a version has them stands in
-/// it: whoever adds the next ones goes on from there, and of two the second is refused.
+/// Archives a topic's events in a dataset, so that they outlive the topic's retention. Each version records its topic position, from which the
+/// next append resumes. Of two concurrent appends, the second is rejected.
 /// </summary>
 public sealed class TopicTables(
     IGrainFactory grains,
@@ -24,21 +24,20 @@ public sealed class TopicTables(
     ILocalArtifacts artifacts
 )
 {
-    // Events of one read, and of one file.
+    // Events per read and per file.
     private const int Page = 1_000;
     private const int FileEvents = 100_000;
     private const int Tries = 20;
 
-    // Whoever met one of these is done with it once as many newer ones are there.
+    // Readers are assumed to be done with a version once this many newer ones exist.
     private const int KeptVersions = 10;
 
-    /// <summary>The dataset with every event that was published before the call.</summary>
-    /// <param name="view">The view that needs it: its keys are whole numbers or texts.</param>
-    /// <param name="topic">The topic.</param>
-    /// <param name="version">A version that was found before; null: the one that is made now.</param>
-    /// <param name="cancellationToken">Ends it; what was added stays.</param>
+    /// <summary>Returns a dataset version with every event published before the call.</summary>
+    /// <param name="view">The requesting view. Its keys are integers or strings.</param>
+    /// <param name="version">A previously resolved version, or null for an up-to-date one.</param>
+    /// <param name="cancellationToken">Cancels the operation. Events already appended are kept.</param>
     /// <exception cref="NotFoundException">No such topic.</exception>
-    /// <exception cref="InvalidInputException">There are no events to tell the columns by.</exception>
+    /// <exception cref="InvalidInputException">There are no events to infer the schema from.</exception>
     public async Task<DatasetManifest> FindAsync(
         FeatureViewDocument view,
         string topic,
@@ -74,12 +73,12 @@ public sealed class TopicTables(
             }
             catch (ConflictException) when (attempt < Tries)
             {
-                // Another silo was first.
+                // Another silo appended first.
             }
         }
     }
 
-    /// <summary>Adds the next events; false: there are none any more.</summary>
+    /// <summary>Appends the next events. Returns false if there are none left.</summary>
     private async Task<bool> AddAsync(
         IDatasetGrain dataset,
         DatasetManifest? latest,
@@ -131,7 +130,7 @@ public sealed class TopicTables(
         );
         var written = await writer.WriteAsync(schema, rows, cancellationToken);
         var source = $"events of topic {topic}";
-        // A topic that gets little gets no file for each little.
+        // Merge into the last shard, so that a low-volume topic does not produce many small files.
         var last =
             latest?.Source == source && latest.Shards[^1].Rows < FileEvents
                 ? latest.Shards[^1]

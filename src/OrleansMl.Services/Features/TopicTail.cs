@@ -11,14 +11,14 @@ using OrleansMl.Services.Features.Topics;
 namespace OrleansMl.Services.Features;
 
 /// <summary>
-/// What a topic got since a view's file was written, in memory: the events of each key that has any, with those of the file. Made anew with
-/// each file. Thread-safe.
+/// Buffers topic events received since a view's file was written, merged with the file's events for each affected key. Recreated for each file.
+/// Thread-safe.
 /// </summary>
 internal sealed partial class TopicTail : IDisposable
 {
     private const int Page = 1_000;
 
-    // A signal may be lost with a connection to the database.
+    // Polling interval, for notifications lost with a database connection.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
     private readonly ConcurrentDictionary<byte[], Entry> _keys = new(Utf8Names.Comparer);
     private readonly CancellationTokenSource _stop = new();
@@ -54,7 +54,7 @@ internal sealed partial class TopicTail : IDisposable
         _rows = new FeatureRows(view.Plan!, sql);
     }
 
-    /// <summary>Reads what is there, then goes on by itself.</summary>
+    /// <summary>Catches up with the topic, then follows it in the background.</summary>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
         var end = await _events.ResolveAsync(_topic, "latest", cancellationToken);
@@ -66,7 +66,7 @@ internal sealed partial class TopicTail : IDisposable
         _ = FollowAsync();
     }
 
-    /// <summary>A key's events, where the topic got any since; else the file has them all.</summary>
+    /// <summary>Gets a key's events if it has new ones. Otherwise the file has them all.</summary>
     public bool TryFind(ulong hash, ReadOnlySpan<byte> key, out FeatureBlock block)
     {
         if (!_keys.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var entry))
@@ -78,7 +78,7 @@ internal sealed partial class TopicTail : IDisposable
         return true;
     }
 
-    /// <summary>Stops following the topic; what is there can still be read.</summary>
+    /// <summary>Stops following the topic. Buffered events remain readable.</summary>
     public void Dispose()
     {
         _stop.Cancel();
@@ -177,7 +177,7 @@ internal sealed partial class TopicTail : IDisposable
                 entry.Records.GetSpan(size)
             );
             entry.Records.Advance(size);
-            // Put in order when somebody asks: many events may come before that.
+            // Sort lazily on the next read, since many events may arrive before then.
             entry.Block = null;
         }
     }

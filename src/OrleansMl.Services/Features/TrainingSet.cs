@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>A training set that was made.</summary>
-/// <param name="Dataset">The version with its rows.</param>
-/// <param name="Notes">How many rows had values, and why others had none; a sentence a source.</param>
+/// <summary>The result of building a training set.</summary>
+/// <param name="Dataset">The resulting dataset version.</param>
+/// <param name="Notes">One sentence per source: how many rows had values, and why the others had none.</param>
 public sealed record TrainingSet(DatasetVersionId Dataset, IReadOnlyList<string> Notes);

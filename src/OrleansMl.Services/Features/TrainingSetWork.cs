@@ -11,7 +11,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
 
-/// <summary>Puts beside each row of a dataset what features were known to be at its moment, and nothing that came later.</summary>
+/// <summary>Builds a training set by a point-in-time join: each row gets only the feature values known at its timestamp.</summary>
 public sealed class TrainingSetWork(
     IGrainFactory grains,
     FeatureViews views,
@@ -21,13 +21,12 @@ public sealed class TrainingSetWork(
     TimeProvider time
 ) : IWork<TrainingSetDocument, TrainingSet>, IDerivedWork<TrainingSetDocument, TrainingSet>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "training-set";
 
     /// <summary>Is raised when the same inputs would give other values, so that cached training sets are computed again.</summary>
     public const int Version = 3;
 
-    // Of a shard's rows, what is joined at a time.
+    // The bytes of a shard's rows joined at a time.
     private const int TogetherBytes = 64 << 20;
 
     /// <inheritdoc/>
@@ -38,7 +37,7 @@ public sealed class TrainingSetWork(
     {
         ArgumentNullException.ThrowIfNull(document);
         var pins = new FeaturePins();
-        // Refused before anything waits.
+        // Reject invalid documents before queueing.
         await MeetAsync(document, pins, cancellationToken);
         return pins.Things;
     }
@@ -185,7 +184,7 @@ public sealed class TrainingSetWork(
         return (rows, met);
     }
 
-    /// <summary>Joins shard by shard, as many at a time as there are processors.</summary>
+    /// <summary>Joins shards in parallel, one per CPU.</summary>
     private async Task<IReadOnlyList<JoinedShard>> JoinAsync(
         WorkContext<TrainingSetDocument, TrainingSet> work,
         DatasetManifest rows,
@@ -251,7 +250,7 @@ public sealed class TrainingSetWork(
             read.Add(batch);
         }
         List<DatasetBatch> batches = [];
-        // Of many rows some have keys that are neighbours; images are large.
+        // Large chunks improve key locality, but are bounded in bytes because images are large.
         foreach (var some in read.Chunk(Math.Max(1, TogetherBytes / BytesOf(rows, read))))
         {
             var count = some.Sum(batch => batch.Rows);
@@ -267,7 +266,7 @@ public sealed class TrainingSetWork(
                 count,
                 moments < 0 ? null : columns[moments]
             );
-            // A thread of its own: only what a model answers is waited for.
+            // Blocking is safe on this dedicated thread. Only model predictions are asynchronous.
             foreach (var view in views)
                 columns.AddRange(
                     view.ReadAsync(asked, stop)

@@ -132,7 +132,7 @@ public sealed class TrainingSets(
         return state;
     }
 
-    /// <summary>The document as text, with the keys that are set.</summary>
+    /// <summary>Serializes the document, omitting unset keys.</summary>
     private static string Write(TrainingSetDocument document) =>
         JsonSerializer.Serialize(
             new Dictionary<string, object?>

@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Federated;
 /// </summary>
 public sealed class FederatedOptions : ICheckedOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Federated";
 
     /// <summary>

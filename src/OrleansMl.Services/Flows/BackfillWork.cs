@@ -7,7 +7,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Runs a flow for causes of before, so many at a time. What has succeeded for one is found and not done again; what had failed is resumed.</summary>
+/// <summary>Runs a flow for past triggers with bounded concurrency. Successful runs are reused and failed runs are resumed.</summary>
 public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     : IWork<BackfillDocument, BackfillState>
 {
@@ -40,7 +40,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     )
     {
         var (ask, state) = (work.Document, work.Checkpoint ?? new BackfillState());
-        // All had ended, so that somebody asks again.
+        // All runs had ended, so this is a request to retry the failed ones.
         if (state.Succeeded.Count + state.Failed.Count == ask.Causes.Count)
             state = state with { Failed = new Dictionary<string, string>() };
         using var turn = new SemaphoreSlim(1);
@@ -52,7 +52,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
             async (cause, cancel) =>
             {
                 var run = grains.GetGrain<IWorkGrain>(cause.Run);
-                // A run that its trigger began has another time in its ask.
+                // A run started by its trigger has a different time in its spec.
                 var begun = await GrainRetry.CallAsync(
                     async () =>
                         await run.GetAsync(cancel) is var found

@@ -3,8 +3,8 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>A kind of step with a document whose keys a type declares.</summary>
-/// <typeparam name="TDocument">The type.</typeparam>
+/// <summary>A step kind with a typed document.</summary>
+/// <typeparam name="TDocument">The type that declares the document's keys.</typeparam>
 public abstract class DocumentStep<TDocument> : StepKind
     where TDocument : class
 {

@@ -10,7 +10,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Flows that wait for a topic: each event has its run, in the order of its partition. What a flow can't take yet stays in the topic.</summary>
+/// <summary>Triggers flows from topics: one run per event, in partition order. Events that a flow cannot accept yet stay in the topic.</summary>
 public sealed class FlowEventHandler(IGrainFactory grains, IProjects projects) : IEventHandler
 {
     private const string Prefix = "flow.";

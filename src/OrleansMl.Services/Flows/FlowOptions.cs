@@ -8,7 +8,7 @@ namespace OrleansMl.Services.Flows;
 /// </summary>
 public sealed class FlowOptions : ICheckedOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Flows";
 
     /// <summary>

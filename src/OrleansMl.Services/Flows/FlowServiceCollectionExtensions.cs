@@ -5,10 +5,9 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Registers flows and what their steps can do.</summary>
 public static class FlowServiceCollectionExtensions
 {
-    /// <summary>Adds the kinds of steps that every cluster has.</summary>
+    /// <summary>Registers the built-in step kinds.</summary>
     internal static IServiceCollection AddFlowSteps(this IServiceCollection services) =>
         services
             .AddSingleton<FlowSteps>()
@@ -18,9 +17,8 @@ public static class FlowServiceCollectionExtensions
             .AddFlowStep<ScoreStep>()
             .AddFlowStep<NotifyStep>();
 
-    /// <summary>Adds the work that runs flows.</summary>
-    /// <param name="services">The silo's.</param>
-    /// <param name="work">How such work is run.</param>
+    /// <summary>Registers the tasks that run flows.</summary>
+    /// <param name="work">Configures the tasks.</param>
     public static IServiceCollection AddOrleansMlFlows(
         this IServiceCollection services,
         Action<WorkKindRules>? work = null
@@ -29,7 +27,7 @@ public static class FlowServiceCollectionExtensions
             .AddWork<FlowWork>(FlowRunDocument.Kind, work)
             .AddWork<BackfillWork>(BackfillDocument.Kind, work);
 
-    /// <summary>Adds a kind of step; each silo of the cluster needs it.</summary>
+    /// <summary>Registers a step kind. Every silo in the cluster must register it.</summary>
     public static IServiceCollection AddFlowStep<TStep>(this IServiceCollection services)
         where TStep : StepKind => services.AddSingleton<StepKind, TStep>();
 }

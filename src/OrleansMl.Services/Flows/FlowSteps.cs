@@ -12,7 +12,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>All kinds of steps: those that are registered, and every kind of work that people may submit.</summary>
+/// <summary>All step kinds: the registered ones and every task kind that users may submit.</summary>
 public sealed class FlowSteps(
     IEnumerable<StepKind> steps,
     WorkKinds kinds,
@@ -25,7 +25,6 @@ public sealed class FlowSteps(
 {
     private readonly Dictionary<string, StepKind> _steps = steps.ToDictionary(step => step.Name);
 
-    /// <summary>Their names.</summary>
     public IReadOnlyList<string> Names =>
         [
             .. _steps
@@ -34,10 +33,10 @@ public sealed class FlowSteps(
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <summary>Checks what can be known before a run: the kinds of steps, and of their documents all keys that name no results.</summary>
+    /// <summary>Validates a flow before it runs: the step kinds, and all document keys that do not reference step results.</summary>
     /// <param name="plan">The flow.</param>
-    /// <param name="given">Values in place of its own.</param>
-    /// <exception cref="InvalidInputException">A step is of no kind that there is, or its document is wrong.</exception>
+    /// <param name="given">Parameter overrides.</param>
+    /// <exception cref="InvalidInputException">A step has an unknown kind or an invalid document.</exception>
     public void Require(FlowPlan plan, IReadOnlyDictionary<string, string>? given = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -133,7 +132,7 @@ public sealed class FlowSteps(
         }
         catch (InvalidInputException error) when (error.Details is not null || draft.Open.Count > 0)
         {
-            // Their lines are those of the draft, which nobody has seen.
+            // Drop the line numbers, which refer to an internal draft.
             var wrong = (error.Details ?? [])
                 .Take(new DocumentLimits().MaxErrors)
                 .Select(detail => detail.Message)
@@ -149,7 +148,7 @@ public sealed class FlowSteps(
         }
     }
 
-    /// <summary>Whether an error may come of a value that is not known yet: it is of that value, or of what holds it and not of its keys.</summary>
+    /// <summary>Checks whether an error may stem from an unresolved value: it concerns that value, or its container but not the container's keys.</summary>
     private static bool IsAbout(string message, string open)
     {
         var path = message.Split(": ", 2)[0].TrimStart('.');
@@ -161,11 +160,8 @@ public sealed class FlowSteps(
             && inner.ElementAtOrDefault(outer.Length) is '\0' or '.' or '[';
     }
 
-    /// <summary>Does a step.</summary>
-    /// <param name="kind">Its kind.</param>
-    /// <param name="call">What is to be done.</param>
-    /// <param name="stop">Ends it.</param>
-    /// <exception cref="InvalidInputException">It can't be done, or failed.</exception>
+    /// <summary>Runs a step.</summary>
+    /// <exception cref="InvalidInputException">The step is invalid or failed.</exception>
     public async Task<StepResult> RunAsync(string kind, StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -191,7 +187,8 @@ public sealed class FlowSteps(
             SubmittedBy = call.By,
             Again = !call.MayReuse,
         };
-        // What was done before needs no work of its own, which would have to be written down; what was begun goes on, whatever names mean since.
+        // A cached result avoids persisting a new task. A task that has already started resumes, even if its references now resolve
+        // differently.
         var found = call is { IsFirst: true, MayReuse: true }
             ? await GrainRetry.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
             : null;
@@ -237,11 +234,11 @@ public sealed class FlowSteps(
         return await earlier.FindAsync(kind, derivation with { Hash = hash }, stop);
     }
 
-    /// <summary>What does a step: <c>work/ID</c>; null: nothing that can be looked at.</summary>
+    /// <summary>Returns a step's execution ID, such as <c>work/ID</c>, or null if there is nothing to inspect.</summary>
     public string? GetExecutionId(string kind, string id) =>
         _steps.TryGetValue(kind, out var step) ? step.GetExecutionId(id) : $"work/{id}";
 
-    /// <summary>Stops what a step has begun.</summary>
+    /// <summary>Cancels a step's execution.</summary>
     public Task CancelAsync(string kind, string id) =>
         _steps.TryGetValue(kind, out var step)
             ? step.CancelAsync(id)

@@ -7,7 +7,7 @@ namespace OrleansMl.Services.Flows;
 /// <summary>The arguments of a notify step.</summary>
 public sealed record NotifyDocument
 {
-    /// <summary>Where it goes.</summary>
+    /// <summary>The webhook URL.</summary>
     [Key(
         "The webhook URL. It must begin with one of the prefixes listed in the option OrleansMl:Flows:NotifyUrls."
     )]

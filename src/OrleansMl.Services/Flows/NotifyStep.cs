@@ -21,12 +21,11 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     private readonly TimeProvider _time;
     private readonly HttpClient _http;
 
-    /// <summary>Makes it.</summary>
     public NotifyStep(IOptions<FlowOptions> options, IProjects projects, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
         (_options, _projects, _time) = (options.Value, projects, time);
-        // Another address than the one that was allowed is not followed.
+        // Redirects could lead outside the allowlist.
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
         {
             Timeout = TimeSpan.FromSeconds(30),
@@ -56,7 +55,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
         ArgumentNullException.ThrowIfNull(document);
         var (webhooks, section) = GetWebhooks(_projects.OwnerOf(call.Id));
 
-        // As it is sent: what a text hides (..//, @) doesn't get past the beginning that is allowed.
+        // Compare the normalized URL, so that tricks such as ..// or @ cannot bypass the allowed prefix.
         var url = new Uri(document.Url).AbsoluteUri;
         if (
             !webhooks.NotifyUrls.Any(allowed =>

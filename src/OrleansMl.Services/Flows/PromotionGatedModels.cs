@@ -11,19 +11,19 @@ using OrleansMl.Services.Search;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>
-/// Of a model without a champion the newest version answers. In a flow that promotes, that would be the very version that is yet to be judged,
-/// with none to beat: so the one before is made champion before the next is trained.
+/// Makes the current version champion before a promoting flow trains the next. A model without a champion serves its latest version, so the
+/// candidate would otherwise go live unevaluated and have no baseline to beat.
 /// </summary>
 public sealed class PromotionGatedModels(IGrainFactory grains)
 {
-    /// <summary>Whether a flow decides by a step which version answers.</summary>
+    /// <summary>Checks whether a flow has a promotion step.</summary>
     public static bool AreOf(FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return plan.Steps.Any(step => step.Document.Do == PromoteWork.Kind);
     }
 
-    /// <summary>Keeps callers with the version that they have, where a step is about to make a newer one.</summary>
+    /// <summary>Pins the served version if a step is about to create a newer one.</summary>
     public async Task KeepAsync(string kind, StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -37,7 +37,7 @@ public sealed class PromotionGatedModels(IGrainFactory grains)
                 );
     }
 
-    // What is wrong with a document, its step says.
+    // The step itself reports document errors.
     private async Task<string?> ModelOfAsync(string kind, string text, CancellationToken stop)
     {
         if (kind == TrainStep.Kind)

@@ -11,7 +11,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Scores a data set as a batch job's document says.</summary>
+/// <summary>Scores a dataset from a batch job document.</summary>
 public sealed class ScoreStep(
     IGrainFactory grains,
     ScoringSubmission submission,
@@ -60,7 +60,7 @@ public sealed class ScoreStep(
     public override async Task<StepResult> RunAsync(StepCall call, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(call);
-        // A job that was begun before its silo died goes on, whatever names mean since.
+        // A job started before a silo failure resumes, even if its references now resolve differently.
         var isBegun =
             await CallAsync(() => grains.GetGrain<IInferenceJobGrain>(call.Id).GetAsync(stop))
             is not null;

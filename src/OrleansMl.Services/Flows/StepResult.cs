@@ -2,11 +2,11 @@ using System.Text.Json;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>What came of a step.</summary>
+/// <summary>The result of a flow step.</summary>
 /// <param name="Value">JSON for later steps.</param>
-/// <param name="By">What did it: <c>work/ID</c>.</param>
+/// <param name="By">The execution ID: <c>work/ID</c>.</param>
 /// <param name="IsCached">Whether the same was done before.</param>
-/// <param name="Refusal">Why nothing must follow from it; null: all is well.</param>
+/// <param name="Refusal">The reason dependent steps must not run, or null.</param>
 public sealed record StepResult(
     JsonElement Value,
     string? By = null,
@@ -14,6 +14,6 @@ public sealed record StepResult(
     string? Refusal = null
 )
 {
-    /// <summary>What is to be said of it though all is well; null: nothing.</summary>
+    /// <summary>An informational note on a successful step, or null.</summary>
     public string? Note { get; init; }
 }

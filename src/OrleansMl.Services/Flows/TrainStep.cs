@@ -10,7 +10,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Trains by a training configuration. The same on the same data is not trained again.</summary>
+/// <summary>Trains a model, reusing an earlier result for the same configuration and data.</summary>
 public sealed class TrainStep(
     IGrainFactory grains,
     RunSubmission submission,
@@ -18,7 +18,6 @@ public sealed class TrainStep(
     TimeProvider time
 ) : StepKind
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "train";
 
     /// <inheritdoc/>

@@ -8,7 +8,6 @@ namespace OrleansMl.Services.Labeling;
 public static class LabelingServiceCollectionExtensions
 {
     /// <summary>Adds labelings and the tasks that analyze and apply them.</summary>
-    /// <param name="services">The silo's services.</param>
     /// <param name="work">Configures how the tasks run.</param>
     public static IServiceCollection AddOrleansMlLabeling(
         this IServiceCollection services,

@@ -8,7 +8,7 @@ using OrleansMl.Core.Limits;
 
 namespace OrleansMl.Services.Limits;
 
-/// <summary>The limits that this silo goes by. Thread-safe.</summary>
+/// <summary>The rate limits and quotas that this silo enforces. Thread-safe.</summary>
 public sealed class LimitRegistry(
     ILimitSource source,
     IOptions<LimitOptions> options,
@@ -21,31 +21,31 @@ public sealed class LimitRegistry(
         StringComparer.Ordinal
     );
 
-    // By the model's name alone, without making a text for each request.
+    // Keyed by model name, to avoid allocating a string per request.
     private readonly ConcurrentDictionary<string, LimitedSubject> _models = new(
         StringComparer.Ordinal
     );
 
     private int _tokenCallers;
 
-    // A silo's process: what it had set aside before a restart is not its any more.
+    // Identifies this process, which does not inherit reservations from before a restart.
     private readonly string _instance = Guid.NewGuid().ToString("N");
 
-    /// <summary>The limits of keys that have none of their own; null: none.</summary>
+    /// <summary>The limits for keys without their own, or null if unlimited.</summary>
     public LimitPolicy? Default { get; } = options.Value.DefaultPolicy();
 
-    /// <summary>The limits of an API key; null: none.</summary>
+    /// <summary>Gets an API key's limiter, or null if unlimited.</summary>
     public LimitedSubject? OfKey(string id, LimitPolicy? policy, long revision) =>
         (policy ?? Default) is { } limits ? Get($"key/{id}", limits, revision) : null;
 
-    /// <summary>The limits of a caller by an identity provider's token, the same for all tokens of the subject; null: none.</summary>
+    /// <summary>Gets the limiter shared by all identity provider tokens of a subject, or null if unlimited.</summary>
     /// <param name="issuer">The issuer's name in the configuration.</param>
-    /// <param name="subject">Whom the token names.</param>
+    /// <param name="subject">The token's subject.</param>
     public LimitedSubject? OfToken(string issuer, string subject)
     {
         if (Default is not { } limits)
             return null;
-        // A subject is any text, and often a person's address: names of grains are short, and tell nothing of it.
+        // Subjects are arbitrary strings, often email addresses. Hashing keeps grain keys short and free of personal data.
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(subject));
         var name = $"token/{issuer}/{Convert.ToHexStringLower(digest.AsSpan(0, 16))}";
         if (_subjects.TryGetValue(name, out var known))
@@ -55,7 +55,7 @@ public sealed class LimitRegistry(
             : Get($"token/{issuer}", limits, 0);
     }
 
-    /// <summary>The limits of a model; null: none.</summary>
+    /// <summary>Gets a model's limiter, or null if unlimited.</summary>
     public LimitedSubject? OfModel(string model, LimitPolicy? policy, long revision)
     {
         if (policy is null)
@@ -67,8 +67,8 @@ public sealed class LimitRegistry(
         return subject;
     }
 
-    /// <summary>Decides on a request, asking the cluster where that may help.</summary>
-    /// <exception cref="UnavailableException">The cluster did not say in time.</exception>
+    /// <summary>Admits or rejects a request, consulting the cluster if that may change the verdict.</summary>
+    /// <exception cref="UnavailableException">The cluster did not respond in time.</exception>
     public ValueTask<LimitVerdict> AdmitAsync(
         LimitedSubject subject,
         long bytes,
@@ -82,8 +82,8 @@ public sealed class LimitRegistry(
             : new(verdict);
     }
 
-    /// <summary>Decides on the rows of a request that was let through.</summary>
-    /// <exception cref="UnavailableException">The cluster did not say in time.</exception>
+    /// <summary>Applies row limits to an admitted request.</summary>
+    /// <exception cref="UnavailableException">The cluster did not respond in time.</exception>
     public ValueTask<LimitVerdict> AdmitRowsAsync(
         LimitedSubject subject,
         long rows,
@@ -97,13 +97,13 @@ public sealed class LimitRegistry(
             : new(verdict);
     }
 
-    /// <summary>Renews what is in use and gives back what is not.</summary>
-    /// <param name="failed">Told of each that could not be renewed.</param>
+    /// <summary>Renews active leases and releases idle ones.</summary>
+    /// <param name="failed">Called for each failed renewal.</param>
     public Task TendAsync(Action<string, Exception> failed, CancellationToken cancellationToken) =>
         ForEachAsync((subject, token) => subject.TendAsync(token), failed, cancellationToken);
 
-    /// <summary>Gives everything back.</summary>
-    /// <param name="failed">Told of each that could not be given back.</param>
+    /// <summary>Releases all leases.</summary>
+    /// <param name="failed">Called for each failed release.</param>
     public Task ReleaseAsync(
         Action<string, Exception> failed,
         CancellationToken cancellationToken
@@ -166,7 +166,7 @@ public sealed class LimitRegistry(
                 var verdict = decide();
                 if (!verdict.IsOpen)
                     return verdict;
-                // Other silos hold all of it still: they give a part up at their next renewal.
+                // Other silos still hold the entire limit. They release part of it at their next renewal.
                 if (verdict.Cause == LimitCause.Share)
                     await Task.Delay(
                         TimeSpan.FromSeconds(options.Value.RenewSeconds / 2),

@@ -24,7 +24,7 @@ public sealed partial class LimitedSubject
     private long _seen;
     private UsageGrant? _left;
 
-    /// <summary>Requests of the day's and the month's quota that this silo may count on, as last told; null: not limited.</summary>
+    /// <summary>Returns the last known daily and monthly request quota available to this silo; null means unlimited.</summary>
     public (long? Day, long? Month) QuotaLeft()
     {
         if (Volatile.Read(ref _left) is not { } told || Volatile.Read(ref _block) is not { } block)
@@ -47,14 +47,14 @@ public sealed partial class LimitedSubject
         return (long)Math.Ceiling((month.AddMonths(1) - utc).TotalSeconds);
     }
 
-    /// <summary>Whether it holds a share or has something to tell.</summary>
+    /// <summary>Whether the subject holds a lease or has unreported usage.</summary>
     internal bool IsActive =>
         Volatile.Read(ref _share) is not null
         || _pending is not null
         || _abandoned.Count > 0
         || Volatile.Read(ref _requests) + Volatile.Read(ref _refused) > 0;
 
-    /// <summary>Asks the cluster; when this returns, a request may be decided anew.</summary>
+    /// <summary>Renews the lease with the cluster, after which admission can be retried.</summary>
     /// <param name="requests">Requests that a caller waits for.</param>
     /// <param name="rows">Rows that a caller waits for.</param>
     public async Task RenewAsync(long requests, long rows, CancellationToken cancellationToken)
@@ -62,7 +62,7 @@ public sealed partial class LimitedSubject
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            // Whoever had the turn before may have brought what this one needs.
+            // The previous renewal may already have obtained enough.
             if ((requests > 0 || rows > 0) && IsEnough(requests, rows))
                 return;
             await AskAsync(requests, rows, release: false, cancellationToken);
@@ -73,7 +73,7 @@ public sealed partial class LimitedSubject
         }
     }
 
-    /// <summary>The background's turn: renews what is in use, gives back what is not.</summary>
+    /// <summary>Renews the lease if in use and releases it if idle. Called in the background.</summary>
     internal async Task TendAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -94,7 +94,7 @@ public sealed partial class LimitedSubject
         }
     }
 
-    /// <summary>Gives everything back and tells the last counts.</summary>
+    /// <summary>Releases the lease and reports the final usage.</summary>
     internal async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -124,7 +124,7 @@ public sealed partial class LimitedSubject
             );
     }
 
-    // In turn.
+    // The caller must hold _turn.
     private async Task AskAsync(
         long requests,
         long rows,
@@ -149,12 +149,12 @@ public sealed partial class LimitedSubject
                 Release = release,
                 Policy = _policy,
                 Revision = _revision,
-                // A report that may have been taken is repeated as it was, until it is known.
+                // Resend a possibly delivered report unchanged until it is acknowledged.
                 Report = _pending ??=
                     MakeReport(requests, rows, release, held is null, asked),
             };
         }
-        // One that hangs must not keep the others from being renewed; the same is asked again.
+        // Time out so that a hung call does not block other renewals. The same request is retried.
         var lease = await _source
             .RenewAsync(Name, renewal, cancellationToken)
             .WaitAsync(TimeSpan.FromSeconds(_options.WaitSeconds), _time, cancellationToken);
@@ -170,7 +170,7 @@ public sealed partial class LimitedSubject
                 (
                     lease.Number,
                     lease.Share,
-                    // As old as the question: the cluster counts from its arrival.
+                    // Measure the lease from the request's start, since the cluster measures from its arrival.
                     asked + (long)(lease.Seconds * _time.TimestampFrequency)
                 ),
                 lease.IdleSeconds,
@@ -179,7 +179,7 @@ public sealed partial class LimitedSubject
         }
     }
 
-    // Under the gate: nothing is let through any more by what is given back.
+    // The caller must hold the lock, so that returned quota cannot admit further requests.
     private void Drop(long now)
     {
         _share?.Requests?.Close(now);
@@ -192,7 +192,7 @@ public sealed partial class LimitedSubject
         Volatile.Write(ref _block, null);
     }
 
-    // Under the gate. Null: nothing that can't wait.
+    // The caller must hold the lock. Returns null if nothing needs reporting yet.
     private UsageReport? MakeReport(long requests, long rows, bool release, bool isFirst, long now)
     {
         var policy = _policy;
@@ -205,7 +205,7 @@ public sealed partial class LimitedSubject
         var limitsRequests =
             policy.RequestsPerDay is not null || policy.RequestsPerMonth is not null;
         var limitsRows = policy.RowsPerDay is not null || policy.RowsPerMonth is not null;
-        // Who used nothing since the last report has what it needs, or all that there was.
+        // A subject idle since the last report already has enough quota, or all that was available.
         var isUsed =
             isFirst
             || Volatile.Read(ref _requests) + Volatile.Read(ref _rows) + requests + rows > 0;
@@ -224,7 +224,7 @@ public sealed partial class LimitedSubject
             return null;
         long returnedRequests = 0;
         long returnedRows = 0;
-        // Emptied before the counts are taken: what was let through by them is counted now or, at worst, next time.
+        // Drain the blocks before reading the counters, so that requests they admitted are counted in this report or the next.
         var day = block?.Day ?? default;
         foreach (var abandoned in _abandoned)
         {
@@ -243,7 +243,7 @@ public sealed partial class LimitedSubject
             Refused = Interlocked.Exchange(ref _refused, 0),
         };
         _seen = 0;
-        // What was told since the last measure belongs to the next one.
+        // Usage reported since the last measurement still counts toward the next one.
         _measuredRequests -= used.Requests;
         _measuredRows -= used.Rows;
         _measuredBytes -= used.Bytes;
@@ -262,7 +262,7 @@ public sealed partial class LimitedSubject
         };
     }
 
-    // Under the gate.
+    // The caller must hold the lock.
     private void Take(UsageGrant grant, bool release, long now)
     {
         var policy = _policy;
@@ -282,7 +282,7 @@ public sealed partial class LimitedSubject
                 grant.Requests,
                 grant.Rows
             );
-            // A repeated report's grant may come after the share was given up: it goes back next time.
+            // A resent report's grant may arrive after the lease was released. Return it next time.
             if (release || !policy.HasQuotas())
             {
                 if (grant.Requests > 0 || grant.Rows > 0)
@@ -305,7 +305,7 @@ public sealed partial class LimitedSubject
             ref _exhaustedEnds,
             now + (long)(grant.ExhaustedSeconds * _time.TimestampFrequency)
         );
-        // Other silos may give something back: it is asked again, but not for each request.
+        // Other silos may return quota, so retry periodically rather than per request.
         Volatile.Write(
             ref _exhaustedUntil,
             now + (long)(_options.RenewSeconds * _time.TimestampFrequency)
@@ -322,7 +322,7 @@ public sealed partial class LimitedSubject
         var rows = Total(ref _rows, ref _missedRows, ref _measuredRows);
         var bytes = Total(ref _bytes, ref _missedBytes, ref _measuredBytes);
         _measuredAt = now;
-        // Half of it is the measure before: shares follow within some renewals, and a pause of one costs nothing.
+        // Moving average with weight 0.5: allocations adapt within a few renewals and survive one idle period.
         _requestsPerSecond = Smooth(_requestsPerSecond, requests / seconds);
         _rowsPerSecond = Smooth(_rowsPerSecond, rows / seconds);
         var demand = Math.Max(
@@ -337,7 +337,7 @@ public sealed partial class LimitedSubject
         static double Smooth(double before, double value) => (before + value) / 2;
     }
 
-    // What came since the last measure, and what was refused.
+    // Demand since the last measurement, including rejected requests.
     private static long Total(ref long counted, ref long missed, ref long measured)
     {
         var now = Volatile.Read(ref counted);

@@ -4,8 +4,8 @@ using OrleansMl.Core.Limits;
 namespace OrleansMl.Services.Limits;
 
 /// <summary>
-/// What this silo lets through of one key's or model's limit. Requests are decided here alone, by the silo's share; the cluster is
-/// asked in the background. Thread-safe; a decision takes a few interlocked operations and allocates nothing.
+/// Enforces this silo's portion of one key's or model's limits. Admission is decided locally, and leases are renewed in the background.
+/// Thread-safe; a decision takes a few interlocked operations and does not allocate.
 /// </summary>
 public sealed partial class LimitedSubject : IDisposable
 {
@@ -53,13 +53,12 @@ public sealed partial class LimitedSubject : IDisposable
     /// <summary><c>key/ID</c>, <c>token/ISSUER/DIGEST</c> or <c>model/NAME</c>.</summary>
     public string Name { get; }
 
-    /// <summary>Its limits.</summary>
     public LimitPolicy Policy => Volatile.Read(ref _policy);
 
-    /// <summary>Whether <see cref="TryEnter"/> and <see cref="Exit"/> belong around each request.</summary>
+    /// <summary>Whether each request must be wrapped in <see cref="TryEnter"/> and <see cref="Exit"/>.</summary>
     public bool CountsConcurrency => Policy.ConcurrentRequests is not null;
 
-    /// <summary>Requests that are under way, where they are counted.</summary>
+    /// <summary>The number of in-flight requests, if concurrency is tracked.</summary>
     public long InFlight => Volatile.Read(ref _inFlight);
 
     /// <summary>Replaces the limits; an older revision changes nothing.</summary>
@@ -76,7 +75,7 @@ public sealed partial class LimitedSubject : IDisposable
             _exhaustedUntil = long.MinValue;
             if (_share is { } share)
                 Replace((share.Number, share.Part, share.Until), 0, _time.GetTimestamp());
-            // What is set aside by the old quotas goes back with the next report, which says which quotas there are now.
+            // Reservations under the old quotas are returned with the next report, which carries the new quotas.
             if (_block is { } block)
             {
                 _abandoned.Add(block);
@@ -85,8 +84,8 @@ public sealed partial class LimitedSubject : IDisposable
         }
     }
 
-    /// <summary>Decides on a request. A verdict that is open may be another after <see cref="RenewAsync"/>.</summary>
-    /// <param name="bytes">Of its body, as far as is known.</param>
+    /// <summary>Admits or rejects a request. An open verdict may change after <see cref="RenewAsync"/>.</summary>
+    /// <param name="bytes">The body size, as far as known.</param>
     public LimitVerdict TryAdmit(long bytes)
     {
         var spin = new SpinWait();
@@ -94,7 +93,7 @@ public sealed partial class LimitedSubject : IDisposable
         {
             if (Decide(bytes) is { } verdict)
                 return verdict;
-            // The share is being replaced.
+            // The lease is being replaced.
             spin.SpinOnce();
         }
     }
@@ -140,7 +139,7 @@ public sealed partial class LimitedSubject : IDisposable
         return default(LimitVerdict);
     }
 
-    /// <summary>Decides on the rows of a request that was let through.</summary>
+    /// <summary>Applies row limits to an admitted request.</summary>
     public LimitVerdict TryRows(long rows)
     {
         var spin = new SpinWait();
@@ -180,7 +179,7 @@ public sealed partial class LimitedSubject : IDisposable
         return default(LimitVerdict);
     }
 
-    /// <summary>Charges bytes that were read before they were known: later requests wait for them.</summary>
+    /// <summary>Charges bytes whose count was unknown at admission. The debt delays later requests.</summary>
     public void Charge(long bytes)
     {
         if (bytes <= 0)
@@ -192,7 +191,7 @@ public sealed partial class LimitedSubject : IDisposable
             spin.SpinOnce();
     }
 
-    /// <summary>Begins a request where requests at a time are limited; <see cref="Exit"/> ends it.</summary>
+    /// <summary>Acquires a concurrency slot; <see cref="Exit"/> releases it.</summary>
     public LimitVerdict TryEnter()
     {
         var most = Volatile.Read(ref _share)?.Concurrent ?? 0;
@@ -203,28 +202,28 @@ public sealed partial class LimitedSubject : IDisposable
         return Miss(new(LimitCause.Concurrent), 1, 0, 0);
     }
 
-    /// <summary>Ends a request.</summary>
+    /// <summary>Releases a concurrency slot.</summary>
     public void Exit() => Interlocked.Decrement(ref _inFlight);
 
-    /// <summary>Requests that may come at once, in the whole cluster.</summary>
+    /// <summary>The cluster-wide burst size in requests.</summary>
     public double RequestBurst =>
         Policy.RequestsPerSecond is { } rate
             ? LimitShare.BurstOf(rate, Policy.RequestBurst)
             : double.MaxValue;
 
-    /// <summary>Rows that may come at once, in the whole cluster.</summary>
+    /// <summary>The cluster-wide burst size in rows.</summary>
     public double RowBurst =>
         Policy.RowsPerSecond is { } rate
             ? LimitShare.BurstOf(rate, Policy.RowBurst)
             : double.MaxValue;
 
-    /// <summary>Bytes that may come at once, in the whole cluster.</summary>
+    /// <summary>The cluster-wide burst size in bytes.</summary>
     public double ByteBurst =>
         Policy.BytesPerSecond is { } rate
             ? LimitShare.BurstOf(rate, Policy.ByteBurst)
             : double.MaxValue;
 
-    /// <summary>Requests that this silo would let through at once, and how long its bucket takes to be full.</summary>
+    /// <summary>Returns the requests left in this silo's token bucket and the time until it is full.</summary>
     public (long Requests, TimeSpan Full)? Left()
     {
         if (Volatile.Read(ref _share)?.Requests is not { } bucket)
@@ -236,7 +235,7 @@ public sealed partial class LimitedSubject : IDisposable
         );
     }
 
-    /// <summary>Counts a request that an open verdict ended.</summary>
+    /// <summary>Counts a request that was rejected on an open verdict.</summary>
     public void Refused() => Interlocked.Increment(ref _refused);
 
     /// <inheritdoc/>
@@ -266,7 +265,7 @@ public sealed partial class LimitedSubject : IDisposable
         return verdict;
     }
 
-    // Under the gate.
+    // The caller must hold the lock.
     private void Replace((long Number, double Part, long Until) lease, double idleSeconds, long now)
     {
         var before = _share;

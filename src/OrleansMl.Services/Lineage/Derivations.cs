@@ -10,17 +10,17 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Lineage;
 
 /// <summary>
-/// What was made of what. A derivation stands in the catalogue once for each thing that it concerns and once for its hash, so that one
-/// look answers how a thing was made, what was made of it, and whether the same was done before.
+/// Stores lineage. Each derivation is indexed in the catalog under every node involved and under its hash, so one lookup finds a node's origin,
+/// its uses, or an identical earlier operation.
 /// </summary>
 public sealed class Derivations(ICatalog catalog)
 {
-    /// <summary>The most steps of one answer.</summary>
+    /// <summary>Maximum number of derivations per response.</summary>
     public const int MaxSteps = 500;
 
     private const int ConcurrentRows = 16;
 
-    /// <summary>The hash of an operation: each part counts, and so does their order.</summary>
+    /// <summary>Hashes an operation's parts, in order.</summary>
     public static string HashOf(params IEnumerable<string> parts)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -33,7 +33,7 @@ public sealed class Derivations(ICatalog catalog)
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
-    /// <summary>Records how a thing was made; repeating is harmless.</summary>
+    /// <summary>Records a derivation. Idempotent.</summary>
     public async Task RecordAsync(Derivation derivation, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(derivation);
@@ -52,7 +52,7 @@ public sealed class Derivations(ICatalog catalog)
             await Task.WhenAll(batch.Select(row => catalog.UpsertAsync(row, cancellationToken)));
     }
 
-    /// <summary>Forgets how a thing was made that is gone.</summary>
+    /// <summary>Removes a deleted node's derivation.</summary>
     public async Task RemoveAsync(Derivation derivation, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(derivation);
@@ -60,13 +60,13 @@ public sealed class Derivations(ICatalog catalog)
             await catalog.RemoveAsync(CatalogKinds.Derivation, key, cancellationToken);
     }
 
-    /// <summary>The newest thing that was made with this hash; null: none was.</summary>
+    /// <summary>Finds the latest derivation with this hash, or null.</summary>
     public async Task<Derivation?> FindAsync(string hash, CancellationToken cancellationToken) =>
         (await ListAsync(hash, 1, cancellationToken)).FirstOrDefault(step =>
             step.DeletedAt is null
         );
 
-    /// <summary>What was made of a thing itself, the newest first.</summary>
+    /// <summary>Lists the derivations that directly use a node, newest first.</summary>
     public async Task<IEnumerable<Derivation>> FindUsesAsync(
         string thing,
         CancellationToken cancellationToken
@@ -116,9 +116,7 @@ public sealed class Derivations(ICatalog catalog)
         }
     }
 
-    /// <summary>Follows a thing backwards to what it was made of, or forwards to what was made of it.</summary>
-    /// <param name="thing">The thing.</param>
-    /// <param name="forwards">Forwards.</param>
+    /// <summary>Traverses a node's lineage upstream or downstream.</summary>
     public Task<LineageSnapshot> FollowAsync(
         string thing,
         bool forwards,

@@ -6,18 +6,15 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Services.Lineage;
 
-/// <summary>The names that things have in lineages, and how versions say that they were made.</summary>
+/// <summary>Builds lineage node IDs and the derivations of versions.</summary>
 public static class LineageNodeIds
 {
     private const int MaxText = 500;
 
-    /// <summary>A dataset version's name.</summary>
     public static string Of(DatasetVersionId dataset) => $"data/{dataset}";
 
-    /// <summary>A model version's name.</summary>
     public static string Of(ModelVersionId model) => $"model/{model}";
 
-    /// <summary>A feature view version's name.</summary>
     public static string OfView(string view) => $"feature/{view}";
 
     /// <summary>A labeling version's name.</summary>
@@ -45,7 +42,7 @@ public static class LineageNodeIds
             _ => null,
         };
 
-    /// <summary>How a dataset version was made.</summary>
+    /// <summary>Builds a dataset version's derivation.</summary>
     public static Derivation Describe(DatasetManifest manifest)
     {
         ArgumentNullException.ThrowIfNull(manifest);
@@ -103,7 +100,7 @@ public static class LineageNodeIds
         };
     }
 
-    /// <summary>How a model version was made.</summary>
+    /// <summary>Builds a model version's derivation.</summary>
     public static Derivation Describe(ModelVersionSnapshot version)
     {
         ArgumentNullException.ThrowIfNull(version);
@@ -153,14 +150,14 @@ public static class LineageNodeIds
         };
     }
 
-    /// <summary>The hash of training by a configuration on things.</summary>
+    /// <summary>Hashes a training configuration and its inputs.</summary>
     public static string HashOfTraining(
         string config,
         bool dataDecides,
         IEnumerable<string> inputs
     ) => Derivations.HashOf(["training", config, dataDecides ? "data decides" : "", .. inputs]);
 
-    /// <summary>The hash of scoring a dataset.</summary>
+    /// <summary>Hashes a batch scoring job.</summary>
     public static string HashOfScoring(InferenceJobSpec job)
     {
         ArgumentNullException.ThrowIfNull(job);

@@ -7,11 +7,10 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Lineage;
 
-/// <summary>Records how the versions were made that a release without lineage left.</summary>
+/// <summary>Backfills lineage for versions created by releases that did not record it.</summary>
 public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivations derivations)
     : IWork<LineageWork.Ask, LineageWork.Count>
 {
-    /// <summary>Its kind.</summary>
     public const string Kind = "lineage";
 
     private const int Page = 500;
@@ -66,10 +65,9 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
         }
     }
 
-    /// <summary>It needs to be told nothing.</summary>
+    /// <summary>The task has no parameters.</summary>
     public sealed record Ask;
 
     /// <summary>How many versions were recorded.</summary>
-    /// <param name="Versions">How many.</param>
     public sealed record Count(int Versions);
 }

@@ -6,7 +6,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Lineage;
 
-/// <summary>Finds work that did the same with the same inputs. It writes nothing.</summary>
+/// <summary>Finds earlier tasks with the same operation and inputs. Read-only.</summary>
 public sealed class WorkResultCache(
     IGrainFactory grains,
     Derivations derivations,
@@ -14,7 +14,7 @@ public sealed class WorkResultCache(
     IServiceProvider provider
 )
 {
-    /// <summary>What a piece of work would be made of now; null: its kind doesn't say, so that nothing is the same again.</summary>
+    /// <summary>Resolves a task's current inputs. Returns null if its kind declares none, in which case results are never reused.</summary>
     /// <exception cref="Contracts.Trust.AccessRefusedException">The task uses a resource outside its project.</exception>
     public async Task<Derivation?> DeriveAsync(
         WorkKind kind,
@@ -58,7 +58,7 @@ public sealed class WorkResultCache(
             .. projects.CacheScopeOf(id),
         ]);
 
-    /// <summary>Finished work that did the same, as long as it is kept.</summary>
+    /// <summary>Finds an identical completed task that is still retained.</summary>
     public async Task<WorkSnapshot?> FindAsync(
         WorkKind kind,
         Derivation? derivation,

@@ -3,12 +3,12 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>An alert's change on its way to the topic.</summary>
+/// <summary>An alert state change awaiting publication.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AlertNotice")]
 internal sealed record AlertNotice
 {
-    /// <summary>Whether it was raised; else it was cleared.</summary>
+    /// <summary>True if raised, false if cleared.</summary>
     [Id(0)]
     public required bool Raised { get; init; }
 

@@ -9,7 +9,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Tells of alerts: in the log, in metrics, and as events of the topic <c>alerts</c>, where something may wait to train a model anew.</summary>
+/// <summary>Reports alerts in the log, in metrics and on the <c>alerts</c> topic, where they can trigger retraining.</summary>
 internal sealed partial class AlertNotices(
     IProjects projects,
     ILogger<AlertNotices> logger,
@@ -19,7 +19,7 @@ internal sealed partial class AlertNotices(
     /// <summary>The default project's topic. Other projects have their own, with their prefix.</summary>
     public const string Topic = "alerts";
 
-    /// <summary>Publishes; false when it could not be and the same notices must be published again. A notice that is published twice is one event, by its id.</summary>
+    /// <summary>Publishes the notifications. Returns false if they must be retried. Duplicates are dropped by event ID.</summary>
     public async Task<bool> TryPublishAsync(
         string model,
         IReadOnlyList<AlertNotice> notices,
@@ -69,7 +69,7 @@ internal sealed partial class AlertNotices(
         {
             Id =
                 $"{change}/{notice.Alert.Id}@{notice.Alert.RaisedAt.ToUnixTimeMilliseconds():x}/{model}",
-            // One model's alerts stay in their order.
+            // Keying by model preserves the order of its alerts.
             Key = model,
             Type = $"alert.{change}",
             Data = JsonSerializer.SerializeToUtf8Bytes(notice.Alert, ContractsJson.Options),

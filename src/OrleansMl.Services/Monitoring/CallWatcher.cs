@@ -13,8 +13,8 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
-/// Looks at calls of watched models. On the hot path it copies the sampled ones into a bounded queue and wakes nobody; a thread of its
-/// own counts them a little later. A full queue drops the copy, never the call. Thread-safe.
+/// Monitors requests to models. The hot path copies sampled requests into a bounded queue without waking a thread; a dedicated thread counts
+/// them shortly after. A full queue drops the copy, never the request. Thread-safe.
 /// </summary>
 internal sealed partial class CallWatcher(
     WatchProfiles profiles,
@@ -43,10 +43,10 @@ internal sealed partial class CallWatcher(
     private volatile bool _started;
     private volatile bool _stopped;
 
-    /// <summary>This start of the silo.</summary>
+    /// <summary>Identifies this silo instance.</summary>
     public string Reporter { get; } = silo.SiloAddress.ToParsableString();
 
-    /// <summary>What this silo counts.</summary>
+    /// <summary>The versions that this silo is monitoring.</summary>
     public IEnumerable<WatchedVersionCounts> Versions => _versions.Values;
 
     public void Answered(
@@ -67,15 +67,15 @@ internal sealed partial class CallWatcher(
             predictions.Take(route, quality, response);
     }
 
-    /// <summary>Forgets a version's counts; its next call begins anew.</summary>
+    /// <summary>Discards a version's counts. Its next request starts from zero.</summary>
     public void Forget(ModelVersionId version) => _versions.TryRemove(version, out _);
 
-    /// <summary>Looks at all calls that wait now. The watcher's thread calls it, and whoever must see the counts of what was answered before.</summary>
+    /// <summary>Processes all queued requests. Called by the monitoring thread and by callers that need up-to-date counts.</summary>
     public void Drain()
     {
         lock (_drain)
         {
-            // The limit is of versions that are counted at a time: who isn't called any more makes room.
+            // The limit applies to concurrently monitored versions, so evict idle ones.
             var isFull = _versions.Count >= _options.VersionLimit;
             foreach (var version in _versions.Values)
             {
@@ -93,12 +93,12 @@ internal sealed partial class CallWatcher(
     {
         lock (_start)
         {
-            // The container, which knows it by two names, disposes it as often.
+            // Registered under two service types, so the container disposes it twice.
             if (_stopped)
                 return;
             _stopped = true;
             _timer?.Dispose();
-            // The thread, which owns the event from its start, ends by it.
+            // Once started, the thread owns the event. Signal it to exit.
             if (_started)
                 _wake.Set();
             else
@@ -154,7 +154,7 @@ internal sealed partial class CallWatcher(
         LookSoon();
     }
 
-    // Without calls nothing ticks. The first call of a period sets the timer, the others find it set.
+    // The timer is idle without traffic. Only the first request of a period arms it.
     private void LookSoon()
     {
         if (Volatile.Read(ref _isDue) == 0 && Interlocked.Exchange(ref _isDue, 1) == 0)
@@ -181,7 +181,7 @@ internal sealed partial class CallWatcher(
             }
             _versions[id] = version = new WatchedVersionCounts(id);
         }
-        // An older revision's calls may still come from a route read before.
+        // A stale route may still deliver requests with an older revision.
         if (call.Serving.Revision > version.Revision)
         {
             version.Revision = call.Serving.Revision;
@@ -218,7 +218,7 @@ internal sealed partial class CallWatcher(
         };
     }
 
-    /// <summary>Takes a profile that has come.</summary>
+    /// <summary>Applies a profile that has finished loading.</summary>
     private void Settle(WatchedVersionCounts version)
     {
         if (version.Loading is not { IsCompleted: true } loading)
@@ -231,7 +231,7 @@ internal sealed partial class CallWatcher(
         else
         {
             LogNoProfile(loading.Exception?.InnerException, version.Version);
-            // Read anew for the next call.
+            // Reload on the next request.
             version.Revision = -1;
         }
         while (version.Pending.TryDequeue(out var call))
@@ -312,7 +312,7 @@ internal sealed partial class CallWatcher(
     {
         lock (_start)
         {
-            // A tick may still come after the timer was disposed.
+            // The timer may still fire after disposal.
             if (!_stopped)
                 _wake.Set();
         }
@@ -333,13 +333,13 @@ internal sealed partial class CallWatcher(
             {
                 LogFailed(error);
             }
-            // They wait for their version's profile, or came meanwhile.
+            // The remaining requests are waiting for a profile or arrived during the drain.
             if (Volatile.Read(ref _queued) > 0)
                 LookSoon();
         }
     }
 
-    // One array holds a call's tensors.
+    // A request's tensors must fit in one array.
     private const long MaxCallBytes = 1L << 30;
 
     // Longer ids are not kept: they would take more memory than the call's tensors.

@@ -8,17 +8,20 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Makes parts of copied calls versions of data sets: one shard a part, appended to the newest version where its columns are the same and it has room, else begun afresh.</summary>
+/// <summary>
+/// Commits batches of logged requests as dataset versions, one shard per batch. Appends to the latest version if the schema matches and it has
+/// capacity; otherwise starts from scratch.
+/// </summary>
 internal sealed class PayloadCommits(
     IGrainFactory grains,
     IDatasetShardWriter? writer = null,
     Suppressions? suppressions = null
 )
 {
-    // A manifest names every shard of its version, and rides in messages.
+    // A manifest lists every shard and must fit in a message.
     private const int MaxShards = 1_000;
 
-    // Other silos append to the same data set; each try reads what is there now.
+    // Other silos append to the same dataset, so each attempt rereads it.
     private const int Tries = 5;
 
     public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
@@ -57,7 +60,7 @@ internal sealed class PayloadCommits(
             }
             catch (ConflictException) when (attempt < Tries)
             {
-                // Another silo was first.
+                // Another silo committed first.
             }
         }
     }
@@ -77,7 +80,7 @@ internal sealed class PayloadCommits(
                 : null;
         return new DatasetCommit
         {
-            // The rows name their calls, so that no two parts have the same bytes.
+            // Rows identify their requests, so every batch has a unique hash.
             CommandId = $"payloads/{written.Shard.Artifact.Hex}",
             AppendTo = parent?.Id.Version,
             ParentErasedAt = parent?.ErasedAt,

@@ -7,8 +7,8 @@ using OrleansMl.Services.Serving;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
-/// Copied calls on their way into data sets: held in memory, a part a model, until a part is large or old enough to be written. What
-/// waits is bounded; a killed silo loses it. Thread-safe.
+/// Buffers logged requests in memory, one batch per model, until a batch is large or old enough to write to a dataset. The buffer is bounded
+/// and is lost if the silo crashes. Thread-safe.
 /// </summary>
 internal sealed partial class PayloadLog(
     PayloadCommits commits,
@@ -20,7 +20,7 @@ internal sealed partial class PayloadLog(
     private readonly Dictionary<string, PayloadPart> _open = [];
     private readonly Dictionary<string, List<PayloadPart>> _closed = [];
 
-    /// <summary>Adds a call's rows; false when too much waits already.</summary>
+    /// <summary>Adds a request's rows. Returns false if the buffer is full.</summary>
     public bool TryAdd(WatchedCall call, PayloadPolicy policy)
     {
         var model = call.Version.Name;
@@ -31,7 +31,7 @@ internal sealed partial class PayloadLog(
                 + _closed.GetValueOrDefault(model, []).Sum(part => part.Table.Bytes);
             if (waiting + PayloadTable.BytesOf(call) > policy.MaxBufferedBytes)
                 return false;
-            // Another policy or other columns begin another part.
+            // A policy or schema change starts a new batch.
             if (open is not null && (!Same(open.Policy, policy) || !open.Table.TryAdd(call)))
             {
                 Close(open);
@@ -49,7 +49,7 @@ internal sealed partial class PayloadLog(
         }
     }
 
-    /// <summary>Writes the parts that are due, or all of them. A part that can't be written now stays for the next time.</summary>
+    /// <summary>Writes the due batches, or all of them. Failed batches are kept for the next flush.</summary>
     public async Task FlushAsync(bool all, CancellationToken cancellationToken)
     {
         List<PayloadPart> parts;
@@ -76,7 +76,7 @@ internal sealed partial class PayloadLog(
             }
             catch (InvalidInputException error)
             {
-                // It would be refused again: the rows are lost, and the log says why.
+                // A retry would be rejected too. Drop the rows and log the reason.
                 LogRefused(error, part.Table.Rows, part.Dataset);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -104,7 +104,7 @@ internal sealed partial class PayloadLog(
         list.Add(part);
     }
 
-    // Policies are read anew every second; what decides about rows is compared by value.
+    // Policies are reloaded every second, so compare them by value.
     private static bool Same(PayloadPolicy a, PayloadPolicy b) =>
         a with { Exclude = b.Exclude } == b && a.Exclude.SequenceEqual(b.Exclude);
 

@@ -15,9 +15,8 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
-/// Governed predictions of models whose quality is watched, on their way to where they wait for their outcome. The hot path copies the
-/// outputs into a bounded queue; what finds no room is dropped, and its outcome will be unknown. A killed silo loses what it has not written.
-/// Thread-safe.
+/// Logs predictions that have a traffic policy and quality monitoring, for joining with ground truth later. The hot path copies outputs into a
+/// bounded queue; overflow is dropped, and its feedback is treated as unknown. Unwritten entries are lost if the silo crashes. Thread-safe.
 /// </summary>
 internal sealed partial class PredictionLog(
     IQualityStore store,
@@ -38,7 +37,7 @@ internal sealed partial class PredictionLog(
     private int _queued;
     private long _bytes;
 
-    /// <summary>Takes a prediction; returns at once.</summary>
+    /// <summary>Enqueues a prediction without blocking.</summary>
     public void Take(in InferenceRoute route, QualityPolicy policy, InferenceResponse response)
     {
         if (route.Prediction.IsNone)
@@ -82,7 +81,7 @@ internal sealed partial class PredictionLog(
         );
     }
 
-    /// <summary>Writes what waits. What can't be written now stays for the next time.</summary>
+    /// <summary>Writes queued predictions. Failed writes are kept for the next flush.</summary>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         await _flushing.WaitAsync(cancellationToken);
@@ -101,7 +100,7 @@ internal sealed partial class PredictionLog(
                 }
                 catch (NotFoundException error)
                 {
-                    // The model is gone.
+                    // The model was deleted.
                     LogGone(error.Message, model.Key);
                     foreach (var waiting in model)
                         Done(waiting);
@@ -154,7 +153,7 @@ internal sealed partial class PredictionLog(
         var begin = QualityClock.Begin(policy, now);
         var joined = 0;
         foreach (var part in rows.Chunk(BatchRows))
-            // A repeat after a failure half way passes over what is there.
+            // A retry after a partial failure skips existing rows.
             joined += await store.AddAsync(
                 model,
                 part,

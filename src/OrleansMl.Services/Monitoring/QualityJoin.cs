@@ -7,7 +7,7 @@ using OrleansMl.Core.Monitoring.Quality;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Joins outcomes with the predictions that wait for them.</summary>
+/// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
     IQualityStore store,
     IGrainFactory grains,
@@ -15,10 +15,10 @@ internal sealed partial class QualityJoin(
     ILogger<QualityJoin> logger
 )
 {
-    // A prediction that is older was written, or never will be.
+    // After this long, a prediction has either been written or been lost.
     private static readonly TimeSpan Young = TimeSpan.FromMinutes(1);
 
-    /// <summary>Joins; null when the model's quality is not watched.</summary>
+    /// <summary>Joins outcomes with their predictions. Returns null if the model's quality is not monitored.</summary>
     public async Task<JoinResult?> JoinAsync(
         string model,
         WatchPolicy? watch,
@@ -53,7 +53,7 @@ internal sealed partial class QualityJoin(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // The outcomes are durable; the next ones, or a look at the model, have their windows judged.
+            // The outcomes are durable. Their windows are evaluated on the next feedback or query.
             LogNotTold(error, model);
         }
     }

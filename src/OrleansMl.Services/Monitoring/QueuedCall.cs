@@ -4,7 +4,7 @@ using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>A copied call on its way from the hot path, with the policy that it came under. Its tensors lie in one rented array, which goes back when the call was looked at.</summary>
+/// <summary>A request copied from the hot path, with its policy. Its tensors share one pooled array, which is returned after processing.</summary>
 internal sealed class QueuedCall
 {
     private byte[]? _rented;
@@ -21,7 +21,7 @@ internal sealed class QueuedCall
 
     public ServingPolicySnapshot Serving { get; }
 
-    /// <summary>The call is in every sample of a share above this.</summary>
+    /// <summary>The request is sampled at any rate above this value.</summary>
     public double Draw { get; }
 
     public int Bytes { get; }

@@ -8,7 +8,7 @@ namespace OrleansMl.Services.Monitoring;
 /// </summary>
 public sealed class WatchOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Watch";
 
     /// <summary>

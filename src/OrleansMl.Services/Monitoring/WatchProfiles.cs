@@ -15,7 +15,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Versions' profiles on this silo. What one is made of never changes within a revision of the policy, so that a remembered one needs no check. Thread-safe.</summary>
+/// <summary>Caches version profiles on this silo. A profile's inputs are immutable within a policy revision, so entries need no revalidation. Thread-safe.</summary>
 internal sealed class WatchProfiles(
     IModelSource models,
     IGrainFactory grains,
@@ -36,7 +36,7 @@ internal sealed class WatchProfiles(
         CancellationToken cancellationToken
     ) => GetAsync(version, route.Serving, cancellationToken);
 
-    /// <summary>The profile of a version under a policy; one that doesn't watch counts as all defaults.</summary>
+    /// <summary>Gets a version's profile under a policy, using defaults if monitoring is off.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public async Task<VersionProfile> GetAsync(
         ModelVersionId version,

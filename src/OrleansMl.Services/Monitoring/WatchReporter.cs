@@ -8,7 +8,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Reports this silo's counts to the models' grains and writes copied calls, every so often and when the silo stops.</summary>
+/// <summary>Reports this silo's counts to the model grains and flushes logged requests, periodically and at shutdown.</summary>
 internal sealed partial class WatchReporter(
     CallWatcher watcher,
     PayloadLog payloads,
@@ -34,7 +34,7 @@ internal sealed partial class WatchReporter(
         }
     }
 
-    /// <summary>Counts what waits and reports once.</summary>
+    /// <summary>Drains the queue and reports once.</summary>
     public async Task ReportAsync(CancellationToken cancellationToken)
     {
         // Describing photos and texts is too slow for the thread pool (invariant 4).
@@ -53,7 +53,7 @@ internal sealed partial class WatchReporter(
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        // A slow store must not make reports late.
+        // Separate loops, so that a slow store does not delay reports.
         Task.WhenAll(
             time.RepeatAsync(options.Value.ReportPeriod, ReportAsync, stoppingToken),
             time.RepeatAsync(
@@ -91,7 +91,7 @@ internal sealed partial class WatchReporter(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // The next report says it all again.
+            // The next report includes these counts.
             LogFailed(error.Message, version.Version.ToString());
         }
     }

@@ -3,23 +3,20 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Metrics of watching.</summary>
 internal static class WatchTelemetry
 {
     private static readonly Meter Meter = new(GrainTelemetry.Name);
 
-    /// <summary>Calls that were counted.</summary>
     public static Counter<long> Calls { get; } =
         Meter.CreateCounter<long>("oml.watch.calls", description: "Monitored requests");
 
-    /// <summary>Copies of calls that were given up, by <c>reason</c>.</summary>
+    /// <summary>Dropped request copies, by <c>reason</c>.</summary>
     public static Counter<long> Dropped { get; } =
         Meter.CreateCounter<long>(
             "oml.watch.dropped",
             description: "Request copies dropped by monitoring, by reason: queue, loading, versions, payloads, predictions"
         );
 
-    /// <summary>Rows that were outliers.</summary>
     public static Counter<long> Outliers { get; } =
         Meter.CreateCounter<long>("oml.watch.outliers", description: "Rows that were outliers");
 
@@ -30,7 +27,6 @@ internal static class WatchTelemetry
             description: "Alerts raised and cleared, by change"
         );
 
-    /// <summary>Rows written into payload data sets.</summary>
     public static Counter<long> PayloadRows { get; } =
         Meter.CreateCounter<long>(
             "oml.watch.payload.rows",

@@ -3,14 +3,13 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Operations;
 
-/// <summary>Holds back what silos of the last release can't read.</summary>
+/// <summary>Gates features whose data the previous release's silos cannot read.</summary>
 public static class ClusterUpgradeExtensions
 {
-    /// <summary>Refuses what came with a migration until all silos that may run know it.</summary>
-    /// <param name="upgrade">The upgrade.</param>
+    /// <summary>Rejects a feature introduced by a migration until every silo that may run supports it.</summary>
     /// <param name="migration">The migration's number.</param>
-    /// <param name="what">What is refused, a subject in the plural.</param>
-    /// <exception cref="ConflictException">An upgrade is open; the message says how to finish it.</exception>
+    /// <param name="what">The feature's name for the error message, as a plural subject.</param>
+    /// <exception cref="ConflictException">An upgrade is in progress; the message says how to finish it.</exception>
     public static async Task RequireAsync(
         this IClusterUpgrade upgrade,
         int migration,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Services.Operations;
 
-/// <summary>Runs what takes long on a thread that is made for it: never on the pool, which the silo's calls need.</summary>
+/// <summary>Runs long operations on a dedicated thread, keeping the thread pool free for grain calls.</summary>
 internal static class DedicatedThread
 {
     public static Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken) =>

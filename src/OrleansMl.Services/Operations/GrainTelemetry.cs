@@ -2,10 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansMl.Services.Operations;
 
-/// <summary>The grains' metrics. Names and tags never carry what callers send.</summary>
+/// <summary>Grain metrics. Names and tags never contain caller-supplied values.</summary>
 internal static class GrainTelemetry
 {
-    /// <summary>Name of the meter.</summary>
     public const string Name = "OrleansMl.Grains";
 
     private static readonly Meter Meter = new(Name);
@@ -21,18 +20,15 @@ internal static class GrainTelemetry
     public static Counter<long> RunsEnded { get; } =
         Meter.CreateCounter<long>("oml.training.runs", description: "Runs that ended, by phase");
 
-    /// <summary>Leases of slots that were lost.</summary>
     public static Counter<long> LeasesLost { get; } =
         Meter.CreateCounter<long>(
             "oml.training.leases.lost",
             description: "Leases of compute slots that were lost"
         );
 
-    /// <summary>Runs that wait for a slot.</summary>
     public static Gauge<long> Queue { get; } =
         Meter.CreateGauge<long>("oml.training.queue", description: "Runs waiting for a slot");
 
-    /// <summary>Slots at work.</summary>
     public static Gauge<long> Leases { get; } =
         Meter.CreateGauge<long>("oml.training.leases", description: "Compute slots in use");
 
@@ -50,11 +46,10 @@ internal static class GrainTelemetry
             description: "Compute slots in use, by accelerator"
         );
 
-    /// <summary>Model versions registered.</summary>
     public static Counter<long> VersionsRegistered { get; } =
         Meter.CreateCounter<long>("oml.models.registered", description: "Versions registered");
 
-    /// <summary>Calls from outside the silos that were refused.</summary>
+    /// <summary>Rejected grain calls from outside the silos.</summary>
     public static Counter<long> GrainCallsRefused { get; } =
         Meter.CreateCounter<long>(
             "oml.grain_calls.refused",
@@ -65,7 +60,7 @@ internal static class GrainTelemetry
     public static Counter<long> Loads { get; } =
         Meter.CreateCounter<long>("oml.predictor.loads", description: "Loads of model versions");
 
-    /// <summary>Seconds that predictions took, waiting for a thread included.</summary>
+    /// <summary>Prediction latency in seconds, including the wait for a thread.</summary>
     public static Histogram<double> PredictionSeconds { get; } =
         Meter.CreateHistogram<double>(
             "oml.predictor.duration",
@@ -73,14 +68,14 @@ internal static class GrainTelemetry
             "Prediction latency of a loaded model"
         );
 
-    /// <summary>Calls of sequences, by <c>result</c>: applied, or repeated.</summary>
+    /// <summary>Sequence requests, by <c>result</c>: applied or repeated.</summary>
     public static Counter<long> SequenceCalls { get; } =
         Meter.CreateCounter<long>(
             "oml.sequence.calls",
             description: "Sequence requests, by whether they were applied or were duplicates"
         );
 
-    /// <summary>Sequences that are over, by <c>reason</c>.</summary>
+    /// <summary>Ended sequences, by <c>reason</c>.</summary>
     public static Counter<long> SequencesEnded { get; } =
         Meter.CreateCounter<long>(
             "oml.sequence.ends",

@@ -4,26 +4,24 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Operations;
 
 /// <summary>
-/// Lets calls wait at a grain for a change. A silo that stops first waits for its grains' calls, so that one which only waits must end with
-/// it: its caller asks again, and is answered by the silo that took over.
+/// Implements long polling in grains. Shutdown waits for in-flight calls, so polls end when the silo stops; the caller then polls the silo that
+/// takes over.
 /// </summary>
-/// <param name="time">Of the waits.</param>
-/// <param name="lifetime">Of the silo.</param>
 internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifetime)
 {
-    /// <summary>The longest that a caller is kept: well within the time after which a call counts as lost.</summary>
+    /// <summary>The maximum wait, well below the grain call timeout.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
 
     // Shutdown can take minutes. If polls returned immediately, their callers would retry in a busy loop for that long.
     private static readonly TimeSpan LongestWhileStopping = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whether the silo stops, so that no wait lasts long any more.</summary>
+    /// <summary>Whether the silo is stopping, which cuts waits short.</summary>
     public bool IsOver => lifetime.ApplicationStopping.IsCancellationRequested;
 
-    /// <summary>Waits until something is so. All changes on the way have one limit: they may come for ever.</summary>
-    /// <param name="isSo">Asked before each wait.</param>
-    /// <param name="next">Ends with the next change.</param>
-    /// <param name="limit">The longest wait.</param>
+    /// <summary>Waits until a condition holds. One timeout covers all intermediate changes, which may never stop.</summary>
+    /// <param name="isSo">The condition, checked before each wait.</param>
+    /// <param name="next">Completes on the next change.</param>
+    /// <param name="limit">The timeout.</param>
     public async Task WaitAsync(
         Func<bool> isSo,
         Func<Task> next,
@@ -41,9 +39,9 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
     }
 
     /// <summary>Waits for a change.</summary>
-    /// <param name="change">Ends when there is one.</param>
-    /// <param name="limit">The longest wait.</param>
-    /// <returns>Whether it came; false after the limit, and when the silo stops: at once, or after a second where it was stopping already.</returns>
+    /// <param name="change">Completes on a change.</param>
+    /// <param name="limit">The timeout.</param>
+    /// <returns>True on a change; false on timeout or shutdown. Shutdown ends the wait immediately, or after one second if it had already begun.</returns>
     public async Task<bool> WaitAsync(
         Task change,
         TimeSpan limit,

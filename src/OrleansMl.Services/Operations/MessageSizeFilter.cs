@@ -4,12 +4,12 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Services.Operations;
 
 /// <summary>
-/// Refuses calls whose arguments carry too many bytes: a large message delays everything else on its connection, and
-/// one over the transport's limit tears it down again and again. What may be large goes through the artifact store.
+/// Rejects grain calls with oversized arguments. A large message delays others on its connection, and one above the transport limit repeatedly
+/// resets it. Large data belongs in the artifact store.
 /// </summary>
 internal sealed class MessageSizeFilter : IOutgoingGrainCallFilter
 {
-    /// <summary>The most bytes of a call's arguments.</summary>
+    /// <summary>The maximum size of a call's arguments.</summary>
     public const long MaxBytes = 4 << 20;
 
     public Task Invoke(IOutgoingGrainCallContext context)

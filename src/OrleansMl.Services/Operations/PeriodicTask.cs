@@ -1,13 +1,10 @@
 namespace OrleansMl.Services.Operations;
 
-/// <summary>What silos do again and again.</summary>
 public static class PeriodicTask
 {
-    /// <summary>Does the work once a period, the first time after one, until it is stopped.</summary>
-    /// <param name="time">The clock.</param>
-    /// <param name="period">From one beginning to the next; work that takes longer is never done twice at a time.</param>
-    /// <param name="work">The work. What it throws ends the repetition.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <summary>Runs the work periodically until cancelled, starting after one period.</summary>
+    /// <param name="period">The interval between starts. Runs never overlap.</param>
+    /// <param name="work">The work to run. An exception ends the loop.</param>
     public static async Task RepeatAsync(
         this TimeProvider time,
         TimeSpan period,
@@ -23,7 +20,7 @@ public static class PeriodicTask
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // That is how it ends.
+            // Normal shutdown.
         }
     }
 }

@@ -1,12 +1,12 @@
 namespace OrleansMl.Services.Operations;
 
-/// <summary>Calls that found their silo gone.</summary>
+/// <summary>Handles grain calls to failed silos.</summary>
 internal static class SiloFailures
 {
-    /// <summary>Whether a call failed because the silo that it went to is gone: another takes its grains.</summary>
+    /// <summary>Checks whether a call failed because its target silo is down. Another silo takes over its grains.</summary>
     public static bool IsSiloFailure(Exception error) => error is OrleansMessageRejectionException;
 
-    /// <summary>Asks, and once more where the silo asked went down meanwhile. Only for what may be done twice.</summary>
+    /// <summary>Makes a call and retries once if the target silo went down. For idempotent calls only.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> ask)
     {
         try

@@ -3,21 +3,21 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Operations;
 
-/// <summary>What silos say of themselves in their metadata.</summary>
+/// <summary>Reads silo metadata.</summary>
 internal static class SiloTags
 {
     extension(ISiloMetadataCache metadata)
     {
-        /// <summary>A silo's name; null: its metadata is not here yet.</summary>
+        /// <summary>Returns a silo's name, or null if its metadata has not arrived.</summary>
         public string? NameOf(SiloAddress silo) =>
             metadata.GetSiloMetadata(silo).Metadata.GetValueOrDefault(SiloMetadataKeys.Name);
 
-        /// <summary>Whether a silo's comma-separated values have one: its roles, its accelerators.</summary>
+        /// <summary>Checks whether a silo's comma-separated metadata, such as roles or accelerators, contains a value.</summary>
         public bool Has(SiloAddress silo, string key, string wanted) =>
             Contain(metadata.GetSiloMetadata(silo).Metadata.GetValueOrDefault(key), wanted);
     }
 
-    /// <summary>Whether comma-separated values have one.</summary>
+    /// <summary>Checks whether a comma-separated list contains a value.</summary>
     public static bool Contain(string? values, string wanted) =>
         values is not null
         && values

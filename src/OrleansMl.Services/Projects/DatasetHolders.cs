@@ -19,7 +19,6 @@ public static class DatasetHolders
 
     /// <summary>Hides the holders in projects that a caller may not read.</summary>
     /// <param name="projects">The cluster's projects.</param>
-    /// <param name="dataset">The dataset.</param>
     /// <param name="caller">The caller; null for a call from a silo, which sees all holders.</param>
     public static DatasetSnapshot HideHolders(
         this IProjects projects,

@@ -15,7 +15,6 @@ public sealed class ModelReports(
 )
 {
     /// <summary>Returns the summary of a stored report; null if there is none.</summary>
-    /// <param name="model">The version.</param>
     /// <param name="full">True: the full report; false: the short one; null: the newer of them.</param>
     public async Task<ReportSummary?> FindAsync(
         ModelVersionId model,

@@ -5,7 +5,7 @@ namespace OrleansMl.Services.Reports;
 /// <summary>Whether new model versions get a report automatically, and how much time and space model reports may use.</summary>
 public sealed class ReportOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Reports";
 
     /// <summary>Whether each new model version gets a short report in the background. Default true.</summary>

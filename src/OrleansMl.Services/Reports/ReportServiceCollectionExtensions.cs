@@ -15,7 +15,6 @@ namespace OrleansMl.Services.Reports;
 public static class ReportServiceCollectionExtensions
 {
     /// <summary>Adds the report task and its sections.</summary>
-    /// <param name="services">The silo's services.</param>
     /// <param name="work">Configures the task.</param>
     public static IServiceCollection AddOrleansMlReports(
         this IServiceCollection services,

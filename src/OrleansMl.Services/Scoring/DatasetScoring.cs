@@ -13,9 +13,8 @@ using OrleansMl.Services.Lineage;
 namespace OrleansMl.Services.Scoring;
 
 /// <summary>
-/// Scores a dataset version chunk by chunk, in the rows' order: one row out for each row in that the model can answer, and a note for
-/// each other. A chunk is stored and recorded before the next one is; an attempt goes on after the last recorded one, and makes of
-/// the same chunk the same file.
+/// Scores a dataset version in chunks, in row order. Each scorable row yields one output row, and every other row a note. Chunks are stored and
+/// recorded sequentially; a retry resumes after the last recorded chunk, and the same chunk always produces the same file.
 /// </summary>
 public sealed class DatasetScoring(
     ScoringCalls calls,
@@ -23,14 +22,13 @@ public sealed class DatasetScoring(
     ILocalArtifacts artifacts
 )
 {
-    /// <summary>Does what is left of the job.</summary>
-    /// <param name="job">The job as the attempt began.</param>
-    /// <param name="manifest">Its dataset version.</param>
+    /// <summary>Runs the remainder of the job.</summary>
+    /// <param name="job">The job's state at the start of the attempt.</param>
     /// <param name="inputs">The path from its rows to the model's inputs.</param>
     /// <param name="training">The columns of the model's training data, whose units are compared with the dataset's; empty if they are unknown.</param>
-    /// <param name="batchRows">Rows of one call of the model.</param>
-    /// <param name="report">Where the work goes.</param>
-    /// <param name="cancellationToken">Stops it after the call under way.</param>
+    /// <param name="batchRows">Rows per model call.</param>
+    /// <param name="report">Receives the results.</param>
+    /// <param name="cancellationToken">Stops scoring after the current call.</param>
     /// <exception cref="InvalidInputException">No row can be scored.</exception>
     public async Task<JobResult> RunAsync(
         InferenceJobSnapshot job,

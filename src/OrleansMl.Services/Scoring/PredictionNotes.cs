@@ -5,13 +5,13 @@ using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Gathers what is to be said about answered rows.</summary>
+/// <summary>Collects notes about scored rows.</summary>
 internal static class PredictionNotes
 {
-    /// <summary>The notes of an answered batch; null: there are none.</summary>
-    /// <param name="answered">The batch's rows.</param>
+    /// <summary>Returns a scored batch's notes, or null if there are none.</summary>
+    /// <param name="answered">The batch's predictions.</param>
     /// <param name="before">Rows of the dataset before the batch.</param>
-    /// <param name="batch">The batch, which may know its rows' lines.</param>
+    /// <param name="batch">The input batch, which may carry source line numbers.</param>
     public static JobNotes? Of(PredictedBatch answered, long before, DatasetBatch batch)
     {
         if (answered.Refused.Count + answered.Unseen.Count + answered.Imputed.Count == 0)

@@ -9,14 +9,14 @@ using OrleansMl.Core.Serving.Pipelines;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Answers a stored request: by rows, chunk by chunk, where all the model's tensors have rows as a variable first dimension; else in one call.</summary>
+/// <summary>Scores a stored request: in chunks of rows if all the model's tensors have a dynamic batch dimension, otherwise in one call.</summary>
 public sealed class RequestScoring(
     ScoringCalls calls,
     ILocalArtifacts artifacts,
     IArtifactStore store
 )
 {
-    /// <summary>The rows of a request to a model; 1 where the model has no rows.</summary>
+    /// <summary>Returns a request's row count, or 1 if the model has no batch dimension.</summary>
     public static long RowsOf(ModelSignature signature, IReadOnlyList<InferenceTensor> inputs)
     {
         ArgumentNullException.ThrowIfNull(inputs);
@@ -25,8 +25,8 @@ public sealed class RequestScoring(
             : 1;
     }
 
-    /// <summary>Does what is left of the job.</summary>
-    /// <exception cref="InvalidInputException">The model refused the values.</exception>
+    /// <summary>Runs the remainder of the job.</summary>
+    /// <exception cref="InvalidInputException">The model rejected the input.</exception>
     public async Task<JobResult> RunAsync(
         InferenceJobSnapshot job,
         ModelSignature signature,

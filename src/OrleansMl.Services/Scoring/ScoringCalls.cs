@@ -8,12 +8,12 @@ using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Calls a job's model: in batches, again while it is busy or away.</summary>
+/// <summary>Calls a job's model in batches, retrying while it is overloaded or unavailable.</summary>
 public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 {
     private const int MaxTries = 8;
 
-    // Past every model's number of levels, which counts as the lowest: online calls go first.
+    // Exceeds any model's number of priority levels and so maps to the lowest. Online requests go first.
     private const int Lowest = 100;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
 
@@ -47,7 +47,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     public ScoringCalls WithExplanation(ExplanationRequest explain) =>
         new(models, time) { IsUnmonitored = IsUnmonitored, Explain = explain };
 
-    /// <summary>Work that blocks or loops over tensors, on a thread of its own.</summary>
+    /// <summary>Runs blocking or CPU-bound work on a dedicated thread.</summary>
     public static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
             work,
@@ -56,8 +56,8 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
             TaskScheduler.Default
         );
 
-    /// <summary>The version's answer.</summary>
-    /// <exception cref="UnavailableException">It could not answer in several tries.</exception>
+    /// <summary>Runs inference and returns the outputs.</summary>
+    /// <exception cref="UnavailableException">All attempts failed.</exception>
     public Task<IReadOnlyList<InferenceTensor>> CallAsync(
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,

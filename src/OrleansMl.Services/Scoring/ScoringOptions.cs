@@ -7,7 +7,7 @@ namespace OrleansMl.Services.Scoring;
 /// </summary>
 public sealed class ScoringOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Jobs";
 
     /// <summary>

@@ -9,22 +9,19 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>From an ask to what a job is given: names become versions, and what can't be run as the data and the model are now is refused.</summary>
+/// <summary>Turns a scoring request into a job spec: resolves names to versions and validates the data against the model.</summary>
 public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatures)
 {
-    /// <summary>Rows of a chunk where nothing else speaks for fewer or more.</summary>
     public const int DefaultChunkRows = 8_192;
 
     private const long ChunkBytes = 64L << 20;
     private const int AimedChunks = 2_000;
 
-    /// <summary>Makes the job's spec.</summary>
-    /// <param name="grains">Where the dataset is.</param>
-    /// <param name="ask">What was asked for.</param>
-    /// <param name="known">The job of the same id, where it was submitted before.</param>
-    /// <param name="by">Who asks.</param>
+    /// <summary>Builds the job's spec.</summary>
+    /// <param name="known">The existing job with the same ID, if any.</param>
+    /// <param name="by">The caller's identity.</param>
     /// <exception cref="NotFoundException">No such model or dataset.</exception>
-    /// <exception cref="InvalidInputException">Rows and model don't fit, or there are no rows.</exception>
+    /// <exception cref="InvalidInputException">The dataset is empty or incompatible with the model.</exception>
     public async Task<InferenceJobSpec> PlanAsync(
         IGrainFactory grains,
         BatchAsk ask,
@@ -35,7 +32,7 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
     {
         ArgumentNullException.ThrowIfNull(grains);
         ArgumentNullException.ThrowIfNull(ask);
-        // A repeated submission means what the first one found.
+        // A resubmission keeps the originally resolved version.
         var number =
             ask.DatasetVersion
             ?? (
@@ -94,11 +91,10 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
     }
 
     /// <summary>
-    /// The version that a reference names now; a repeated submission means the version that the first one found, whatever an
-    /// alias points at since. Asked of the registry itself: requests go on to the old version while a new one is loaded, and a
-    /// share of them to a canary; a job is one choice for all its rows.
+    /// Resolves a model reference. A resubmission keeps its original version even if an alias has moved. Queries the registry directly, because
+    /// a job needs one version for all rows, whereas routing stays on the old version while a new one loads and sends some traffic to canaries.
     /// </summary>
-    /// <exception cref="InvalidInputException">That is no model name.</exception>
+    /// <exception cref="InvalidInputException">The model name is invalid.</exception>
     /// <exception cref="NotFoundException">No such model, version or alias.</exception>
     public async Task<ModelVersionId> ResolveAsync(
         string model,

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>What an attempt at scoring hands in: chunk after chunk, then what they became.</summary>
+/// <summary>A scoring attempt's report: each chunk, then the final result.</summary>
 internal sealed record ScoringStep
 {
     public JobChunk? Chunk { get; init; }

@@ -13,7 +13,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>From an ask to an accepted job: versions are pinned, and nothing is accepted that can't be run as the data and the model are now.</summary>
+/// <summary>Submits scoring jobs, after pinning versions and validating the data against the model.</summary>
 public sealed class ScoringSubmission(
     ScoringPlanner planner,
     ModelSignatures signatures,
@@ -23,11 +23,11 @@ public sealed class ScoringSubmission(
     TimeProvider time
 )
 {
-    /// <summary>Submits the scoring of a dataset; the same id and definition again are the same job.</summary>
+    /// <summary>Submits a batch scoring job. Idempotent for the same ID and definition.</summary>
     /// <param name="text">The definition, YAML or JSON.</param>
-    /// <param name="id">The job's id; null: one is made.</param>
-    /// <param name="require">Throws where the caller may not touch a model.</param>
-    /// <param name="by">Who asks.</param>
+    /// <param name="id">The job ID, or null to generate one.</param>
+    /// <param name="require">Throws if the caller may not access a model.</param>
+    /// <param name="by">The caller's identity.</param>
     public async Task<InferenceJobSnapshot> SubmitAsync(
         string text,
         string? id,
@@ -57,7 +57,7 @@ public sealed class ScoringSubmission(
     public string NewId() =>
         $"job-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}";
 
-    /// <summary>The dataset version that the same scoring made before; null: none is there.</summary>
+    /// <summary>Finds the dataset version produced by an identical earlier job, or null.</summary>
     public async Task<DatasetManifest?> FindDoneAsync(
         string text,
         CancellationToken cancellationToken
@@ -89,13 +89,13 @@ public sealed class ScoringSubmission(
             .GetVersionAsync(id.Version, cancellationToken);
     }
 
-    /// <summary>Submits a request, to be answered in the background.</summary>
-    /// <param name="model">The model, which the caller may use.</param>
-    /// <param name="reference">A version's number, an alias or <c>latest</c>; empty: as a call without one.</param>
+    /// <summary>Submits an inference request for background processing.</summary>
+    /// <param name="model">The model, for which the caller is already authorized.</param>
+    /// <param name="reference">A version number, an alias or <c>latest</c>; empty selects the default version.</param>
     /// <param name="request">The tensors.</param>
-    /// <param name="id">The job's id; null: one is made.</param>
-    /// <param name="keepFor">How long the answer is kept; null: the silo's default.</param>
-    /// <param name="by">Who asks.</param>
+    /// <param name="id">The job ID, or null to generate one.</param>
+    /// <param name="keepFor">The result's retention period, or null for the silo's default.</param>
+    /// <param name="by">The caller's identity.</param>
     public async Task<InferenceJobSnapshot> SubmitAsync(
         string model,
         string reference,

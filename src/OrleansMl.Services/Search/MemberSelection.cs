@@ -141,7 +141,7 @@ internal sealed class MemberSelection(
                     )
                 )
                 .ToList();
-            // Yes and no can be counted together, as those of many tags are; else the first output counts.
+            // Binary outputs are pooled as in multi-label classification. Otherwise only the first output is used.
             var counted = outputs
                 .TakeWhile(output => IsFlags(output.Answers, output.Truths))
                 .ToList();

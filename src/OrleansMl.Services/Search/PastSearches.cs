@@ -9,7 +9,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>What searches that ended have found, for those that begin: a row of the catalogue each.</summary>
+/// <summary>Stores the results of finished searches, one catalog row each, to warm-start new ones.</summary>
 public sealed partial class PastSearches(
     IGrainFactory grains,
     ICatalog catalog,
@@ -18,10 +18,10 @@ public sealed partial class PastSearches(
     ILogger<PastSearches> logger
 )
 {
-    /// <summary>The newest ones tell enough.</summary>
+    /// <summary>The number of recent searches to consider.</summary>
     private const int Newest = 200;
 
-    /// <summary>Puts what was best on similar tables into a search that begins.</summary>
+    /// <summary>Seeds a new search with the best configurations from similar datasets.</summary>
     internal async Task<SearchState> BeginAsync(
         SearchDocument ask,
         DatasetManifest dataset,
@@ -67,7 +67,7 @@ public sealed partial class PastSearches(
             };
     }
 
-    /// <summary>Keeps what a search has found. Its model is there: that others can't learn from it is no reason to fail.</summary>
+    /// <summary>Saves a search's results. A failure here does not fail the search, whose model already exists.</summary>
     internal async Task AddAsync(
         string search,
         SearchDocument ask,

@@ -9,7 +9,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>Makes the model of what a search has found.</summary>
+/// <summary>Trains the final model from a search's results.</summary>
 public sealed class SearchFinalizer(
     IGrainFactory grains,
     RunSubmission submission,
@@ -32,7 +32,7 @@ public sealed class SearchFinalizer(
     ) => new(artifacts, ask, spaces, trials);
 
     /// <summary>Chooses the trials that become the model, and writes its configuration.</summary>
-    /// <exception cref="InvalidInputException">No trial came to anything.</exception>
+    /// <exception cref="InvalidInputException">No trial succeeded.</exception>
     internal static async Task<SearchState> ChooseAsync(
         SearchState state,
         SearchDocument ask,
@@ -79,7 +79,7 @@ public sealed class SearchFinalizer(
     internal Task CancelAsync(string search) =>
         AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(RunOf(search)), time);
 
-    /// <summary>Trains by the chosen configuration; the same run, whoever goes on.</summary>
+    /// <summary>Trains the chosen configuration. Every attempt resumes the same run.</summary>
     internal async Task<SearchState> TrainAsync(
         string search,
         SearchState state,

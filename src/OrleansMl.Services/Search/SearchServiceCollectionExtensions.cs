@@ -5,12 +5,10 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>Registers searches.</summary>
 public static class SearchServiceCollectionExtensions
 {
-    /// <summary>Adds the work that searches.</summary>
-    /// <param name="services">The silo's.</param>
-    /// <param name="work">How such work is run.</param>
+    /// <summary>Registers the hyperparameter search tasks.</summary>
+    /// <param name="work">Configures the tasks.</param>
     public static IServiceCollection AddOrleansMlSearch(
         this IServiceCollection services,
         Action<WorkKindRules>? work = null

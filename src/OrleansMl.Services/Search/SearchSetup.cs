@@ -14,7 +14,7 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>Finds what a search is about: the exact data, the spaces, the slots.</summary>
+/// <summary>Resolves a search's dataset version, search spaces and compute slots.</summary>
 public sealed class SearchSetup(
     IGrainFactory grains,
     PastSearches past,
@@ -25,13 +25,12 @@ public sealed class SearchSetup(
     IClusterUpgrade upgrade
 )
 {
-    /// <summary>Rows from which on trials are left early.</summary>
+    /// <summary>The minimum row count for pruning trials.</summary>
     internal const long HalvingRows = 5_000;
 
-    /// <summary>What stays for the whole search.</summary>
-    /// <param name="ask">What is searched for.</param>
+    /// <summary>Resolves the settings that stay fixed throughout the search.</summary>
     /// <param name="madeOf">The data and start version that were found when it was submitted; none: they are looked for now.</param>
-    /// <exception cref="InvalidInputException">The document can't be searched by.</exception>
+    /// <exception cref="InvalidInputException">The search document is invalid.</exception>
     /// <exception cref="NotFoundException">There is no such dataset.</exception>
     public async Task<SearchState> FindAsync(
         SearchDocument ask,
@@ -50,7 +49,7 @@ public sealed class SearchSetup(
                 "No silo in the cluster has a training slot. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on at least one silo, and try again."
             );
         var source = await FindDataAsync(
-            // There may be a newer version since it was submitted.
+            // Use the pinned version; a newer one may have appeared since submission.
             madeOf.Count > 0
                 ? madeOf[0]["data/".Length..]
                 : SearchSubject.DatasetOf(ask),
@@ -182,7 +181,7 @@ public sealed class SearchSetup(
         return [.. sources, LineageNodeIds.Of(start.Version)];
     }
 
-    /// <summary>The exact data that a reference means now.</summary>
+    /// <summary>Resolves a dataset reference to a version.</summary>
     /// <exception cref="NotFoundException">There is no such dataset.</exception>
     public async Task<DatasetManifest> FindDataAsync(
         string dataset,
@@ -196,7 +195,7 @@ public sealed class SearchSetup(
             ?? throw new NotFoundException($"Dataset {reference} was not found. Import it first.");
     }
 
-    /// <summary>What is tried: always the same for the same search.</summary>
+    /// <summary>Lists the search spaces. Deterministic for a given search.</summary>
     public async Task<IReadOnlyList<NamedSpace>> ListSpacesAsync(
         SearchDocument ask,
         SearchState state,

@@ -9,7 +9,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>Has trials done as work on slots that train.</summary>
+/// <summary>Runs trials as tasks on training slots.</summary>
 internal sealed class SearchTrials(
     IGrainFactory grains,
     string search,
@@ -37,7 +37,7 @@ internal sealed class SearchTrials(
     /// <summary>How many models the final training is expected to fit at a time, according to the latest complete trial.</summary>
     public int ParallelFits { get; private set; } = 1;
 
-    /// <summary>Does a trial up to its next rung. What fails is a trial with an error.</summary>
+    /// <summary>Runs a trial up to its next rung. A failure is returned as a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(
         SearchTrial trial,
         FoldRival? rival,
@@ -100,7 +100,7 @@ internal sealed class SearchTrials(
         return trial with { IsStoppedAtDeadline = trial.Folds > 0 };
     }
 
-    /// <summary>Stops trials that run.</summary>
+    /// <summary>Cancels running trials.</summary>
     public Task CancelAsync(IEnumerable<int> trials) =>
         Task.WhenAll(
             from number in trials

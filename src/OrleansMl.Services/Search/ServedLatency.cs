@@ -6,19 +6,19 @@ using OrleansMl.Core.Training;
 
 namespace OrleansMl.Services.Search;
 
-/// <summary>Measures what a trained model's call takes in the engine that will serve it.</summary>
+/// <summary>Measures a trained model's latency in the serving engine.</summary>
 internal static class ServedLatency
 {
     private const int Calls = 500;
     private const int FirstCalls = 50;
 
-    /// <summary>Milliseconds that 99 of 100 calls of one row stay below.</summary>
+    /// <summary>Measures the p99 latency of single-row requests, in milliseconds.</summary>
     public static Task<double> MeasureAsync(
         IInferenceEngine engine,
         TrainingOutcome outcome,
         TimeProvider time
     ) =>
-        // A thread of its own, as serving has for calls that take long.
+        // Use a dedicated thread, as serving does for slow requests.
         Task.Factory.StartNew(
             () =>
             {

@@ -5,7 +5,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>Reads the cluster's keys before this silo makes its first call, and again and again while it runs.</summary>
+/// <summary>Loads the cluster's keys before this silo's first call, and refreshes them periodically.</summary>
 internal sealed partial class ClusterKeyRefresh(
     ClusterKeyRotation rotation,
     TimeProvider time,
@@ -22,7 +22,7 @@ internal sealed partial class ClusterKeyRefresh(
             ServiceLifecycleStage.First,
             async cancellationToken =>
             {
-                // Without keys no other silo would take this one's calls: it must not start.
+                // Fail startup without keys, since other silos would reject this one's calls.
                 await rotation.RefreshAsync(cancellationToken);
                 _loop = time.RepeatAsync(
                     TimeSpan.FromSeconds(options.Value.RefreshSeconds),

@@ -5,7 +5,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>Keeps this silo's copy of the cluster's keys, replaces the key when it is due, and removes the old one when no token of it can be valid.</summary>
+/// <summary>Maintains this silo's copy of the cluster's keys, rotates the signing key when due, and removes an old key once all its tokens have expired.</summary>
 public sealed class ClusterKeyRotation(
     IClusterKeys keys,
     ClusterKeyRing ring,
@@ -17,12 +17,12 @@ public sealed class ClusterKeyRotation(
     private const string RotateAction = "cluster.key.rotate";
     private const string RetireAction = "cluster.key.retire";
 
-    // Beside the longest token: what is still on its way.
+    // Added to the maximum token lifetime, for requests in flight.
     private static readonly TimeSpan Slack = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);
 
-    /// <summary>Reads the keys, and does what is due.</summary>
-    /// <exception cref="UnavailableException">The database does not answer; the copy stays as it is.</exception>
+    /// <summary>Reloads the keys and performs any due rotation or removal.</summary>
+    /// <exception cref="UnavailableException">The database is unavailable; the local copy is unchanged.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         var read = await keys.ReadAsync(cancellationToken);
@@ -34,7 +34,7 @@ public sealed class ClusterKeyRotation(
             await RotateByRuleAsync(read[0].Id, days, cancellationToken);
             return;
         }
-        // The keys before the newest that signs: their last token was issued when that one began.
+        // Keys older than the active one issued their last token when it became active.
         var active = read.ToList()
             .FindIndex(key => key.CreatedAt <= now - options.Value.ActivationDelay);
         if (
@@ -48,8 +48,8 @@ public sealed class ClusterKeyRotation(
     }
 
     /// <summary>Adds a key, which signs after <see cref="ClusterTokenOptions.ActivationDelay"/>.</summary>
-    /// <exception cref="ConflictException">Another was added meanwhile, or the newest does not sign yet.</exception>
-    /// <exception cref="UnavailableException">The database does not answer.</exception>
+    /// <exception cref="ConflictException">Another key was added concurrently, or the newest is not yet active.</exception>
+    /// <exception cref="UnavailableException">The database is unavailable.</exception>
     public async Task<ClusterKeyAnswer> RotateAsync(CancellationToken cancellationToken)
     {
         var read = await keys.ReadAsync(cancellationToken);

@@ -14,9 +14,8 @@ using OrleansMl.Services.Projects;
 namespace OrleansMl.Services.Security;
 
 /// <summary>
-/// Judges every call of a grain or system target on this silo. One that shows a silo's proof passes. Any other is a client's,
-/// whatever sender it names, because a client's messages name their sender themselves: it needs a token that permits the
-/// method. What declares nothing is closed.
+/// Authorizes every call to a grain or system target on this silo. Calls with a silo proof pass. All others are treated as client calls, since
+/// clients can forge the sender, and need a token that permits the method. Methods that declare no permission are denied.
 /// </summary>
 internal sealed partial class GrainCallGuard(
     ClusterKeyRing keys,
@@ -28,7 +27,7 @@ internal sealed partial class GrainCallGuard(
     ILogger<GrainCallGuard> logger
 ) : IIncomingGrainCallFilter
 {
-    // Without the cluster's manifest (addresses of silos, names of grain types) no client of Orleans can connect.
+    // Orleans clients need the cluster manifest (silo addresses and grain type names) to connect.
     private const string Manifest = "Orleans.Runtime.IClusterManifestSystemTarget";
     private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
     private const string CancellationSources = "Orleans.Runtime.ICancellationSourcesExtension";
@@ -39,7 +38,7 @@ internal sealed partial class GrainCallGuard(
     {
         if (keys.IsProof(RequestContext.Get(GrainCallHeaders.Proof)))
             return context.Invoke();
-        // A tick of the grain's own timer: an object of this process, which no message can bring.
+        // A grain timer tick is an in-process object that no message can forge.
         if (ReferenceEquals(context.Request.GetTarget(), context.Request))
             return context.Invoke();
         return CheckAsync(context);
@@ -74,7 +73,7 @@ internal sealed partial class GrainCallGuard(
         }
         var token = Verify(context);
         var name = token.Claims.Subject;
-        // The grain's own calls need none.
+        // The grain's outgoing calls need no token.
         RequestContext.Remove(GrainCallHeaders.Token);
         if (IsUpkeep(target, context.Request))
         {
@@ -133,7 +132,7 @@ internal sealed partial class GrainCallGuard(
         return tokens.Verify(text, cluster.Value.ClusterId);
     }
 
-    // To go on with an enumeration or to end a call takes its id, which its caller alone knows; what began it was judged.
+    // Continuing an enumeration or cancelling a call requires an ID that only the caller knows, and the initial call was authorized.
     private static bool IsUpkeep(Type target, IInvokable request) =>
         target.FullName is Cancellation or CancellationSources
         || (
@@ -144,7 +143,7 @@ internal sealed partial class GrainCallGuard(
                     or nameof(IAsyncEnumerableGrainExtension.DisposeAsync)
         );
 
-    // An enumeration begins by a call that carries the call it is about.
+    // The call that starts an enumeration wraps the actual request.
     private static IInvokable? Asked(Type target, IInvokable request)
     {
         if (target != typeof(IAsyncEnumerableGrainExtension))
@@ -224,12 +223,12 @@ internal sealed partial class GrainCallGuard(
         }
         catch (Exception error)
         {
-            // The change stands, or was refused: the log keeps "asked".
+            // The change was already applied or rejected. The audit entry stays "asked".
             LogUnfinished(entry.Action, entry.Subject, outcome, error);
         }
     }
 
-    // At a level that strangers can't fill a log by; the metric says that it happens.
+    // Debug level, so that unauthenticated callers cannot flood the log. A metric counts the rejections.
     [LoggerMessage(
         LogLevel.Debug,
         "A call of {Interface}.{Method} (claimed sender: {Source}) was rejected: {Reason}"

@@ -2,11 +2,11 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>The keys' copy of one silo, whose name is the key.</summary>
+/// <summary>One silo's replica of the API key ring, keyed by silo name.</summary>
 [Alias("oml.IKeyRingReplicaGrain")]
 internal interface IKeyRingReplicaGrain : IGrainWithStringKey
 {
-    /// <summary>Takes the keys; when this returns, the silo acts by them.</summary>
+    /// <summary>Applies the keys. They are in effect on the silo when this returns.</summary>
     [Alias("Apply")]
     Task ApplyAsync(ApiKeyRing ring, CancellationToken cancellationToken);
 }

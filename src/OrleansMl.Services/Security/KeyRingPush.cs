@@ -7,7 +7,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>Brings changed keys to every silo of the cluster and says which confirmed.</summary>
+/// <summary>Pushes changed keys to every silo and reports which ones confirmed.</summary>
 internal sealed partial class KeyRingPush(
     IGrainFactory grains,
     IClusterMembershipService membership,
@@ -26,7 +26,7 @@ internal sealed partial class KeyRingPush(
             TimeSpan.FromSeconds(options.Value.ConfirmSeconds),
             time
         );
-        // Silos that are joining or leaving count: they may answer requests already or still.
+        // Include joining and leaving silos, which may be serving requests.
         var silos = membership
             .CurrentSnapshot.Members.Values.Where(member =>
                 member.Status is SiloStatus.Joining or SiloStatus.Active or SiloStatus.ShuttingDown
@@ -60,7 +60,7 @@ internal sealed partial class KeyRingPush(
         }
         catch (Exception error)
         {
-            // The change is durable; the answer names this silo as one that has not confirmed.
+            // The change is durable. The response lists this silo as unconfirmed.
             LogUnconfirmed(silo, ring.Revision, error);
             return false;
         }

@@ -7,16 +7,16 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>Records what the cluster changes by itself: as asked before it is made, as done after it. Both may be repeated: one record a change.</summary>
+/// <summary>Audits automatic changes: as requested beforehand and as done afterward. Both writes are idempotent, giving one record per change.</summary>
 public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
 {
     /// <summary>Records a change that a rule is about to make.</summary>
     /// <param name="rule">The rule's name, for example <c>promotion</c>.</param>
-    /// <param name="action">What, as the audit log names it.</param>
-    /// <param name="subject">On what.</param>
+    /// <param name="action">The audit log's action name.</param>
+    /// <param name="subject">The affected resource.</param>
     /// <param name="detail">Before → after, and why.</param>
-    /// <param name="change">Names the change: a repetition has the same.</param>
-    /// <exception cref="UnavailableException">It could not be written: the change must not be made.</exception>
+    /// <param name="change">The change's idempotency key.</param>
+    /// <exception cref="UnavailableException">The entry could not be written, so the change must not be made.</exception>
     public async Task<AuditEntry> AskAsync(
         string rule,
         string action,
@@ -39,15 +39,15 @@ public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
         return entry;
     }
 
-    /// <summary>Records that it was made.</summary>
-    /// <exception cref="UnavailableException">It could not be written; the log keeps "asked".</exception>
+    /// <summary>Records that the change was made.</summary>
+    /// <exception cref="UnavailableException">The entry could not be written and stays "asked".</exception>
     public Task DoneAsync(AuditEntry asked, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(asked);
         return log.RecordAsync(asked with { Outcome = AuditOutcome.Done }, cancellationToken);
     }
 
-    /// <summary>Records that it was not made.</summary>
+    /// <summary>Records that the change was rejected.</summary>
     public Task RefusedAsync(AuditEntry asked, string why, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(asked);

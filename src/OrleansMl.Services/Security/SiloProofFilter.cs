@@ -4,8 +4,8 @@ using OrleansMl.Core.Security;
 namespace OrleansMl.Services.Security;
 
 /// <summary>
-/// Shows the cluster's proof with every call that this silo makes, and takes it away from calls of clients' objects: it must
-/// not leave the silos. A grain that was called with it hands it on without a copy.
+/// Attaches the silo proof to outgoing calls and strips it from calls to client objects, so that it never leaves the silos. A grain that
+/// received the proof forwards it without copying.
 /// </summary>
 internal sealed class SiloProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallFilter
 {
@@ -18,7 +18,7 @@ internal sealed class SiloProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallF
         return proof is null || proof.Equals(shown) ? context.Invoke() : WithAsync(context, proof);
     }
 
-    // In methods of their own that await: what they set ends with the call, and the caller's context stays as it was.
+    // Separate async methods scope the RequestContext changes to the call, leaving the caller's context intact.
     private static async Task WithAsync(IOutgoingGrainCallContext context, string proof)
     {
         RequestContext.Set(GrainCallHeaders.Proof, proof);

@@ -6,12 +6,11 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
 
-/// <summary>Registers keys and tokens of the cluster.</summary>
 public static class TrustServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds this silo's copies of the API keys and of the cluster's keys, and the tokens signed with those; once, however often it
-    /// is called. Options come from their sections, where the host has a configuration that binds them.
+    /// Registers this silo's replicas of the API keys and cluster keys, and the token service. Idempotent. Options come from their sections if
+    /// the host binds them.
     /// </summary>
     public static IServiceCollection AddOrleansMlTrust(this IServiceCollection services)
     {

@@ -7,8 +7,8 @@ using OrleansMl.Services.Serving.Residency;
 namespace OrleansMl.Services.Serving;
 
 /// <summary>
-/// Runs versions in this process where the silo serves, else on a silo that does, by preference one that has the version warm. A call
-/// that was under way on a silo that went down is made once more on another: a prediction changes nothing.
+/// Runs a version locally on a serving silo, or else forwards to one, preferring silos that have it loaded. If that silo fails, the request is
+/// retried once on another, since predictions have no side effects.
 /// </summary>
 internal sealed class ClusterPredictor(ILocalPredictor local, ServingSilos silos)
     : IVersionPredictor

@@ -5,7 +5,7 @@ using OrleansMl.Core.Serving.Routing;
 
 namespace OrleansMl.Services.Serving;
 
-/// <summary>Asks the models' grains.</summary>
+/// <summary>Reads model metadata from the model grains.</summary>
 internal sealed class GrainModelSource(IGrainFactory grains) : IModelSource
 {
     public Task<ModelSnapshot?> FindAsync(string model, CancellationToken cancellationToken) =>

@@ -5,7 +5,7 @@ using OrleansMl.Services.Serving.Batching;
 
 namespace OrleansMl.Services.Serving;
 
-/// <summary>A model version in memory. It is disposed when it was let go and the last call on it has ended. Thread-safe.</summary>
+/// <summary>A loaded model version. Disposed once it is released and its last request has finished. Thread-safe.</summary>
 internal sealed class LoadedModel(
     ModelVersionId version,
     IInferenceSession session,
@@ -28,24 +28,24 @@ internal sealed class LoadedModel(
 
     public VersionBatcher Batcher => batcher;
 
-    /// <summary>Why its calls never run together; null when they do.</summary>
+    /// <summary>The reason requests cannot be batched, or null if they can.</summary>
     public string? Unbatched => unbatched;
 
-    /// <summary>The clock's timestamp of its last call; 0: none.</summary>
+    /// <summary>The timestamp of the last request, or 0.</summary>
     public long UsedAt
     {
         get => Volatile.Read(ref _usedAt);
         set => Volatile.Write(ref _usedAt, value);
     }
 
-    /// <summary>The clock's timestamp of the last look at its policy.</summary>
+    /// <summary>The timestamp of the last policy check.</summary>
     public long PolicyAt
     {
         get => Volatile.Read(ref _policyAt);
         set => Volatile.Write(ref _policyAt, value);
     }
 
-    /// <summary>Keeps it in memory until <see cref="Exit"/>; false when it was let go already.</summary>
+    /// <summary>Keeps the model loaded until <see cref="Exit"/>. Returns false if it was already released.</summary>
     public bool TryEnter()
     {
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class LoadedModel(
             Free();
     }
 
-    /// <summary>No further call gets in.</summary>
+    /// <summary>Stops admitting requests.</summary>
     public void Release()
     {
         bool last;

@@ -14,7 +14,10 @@ using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Services.Serving;
 
-/// <summary>Brings a version from its record to a session that answers: on a thread of its own, a few at a time. Files are fetched before, so that one that doesn't come holds up no other version.</summary>
+/// <summary>
+/// Loads versions into inference sessions on dedicated threads, with bounded concurrency. Files are fetched first, so that a stalled download
+/// does not block other versions.
+/// </summary>
 internal sealed partial class ModelLoader(
     IGrainFactory grains,
     ServingCounters counters,
@@ -33,12 +36,11 @@ internal sealed partial class ModelLoader(
     private readonly SemaphoreSlim _loads = new(options.Value.ConcurrentLoads);
 
     /// <summary>Loads a version.</summary>
-    /// <param name="version">Which.</param>
-    /// <param name="check">Told the memory that it will take, before its file is fetched; refuses what never fits.</param>
-    /// <param name="reserve">Told the same when its turn has come; makes room.</param>
+    /// <param name="check">Called with the memory estimate before the file is fetched. Rejects a model that can never fit.</param>
+    /// <param name="reserve">Called with the memory estimate just before loading. Frees the capacity.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="UnavailableException">It was unloaded by an operator, or its file cannot be fetched.</exception>
-    /// <exception cref="OrleansMessageRejectionException">Two silos that were asked about it went down.</exception>
+    /// <exception cref="OrleansMessageRejectionException">Two silos failed while being queried for the version.</exception>
     public async Task<LoadedModel> LoadAsync(
         ModelVersionId version,
         Action<long> check,
@@ -65,7 +67,7 @@ internal sealed partial class ModelLoader(
             throw new UnavailableException(
                 $"Model version {version} was unloaded by an operator; load the version to resume serving it."
             );
-        // Not by the routes: one that is just being read may wait for this load.
+        // Bypass the route cache, whose refresh may be waiting for this load.
         var serving = await SiloFailures.RetryAsync(() =>
             grains.GetGrain<IModelServingGrain>(version.Name).GetAsync(CancellationToken.None)
         );
@@ -80,7 +82,7 @@ internal sealed partial class ModelLoader(
             await _loads.WaitAsync();
             try
             {
-                // Not before its turn: of what only waits to be loaded nothing could make room for the others.
+                // Reserve only now, because a queued load's reservation could not be evicted for others.
                 reserve(memory);
                 var (session, unbatched) = await Task.Factory.StartNew(
                     () => Open(runtime, file.Path, record),
@@ -115,7 +117,7 @@ internal sealed partial class ModelLoader(
         }
     }
 
-    /// <summary>The rules that a version follows under a policy.</summary>
+    /// <summary>Derives a version's batching rules from a policy.</summary>
     public BatchRules RulesOf(ServingPolicy policy, ModelSignature signature, string? unbatched)
     {
         var batching = policy.Batching ?? BatchingPolicy.Default;
@@ -133,7 +135,7 @@ internal sealed partial class ModelLoader(
 
     public void Dispose() => _loads.Dispose();
 
-    /// <summary>The store goes on with a file that takes too long: the next load waits for the rest of it.</summary>
+    /// <summary>Fetches the model file. After a timeout the download continues, and the next load waits for the remainder.</summary>
     private async Task<IArtifactLease> FetchAsync(
         ILocalArtifacts files,
         ModelVersionSnapshot record
@@ -195,10 +197,10 @@ internal sealed partial class ModelLoader(
     {
         if (record.Unbatched is { } known)
             return known.Length > 0 ? known : null;
-        // Trained here, the rows are independent by construction.
+        // Models trained here process rows independently by construction.
         if (record.Lineage.Config is not null)
             return BatchShapes.FindBatchingObstacle(record.Signature);
-        // Imported by a release that asked less: the file has what its record lacks.
+        // An older release recorded less at import, so read the rest from the file.
         var model = runtime.Read([new ModelSourceFile(record.Id.ToString(), path)], target: "");
         return BatchShapes.FindBatchingObstacle(model.Signature)
             ?? BatchShapes.FindRowAlignmentRisk(model.Signature)

@@ -9,7 +9,7 @@ namespace OrleansMl.Services.Serving;
 /// </summary>
 public sealed class PredictorOptions : ICheckedOptions
 {
-    /// <summary>The configuration's section.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:Predictor";
 
     /// <summary>

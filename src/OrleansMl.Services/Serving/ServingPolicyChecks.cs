@@ -8,10 +8,10 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving;
 
-/// <summary>Says what is wrong with a serving policy: each section has its checks beside what it governs.</summary>
+/// <summary>Validates a serving policy by delegating to each section's checks.</summary>
 public static class ServingPolicyChecks
 {
-    /// <summary>The problems, each with the section's and key's name; none means that it may be set.</summary>
+    /// <summary>Returns the validation errors, each naming its section and key.</summary>
     public static IReadOnlyList<string> Problems(ServingPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(policy);

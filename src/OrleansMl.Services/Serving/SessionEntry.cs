@@ -1,13 +1,13 @@
 namespace OrleansMl.Services.Serving;
 
-/// <summary>What a silo knows of a version that it loads, has, or failed to load. Guarded by the sessions' gate.</summary>
+/// <summary>The state of a version that is loading, loaded or failed on this silo. Guarded by the sessions' lock.</summary>
 internal sealed class SessionEntry
 {
     public Task<LoadedModel>? Load { get; set; }
 
     public LoadedModel? Model { get; set; }
 
-    /// <summary>Memory that it counts for, from before it is loaded.</summary>
+    /// <summary>The memory charged to the version, reserved before loading.</summary>
     public long Bytes { get; set; }
 
     public int Failures { get; set; }

@@ -53,7 +53,6 @@ public sealed class RunSubmission(
 )
 {
     /// <summary>Submits a run. Repeating the call with the same id and configuration returns the same run.</summary>
-    /// <param name="yaml">The configuration.</param>
     /// <param name="runId">The run's id, or null to generate one from the configuration's name.</param>
     /// <param name="by">The submitter.</param>
     /// <param name="priority">The queue priority; higher values start first.</param>

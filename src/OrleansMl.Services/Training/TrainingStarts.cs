@@ -17,10 +17,9 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Training;
 
-/// <summary>Finds versions that a training can go on from, and how their networks were planned.</summary>
-/// <param name="grains">The cluster.</param>
+/// <summary>Resolves versions for warm starts, together with their network plans.</summary>
 /// <param name="local">Model files on this machine.</param>
-/// <param name="store">Takes the file of a version that has no plan in it.</param>
+/// <param name="store">Stores the rewritten file of a version that has no embedded plan.</param>
 /// <param name="resolver">Knows the source dataset of a version.</param>
 /// <param name="upgrade">Knows which releases may still run in the cluster.</param>
 public sealed class TrainingStarts(
@@ -31,11 +30,11 @@ public sealed class TrainingStarts(
     IClusterUpgrade upgrade
 )
 {
-    /// <summary>The version that a name means now: <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
+    /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
     /// <param name="name">The reference.</param>
     /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="InvalidInputException">Nothing can go on from it.</exception>
+    /// <exception cref="InvalidInputException">The version cannot be used for a warm start.</exception>
     public async Task<(TrainingStart Start, T Planned)> FindAsync<T>(
         string name,
         Func<ModelStart, T> plan,
@@ -214,7 +213,7 @@ public sealed class TrainingStarts(
         return PlanFile.Find(onnx);
     }
 
-    /// <summary>The plan follows from the configuration and dataset that the version was trained with; null when they are not there, or were written for another release.</summary>
+    /// <summary>Rebuilds the plan from the version's training configuration and dataset. Returns null if they are missing or from an incompatible release.</summary>
     private async Task<ModelPlan?> PlanAgainAsync(
         ModelVersionSnapshot version,
         CancellationToken cancellationToken

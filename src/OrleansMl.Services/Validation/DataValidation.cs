@@ -13,19 +13,19 @@ public sealed class DataValidation(
     IRowExpressions expressions
 )
 {
-    /// <summary>Rows before that new ones are compared with; of more, parts from all over the data set.</summary>
+    /// <summary>Maximum number of baseline rows. Larger baselines are sampled from across the dataset.</summary>
     private const long MostBefore = 200_000;
 
     private const long PartRows = 2_000;
 
-    // They ride in the data set's state and in manifests.
+    // Bounded because they are stored in the dataset's state and in manifests.
     private const int MostKept = 50;
 
-    /// <summary>Decides about rows that are about to come in; null where the data set expects nothing.</summary>
-    /// <param name="dataset">The data set; null: it is new.</param>
+    /// <summary>Validates incoming rows. Returns null if the dataset has no expectations.</summary>
+    /// <param name="dataset">The dataset, or null if it is new.</param>
     /// <param name="schema">The rows' columns.</param>
-    /// <param name="rows">Their files.</param>
-    /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
+    /// <param name="rows">The rows' shards.</param>
+    /// <param name="areAppended">Whether the rows are appended, in which case they must not duplicate existing rows.</param>
     public async Task<DatasetVerdict?> JudgeAsync(
         DatasetSnapshot? dataset,
         IReadOnlyList<DatasetColumn> schema,
@@ -55,7 +55,7 @@ public sealed class DataValidation(
         ConditionCheck.Require(expected, schema, expressions);
     }
 
-    /// <summary>What a check means for a version.</summary>
+    /// <summary>Converts a validation report into a version's verdict.</summary>
     public static DatasetVerdict VerdictOf(int version, DataReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -68,20 +68,18 @@ public sealed class DataValidation(
         };
     }
 
-    /// <summary>What a data set expects of new rows; null: nothing.</summary>
+    /// <summary>Parses a dataset's expectations, or returns null if it has none.</summary>
     public static DataExpectations? Expected(DatasetSnapshot? dataset) =>
         dataset?.Expectations is { } text
         && DataExpectations.TryParse(text, out var expected, out _)
             ? expected
             : null;
 
-    /// <summary>Checks rows.</summary>
-    /// <param name="schema">Their columns.</param>
-    /// <param name="rows">Their files.</param>
-    /// <param name="areAppended">Whether they are added to those before, so that they must not repeat them.</param>
-    /// <param name="before">What they are compared with; null: nothing, so that only what the document says counts.</param>
-    /// <param name="expected">The document.</param>
-    /// <exception cref="Contracts.InvalidInputException">The document doesn't fit the columns.</exception>
+    /// <summary>Validates rows against expectations and an optional baseline.</summary>
+    /// <param name="rows">The rows' shards.</param>
+    /// <param name="areAppended">Whether the rows are appended, in which case they must not duplicate existing rows.</param>
+    /// <param name="before">The baseline version, or null to check only the declared expectations.</param>
+    /// <exception cref="Contracts.InvalidInputException">The expectations do not match the schema.</exception>
     public async Task<DataReport> CheckAsync(
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetShard> rows,
@@ -126,8 +124,7 @@ public sealed class DataValidation(
         }
     }
 
-    /// <summary>Writes down what a version's rows are, as a document of expectations.</summary>
-    /// <param name="dataset">The version.</param>
+    /// <summary>Infers an expectations document from a version's rows.</summary>
     public async Task<string> DescribeAsync(
         DatasetManifest dataset,
         CancellationToken cancellationToken
@@ -207,7 +204,7 @@ public sealed class DataValidation(
                 .Where(batch => file is null || (batch.File ?? file) == file);
     }
 
-    /// <summary>What is known of the columns: more than the manifest has, where it is by split, and of many columns has few points.</summary>
+    /// <summary>Recomputes column statistics, because the manifest's are per split and coarse for wide tables.</summary>
     private IReadOnlyList<ColumnStatistics> Sum(
         List<(string Path, long Rows)> files,
         IReadOnlyList<DatasetColumn> schema,

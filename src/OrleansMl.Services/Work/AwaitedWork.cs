@@ -163,7 +163,7 @@ public static class AwaitedWork
         )
             is { CancelRequested: true };
 
-    /// <summary>Stops work where there is any.</summary>
+    /// <summary>Cancels the task if it exists.</summary>
     public static Task CancelAsync(IWorkGrain work, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(work);

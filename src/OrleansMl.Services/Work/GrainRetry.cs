@@ -3,13 +3,13 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Calls a grain again while it moves between silos: what an attempt has done is not lost to a moment's absence.</summary>
+/// <summary>Retries calls while a grain moves between silos, so that a brief outage does not lose an attempt's work.</summary>
 public static class GrainRetry
 {
     private const int MaxTries = 10;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Calls until the grain answers, for about a minute and a half.</summary>
+    /// <summary>Retries a call for up to about 90 seconds.</summary>
     public static async Task<T> CallAsync<T>(
         Func<Task<T>> call,
         TimeProvider time,

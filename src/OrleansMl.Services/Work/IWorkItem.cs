@@ -3,11 +3,11 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>What the pool and an attempt's silo ask and tell of a piece of work.</summary>
+/// <summary>A task's interface for the pool and for the silo that runs an attempt.</summary>
 [Alias("oml.IWorkItem")]
 internal interface IWorkItem : IGrainWithStringKey
 {
-    /// <summary>Begins the next attempt and gives what it needs, or null when the work no longer wants one. The same lease again gives the same attempt.</summary>
+    /// <summary>Starts the next attempt and returns its inputs, or null if none is needed. Idempotent for the same lease.</summary>
     [Alias("Begin")]
     Task<WorkStart?> BeginAsync(
         IReadOnlyList<string> slots,
@@ -15,11 +15,11 @@ internal interface IWorkItem : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>An attempt has got further; its checkpoint and file are durable when this returns <see cref="AttemptDirective.Continue"/>.</summary>
+    /// <summary>Reports progress. The checkpoint and file are durable when this returns <see cref="AttemptDirective.Continue"/>.</summary>
     [Alias("Report")]
     Task<AttemptDirective> ReportAsync(WorkReport report, CancellationToken cancellationToken);
 
-    /// <summary>An attempt did what was asked for. The same again does nothing.</summary>
+    /// <summary>Reports that an attempt succeeded. Idempotent.</summary>
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(
         int attempt,
@@ -27,11 +27,11 @@ internal interface IWorkItem : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>An attempt ended without a result: the work waits again, has failed or is cancelled.</summary>
+    /// <summary>Reports that an attempt ended without a result. The task is requeued, failed or cancelled.</summary>
     [Alias("EndAttempt")]
     Task EndAttemptAsync(AttemptEnd end, CancellationToken cancellationToken);
 
-    /// <summary>Goes on with what a dead silo left half done, and says where the work stands; null when there is none.</summary>
+    /// <summary>Finishes operations interrupted by a silo failure. Returns the task's status, or null if it does not exist.</summary>
     [Alias("Repair")]
     Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken);
 }

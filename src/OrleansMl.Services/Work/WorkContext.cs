@@ -6,12 +6,12 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>An attempt's work: what is to be done, what an earlier attempt had reached, and who wants to know of it.</summary>
+/// <summary>An attempt's context: its document, the last checkpoint and progress reporting.</summary>
 public sealed class WorkContext<TDocument, TResult>
     where TDocument : class
     where TResult : class
 {
-    // Watchers see no more anyway, and an attempt may count each row.
+    // Throttles progress: an attempt may report every row, and watchers do not refresh any faster.
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromMilliseconds(250);
     private readonly IWorkLink _link;
     private readonly TimeProvider _time;
@@ -37,7 +37,6 @@ public sealed class WorkContext<TDocument, TResult>
 
     internal IWorkLink Link => _link;
 
-    /// <summary>The work's id.</summary>
     public string Id { get; }
 
     /// <summary>The attempt's number, from 1.</summary>
@@ -46,17 +45,16 @@ public sealed class WorkContext<TDocument, TResult>
     /// <summary>The attempt's slots, for example <c>silo-1/cuda:0</c>.</summary>
     public IReadOnlyList<string> Slots { get; }
 
-    /// <summary>What is to be done.</summary>
     public TDocument Document { get; }
 
-    /// <summary>What <see cref="IDerivedWork{TDocument, TResult}"/> found that the work depends on, when it was submitted.</summary>
+    /// <summary>The inputs that <see cref="IDerivedWork{TDocument, TResult}"/> resolved at submission.</summary>
     public IReadOnlyList<string> MadeOf { get; }
 
-    /// <summary>What an earlier attempt had reached; null: nothing.</summary>
+    /// <summary>An earlier attempt's checkpoint, or null.</summary>
     public TResult? Checkpoint { get; }
 
-    /// <summary>Tells how far the attempt is. With a checkpoint it is durable when this returns; without one it costs nothing when called often.</summary>
-    /// <exception cref="OperationCanceledException">The attempt is to stop: the work was cancelled, or a newer attempt has it.</exception>
+    /// <summary>Reports progress. A checkpoint is durable on return; without one, frequent calls are cheap.</summary>
+    /// <exception cref="OperationCanceledException">The task was cancelled, or a newer attempt has taken over.</exception>
     public Task ReportAsync(
         long done,
         long? of = null,
@@ -93,7 +91,7 @@ public sealed class WorkContext<TDocument, TResult>
         );
     }
 
-    /// <summary>Stores a file that the work makes; it is kept as long as the work. The same name again replaces it.</summary>
+    /// <summary>Stores an output file for the task's lifetime, replacing any of the same name.</summary>
     public Task<ArtifactId> StoreAsync(string name, Stream content) =>
         _link.StoreAsync(name, content, _stop);
 }

@@ -6,7 +6,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>What the grains of all work need.</summary>
+/// <summary>Dependencies shared by all task grains.</summary>
 internal sealed partial class WorkItemServices(
     ICatalog catalog,
     IArtifactReferences references,
@@ -28,7 +28,7 @@ internal sealed partial class WorkItemServices(
 
     public ILogger Logger => logger;
 
-    /// <summary>Does what another look makes good should it fail: the pool's reconciliation, or the end of what is kept.</summary>
+    /// <summary>Awaits a best-effort operation. Pool reconciliation or retention cleanup repairs a failure later.</summary>
     public async Task TryAsync(Task doing, WorkKey work)
     {
         try

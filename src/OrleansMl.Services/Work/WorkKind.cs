@@ -12,35 +12,29 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>A kind of work that silos know.</summary>
-/// <param name="name">Its name.</param>
-/// <param name="options">How it is run.</param>
+/// <summary>A registered task kind.</summary>
 public abstract class WorkKind(string name, WorkKindRules options)
 {
-    /// <summary>Its name.</summary>
     public string Name => name;
 
-    /// <summary>How it is run.</summary>
     public WorkKindRules Options => options;
 
-    /// <summary>Whether people write its documents, which then declare their keys; else silos alone submit such work.</summary>
+    /// <summary>Whether users may submit this kind, whose documents then declare their keys. Otherwise only silos can.</summary>
     public abstract bool IsOpen { get; }
 
     /// <summary>The top-level fields of its result; empty if they are not known before a run.</summary>
     public abstract IReadOnlyList<string> ResultFields { get; }
 
-    /// <summary>The kind of a name.</summary>
-    /// <param name="kinds">Those that silos know.</param>
-    /// <param name="name">The name.</param>
-    /// <param name="fromOutside">Whether a person or an app asks, for whom only open kinds are there.</param>
-    /// <exception cref="InvalidInputException">There is none; the message names those that are open.</exception>
+    /// <summary>Finds a task kind by name.</summary>
+    /// <param name="fromOutside">Whether the caller is external and so limited to open kinds.</param>
+    /// <exception cref="InvalidInputException">The kind is unknown; the message lists the open kinds.</exception>
     public static WorkKind Find(IEnumerable<WorkKind> kinds, string name, bool fromOutside) =>
         kinds.FirstOrDefault(kind => kind.Name == name && (kind.IsOpen || !fromOutside))
         ?? throw new InvalidInputException(
             $"kind: expected {string.Join(", ", kinds.Where(k => k.IsOpen).Select(k => k.Name).DefaultIfEmpty("a task kind that clients may submit (the silos have none)"))}, got '{name}'."
         );
 
-    /// <exception cref="InvalidInputException">The document is wrong; the details have each error's place.</exception>
+    /// <exception cref="InvalidInputException">The document is invalid; the details locate each error.</exception>
     public abstract void Check(string document);
 
     /// <summary>Returns the document of a script or notebook; null for any other kind.</summary>
@@ -51,21 +45,21 @@ public abstract class WorkKind(string name, WorkKindRules options)
     /// <param name="inputs">Its resolved inputs; empty if they are not known yet.</param>
     public abstract IEnumerable<ResourceUse> GetUses(string document, IReadOnlyList<string> inputs);
 
-    /// <summary>What a result depends on beside the document; null: the kind doesn't say, so that nothing is the same again.</summary>
+    /// <summary>Resolves the inputs other than the document. Returns null if the kind declares none, in which case results are never reused.</summary>
     public abstract Task<IReadOnlyList<string>?> FindInputsAsync(
         IServiceProvider services,
         string document,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Whether what an earlier result, JSON, names is still there.</summary>
+    /// <summary>Checks that the resources referenced by an earlier JSON result still exist.</summary>
     public abstract Task<bool> IsThereAsync(
         IServiceProvider services,
         string result,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Runs an attempt; gives the result as JSON.</summary>
+    /// <summary>Runs an attempt and returns the result as JSON.</summary>
     public abstract Task<string> RunAsync(
         IServiceProvider services,
         WorkStart start,

@@ -6,11 +6,11 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Tells a piece of work's grain what its attempt does.</summary>
+/// <summary>Reports an attempt's progress to its task's grain.</summary>
 internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store, TimeProvider time)
     : IWorkLink
 {
-    /// <summary>The work wants nothing more of this attempt.</summary>
+    /// <summary>Whether the task has ordered this attempt to stop.</summary>
     public bool IsRefused { get; private set; }
 
     public Task ReportAsync(

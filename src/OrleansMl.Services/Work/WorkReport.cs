@@ -3,7 +3,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>What an attempt has reached.</summary>
+/// <summary>An attempt's progress report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkReport")]
 internal sealed record WorkReport
@@ -15,7 +15,7 @@ internal sealed record WorkReport
     [Id(1)]
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>From where the next attempt would go on, JSON.</summary>
+    /// <summary>The JSON checkpoint that the next attempt would resume from.</summary>
     [Id(2)]
     public string? Checkpoint { get; init; }
 

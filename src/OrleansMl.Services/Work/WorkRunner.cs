@@ -13,7 +13,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Runs attempts within this silo's process, each on its slots. What runs when the silo stops is handed over.</summary>
+/// <summary>Runs attempts in this silo's process, each on its slots. Running attempts are handed over at shutdown.</summary>
 internal sealed partial class WorkRunner(
     IEnumerable<WorkKind> kinds,
     IGrainFactory grains,
@@ -79,14 +79,14 @@ internal sealed partial class WorkRunner(
                     running = [.. _running.Values.Select(run => run.Ended.Task)];
                 if (running.Length > 0)
                     LogStopping(running.Length);
-                // What doesn't end in the silo's time is found by its lease.
+                // Attempts that outlast the shutdown timeout are recovered through their leases.
                 await Task.WhenAll(running).WaitAsync(cancellationToken);
             }
         );
 
     public void Dispose() => _stopping.Dispose();
 
-    /// <summary>Begins the next attempt and lets it run; gives its number, or 0 when the work no longer wants one.</summary>
+    /// <summary>Starts the next attempt in the background. Returns its number, or 0 if none is needed.</summary>
     public async Task<int> StartAsync(
         WorkKey work,
         IReadOnlyList<string> slots,
@@ -131,7 +131,7 @@ internal sealed partial class WorkRunner(
         }
     }
 
-    /// <summary>Stops the work's attempt, and waits for its end; does nothing when none is here.</summary>
+    /// <summary>Stops the task's local attempt, if any, and waits for it to end.</summary>
     public async Task StopAsync(WorkKey work)
     {
         Running? running;
@@ -225,7 +225,8 @@ internal sealed partial class WorkRunner(
             catch (Exception error)
             {
                 LogEnded(error, work, start.Attempt);
-                // Calls to a dead silo fail at once until the cluster knows of it: that is no fault of the work, whose attempts would all be spent by then.
+                // Calls to a dead silo fail immediately until the cluster detects it. That is not the task's fault and must not exhaust its
+                // attempts.
                 var isAbsent =
                     error
                     is OrleansMessageRejectionException
@@ -252,7 +253,7 @@ internal sealed partial class WorkRunner(
         }
         catch (Exception error)
         {
-            // The slot's next report tells the pool that nobody works on it any more.
+            // The slot's next report informs the pool that it is idle.
             LogLost(error, work, start.Attempt);
         }
         finally
@@ -261,7 +262,7 @@ internal sealed partial class WorkRunner(
         }
     }
 
-    /// <summary>Deletes what the work needed and nobody refers to any more: an upload may be large, and garbage collection spares what is young.</summary>
+    /// <summary>Deletes the task's unreferenced inputs now, because uploads can be large and garbage collection spares recent artifacts.</summary>
     private async Task DropAsync(WorkStart start, IArtifactStore store)
     {
         if (start.Inputs.Count == 0 || store is not IArtifactExpiry expiry)

@@ -4,14 +4,11 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Registers kinds of work.</summary>
 public static class WorkServiceCollectionExtensions
 {
-    /// <summary>Adds a kind of work; each silo of the cluster needs it.</summary>
-    /// <typeparam name="TWork">An <see cref="IWork{TDocument, TResult}"/>, made anew for each attempt.</typeparam>
-    /// <param name="services">The silo's.</param>
-    /// <param name="kind">Its name, as a resource's.</param>
-    /// <param name="configure">How it is run.</param>
+    /// <summary>Registers a task kind. Every silo in the cluster must register it.</summary>
+    /// <typeparam name="TWork">An <see cref="IWork{TDocument, TResult}"/>, instantiated for each attempt.</typeparam>
+    /// <param name="kind">The kind's name, which must be a valid resource name.</param>
     public static IServiceCollection AddWork<TWork>(
         this IServiceCollection services,
         string kind,

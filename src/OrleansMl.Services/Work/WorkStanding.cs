@@ -3,7 +3,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Where a piece of work stands, for the pool.</summary>
+/// <summary>A task's status, as reported to the pool.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkStanding")]
 internal sealed record WorkStanding(

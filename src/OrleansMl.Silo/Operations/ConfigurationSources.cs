@@ -10,7 +10,7 @@ internal static class ConfigurationSources
     extension(SiloConfiguration)
     {
         /// <summary>Reads file, environment and command line, in that order; later ones win.</summary>
-        /// <exception cref="ConfigurationException">Something is wrong; every error names its key.</exception>
+        /// <exception cref="ConfigurationException">The configuration is invalid; each error names its key.</exception>
         public static SiloConfiguration Load(
             SiloCommandLine line,
             IReadOnlyDictionary<string, string?> environment

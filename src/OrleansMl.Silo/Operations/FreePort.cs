@@ -5,10 +5,10 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Finds ports where the configuration says 0. Orleans and the published metadata need the number before anything listens.</summary>
+/// <summary>Picks a free port when the configured port is 0. Orleans and the published metadata need the number before anything listens.</summary>
 internal static class FreePort
 {
-    // Below those that systems give to outgoing connections: one of these could take the port before the silo listens there.
+    // Stay below the ephemeral range, where an outgoing connection could take the port before the silo binds it.
     private const int Lowest = 10_240;
     private const int Highest = 32_767;
     private const int Tries = 100;

@@ -4,10 +4,10 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Gives memory that native code has freed back to the system, once a minute.</summary>
+/// <summary>Returns freed native memory to the OS once a minute.</summary>
 /// <remarks>
-/// glibc keeps it for the threads that took it, in up to eight arenas a processor. The runtime's compiler takes up to 10 MiB for a method
-/// and does so on a new thread every few minutes, for as long as code that is new or newly hot comes by: a silo would grow for hours.
+/// glibc retains freed memory in up to eight arenas per CPU. The JIT uses up to 10 MiB per method, on a new thread every few minutes, for as
+/// long as new or newly hot code appears. Without trimming, a silo would grow for hours.
 /// </remarks>
 internal sealed class FreedMemory(TimeProvider time) : BackgroundService
 {

@@ -4,14 +4,12 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Where a process is about to listen.</summary>
 internal static class ListenAddress
 {
-    /// <summary>Makes sure that it can, by doing so for a moment.</summary>
-    /// <param name="address">The address.</param>
+    /// <summary>Checks that an address and port are free by binding them briefly.</summary>
     /// <param name="port">The port; 0 is always free.</param>
-    /// <param name="setting">What says another one, for the error.</param>
-    /// <exception cref="InvalidInputException">Another program listens there, or the system refuses the address.</exception>
+    /// <param name="setting">The setting to name in the error message.</param>
+    /// <exception cref="InvalidInputException">The port is in use, or the OS rejects the address.</exception>
     public static void RequireFree(IPAddress address, int port, string setting)
     {
         var place = new IPEndPoint(address, port);

@@ -2,12 +2,12 @@ using Orleans.Runtime;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>The cluster's silos that run on this machine, as far as their address tells: silos in containers have addresses and processors of their own.</summary>
+/// <summary>Counts co-located silos by address. Containerized silos have their own addresses and CPUs.</summary>
 internal sealed class MachineSilos(IClusterMembershipService membership, ILocalSiloDetails here)
 {
     private volatile Counted? _last;
 
-    /// <summary>How many are members now, this one included: at least 1.</summary>
+    /// <summary>Returns the number of member silos on this machine, including this one.</summary>
     public int Count()
     {
         var members = membership.CurrentSnapshot;

@@ -2,15 +2,15 @@ using System.Net.Sockets;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Tells the service manager that started this process (systemd, <c>Type=notify</c>) that it is up, so that what is started after it finds it there.</summary>
+/// <summary>Signals readiness to systemd (<c>Type=notify</c>), so that dependent services start once the silo is up.</summary>
 internal static class ServiceManager
 {
     /// <summary>The variable that names the manager's socket.</summary>
     public const string Variable = "NOTIFY_SOCKET";
 
-    /// <summary>Tells it; nothing happens without a manager.</summary>
-    /// <exception cref="SocketException">It can't be told.</exception>
-    /// <param name="socketPath">The value of <see cref="Variable"/>; <c>@</c> begins a name that is no file.</param>
+    /// <summary>Sends the readiness notification. Does nothing without a service manager.</summary>
+    /// <exception cref="SocketException">The notification could not be sent.</exception>
+    /// <param name="socketPath">The value of <see cref="Variable"/>. A leading <c>@</c> denotes an abstract socket.</param>
     public static void NotifyReady(string? socketPath)
     {
         if (string.IsNullOrEmpty(socketPath))

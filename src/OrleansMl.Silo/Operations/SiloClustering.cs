@@ -7,14 +7,14 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Sets Orleans up: who this silo is, where membership, state and reminders are, and how soon a dead silo is noticed.</summary>
+/// <summary>Configures Orleans: silo identity, storage for membership, state and reminders, and failure detection.</summary>
 internal static class SiloClustering
 {
     // Orleans allocates this cache at startup, and scans it whenever a silo joins or leaves. Its default of a million entries takes
     // 19 MB. A grain that is not in the cache costs one directory lookup.
     private const int CachedGrainLocations = 100_000;
 
-    // Each silo tells each other one; what it says only chooses between silos for new grains.
+    // Load statistics are sent all-to-all and only affect the placement of new grains.
     private static readonly TimeSpan LoadPeriod = TimeSpan.FromSeconds(5);
 
     /// <summary>Makes the host a silo of the configured cluster.</summary>

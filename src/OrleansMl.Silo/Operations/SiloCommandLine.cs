@@ -2,10 +2,8 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>The silo's command line.</summary>
 internal sealed class SiloCommandLine
 {
-    /// <summary>What <c>--help</c> prints.</summary>
     public const string Help = """
         A silo of an OrleansMl cluster.
 
@@ -44,22 +42,19 @@ internal sealed class SiloCommandLine
 
     private SiloCommandLine() { }
 
-    /// <summary>The configuration file.</summary>
     public string? ConfigFile { get; private set; }
 
-    /// <summary>Keys and values given.</summary>
+    /// <summary>Configuration overrides.</summary>
     public Dictionary<string, string?> Settings { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Only check.</summary>
+    /// <summary>Whether to validate the configuration and exit.</summary>
     public bool CheckOnly { get; private set; }
 
     /// <summary>Check the machine instead of starting.</summary>
     public bool Doctor { get; private set; }
 
-    /// <summary>Print the help.</summary>
     public bool ShowHelp { get; private set; }
 
-    /// <summary>Print the version.</summary>
     public bool ShowVersion { get; private set; }
 
     /// <summary>Reads the arguments.</summary>

@@ -3,14 +3,14 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Where this silo listens, every port known.</summary>
-/// <param name="Url">Where HTTP listens.</param>
-/// <param name="PublicUrl">What others call.</param>
-/// <param name="GrpcUrl">Where gRPC listens in clear text; null: nowhere.</param>
-/// <param name="PublicGrpcUrl">What others call for it.</param>
+/// <summary>This silo's listen addresses, with all ports resolved.</summary>
+/// <param name="Url">The HTTP listen URL.</param>
+/// <param name="PublicUrl">The advertised HTTP URL.</param>
+/// <param name="GrpcUrl">The cleartext gRPC listen URL, or null.</param>
+/// <param name="PublicGrpcUrl">The advertised gRPC URL.</param>
 /// <param name="Address">The advertised address.</param>
-/// <param name="SiloPort">For other silos.</param>
-/// <param name="GatewayPort">For .NET clients; 0 is closed.</param>
+/// <param name="SiloPort">The silo-to-silo port.</param>
+/// <param name="GatewayPort">The Orleans client port; 0 disables it.</param>
 internal sealed record SiloEndpoints(
     string Url,
     string PublicUrl,
@@ -21,7 +21,7 @@ internal sealed record SiloEndpoints(
     int GatewayPort
 )
 {
-    /// <summary>Finds free ports where the options say 0.</summary>
+    /// <summary>Resolves ports configured as 0 to free ports.</summary>
     public static SiloEndpoints Resolve(SiloOptions options)
     {
         var address = IPAddress.Parse(options.AdvertisedAddress);
@@ -40,8 +40,8 @@ internal sealed record SiloEndpoints(
         );
     }
 
-    /// <summary>Makes sure that nobody else listens at any of them.</summary>
-    /// <exception cref="OrleansMl.Contracts.InvalidInputException">Somebody does; the message names the address.</exception>
+    /// <summary>Checks that all ports are free.</summary>
+    /// <exception cref="OrleansMl.Contracts.InvalidInputException">A port is in use; the message gives the address.</exception>
     public void RequireFree()
     {
         RequireFree(Url, $"--url ({SiloOptions.Section}:{nameof(SiloOptions.Url)})");

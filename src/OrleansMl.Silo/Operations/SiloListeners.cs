@@ -7,12 +7,12 @@ using OrleansMl.Sockets;
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>
-/// Where Kestrel listens. In clear text a connection can't say which HTTP it speaks before its first byte, so that HTTP/1.1 and
-/// gRPC's HTTP/2 each have a port; with TLS one port has both.
+/// Configures Kestrel's listeners. Cleartext connections cannot negotiate a protocol, so HTTP/1.1 and gRPC (HTTP/2) use separate ports. With
+/// TLS, one port serves both.
 /// </summary>
 internal static class SiloListeners
 {
-    /// <summary>Makes the server listen at the silo's addresses, within its limits.</summary>
+    /// <summary>Applies the silo's listen addresses and server limits.</summary>
     public static void Listen(
         KestrelServerOptions server,
         SiloEndpoints endpoints,
@@ -26,8 +26,8 @@ internal static class SiloListeners
     }
 
     /// <summary>
-    /// Handles plain HTTP on threads of its own. TLS and HTTP/2 stay with the framework's sockets: both do work for many requests at
-    /// once, and their handshakes, on the thread that reads.
+    /// Serves cleartext HTTP on dedicated socket threads. TLS and HTTP/2 keep the default transport, because they run handshakes and work for
+    /// many requests on the reading thread.
     /// </summary>
     public static IWebHostBuilder UseSocketThreads(
         this IWebHostBuilder web,
@@ -42,7 +42,7 @@ internal static class SiloListeners
         {
             Takes = endpoint => endpoint is IPEndPoint ip && ip.Port == address.Port,
         };
-        // Who says how many threads there are to be has counted the machine's silos.
+        // An explicit thread count is assumed to account for co-located silos.
         return options.SocketThreads is { } threads
             ? web.UseEpoll(settings with { Threads = threads })
             : web.UseEpoll(services =>
@@ -65,7 +65,7 @@ internal static class SiloListeners
 
         void Configure(ListenOptions listen)
         {
-            // In TLS the two sides agree on the protocol, so that one port takes both.
+            // TLS negotiates the protocol, so one port serves both.
             var https = address.Scheme == Uri.UriSchemeHttps;
             listen.Protocols = https ? HttpProtocols.Http1AndHttp2 : protocols;
             if (https)

@@ -18,7 +18,7 @@ internal static class SiloObservability
         "Microsoft.Orleans.Application",
     ];
 
-    /// <summary>Adds all three.</summary>
+    /// <summary>Adds logging, tracing and metrics.</summary>
     public static void AddObservability(
         this WebApplicationBuilder builder,
         SiloConfiguration configuration
@@ -71,18 +71,18 @@ internal static class SiloObservability
 
     private static void AddLogs(ILoggingBuilder logging, SiloConfiguration configuration)
     {
-        // A filter takes every category that begins with its text, so ours needs its own beside Orleans'.
+        // Filters match by prefix, so "OrleansMl" needs its own to override "Orleans".
         logging.AddFilter("Orleans", LogLevel.Warning);
         logging.AddFilter("OrleansMl", LogLevel.Information);
         logging.AddFilter("Microsoft", LogLevel.Warning);
         logging.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information);
-        // It says nothing at warning and above, but being on makes an Activity of each request.
+        // This category logs no warnings, but enabling it creates an Activity per request.
         logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
-        // It tells of a problem at each look; SiloCondition does when it begins and ends.
+        // This category logs a problem on every check. SiloCondition logs only transitions.
         logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         logging.AddFilter("System.Net.Http", LogLevel.Warning);
         logging.AddFilter("Polly", LogLevel.Warning);
-        // It tells of every message that a client got wrong as of an error; what is an error of ours we log ourselves.
+        // This category logs client mistakes as errors. Server errors are logged separately.
         logging.AddFilter("Grpc.AspNetCore.Server.ServerCallHandler", LogLevel.Critical);
         logging.AddConfiguration(configuration.Root.GetSection("Logging"));
         var json =

@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>JSON of <see cref="SiloRecord"/>.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     WriteIndented = true

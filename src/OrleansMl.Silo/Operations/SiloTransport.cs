@@ -3,13 +3,12 @@ using Microsoft.AspNetCore.Connections;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>How the silo's HTTP server reads and writes its sockets.</summary>
+/// <summary>Configures the HTTP server's socket transport.</summary>
 internal static class SiloTransport
 {
     /// <summary>
-    /// Reads into blocks that take a body of some rows in a few pieces, and goes on with a request on the thread that read it: no
-    /// hand-overs between threads, which cost more than a small model's run. Nothing on that thread blocks: work that takes
-    /// longer than half a millisecond has threads of its own.
+    /// Uses large read buffers and processes each request on the thread that read it, since a thread switch costs more than running a small
+    /// model. That thread never blocks: work longer than half a millisecond runs on dedicated threads.
     /// </summary>
     public static void UseInferenceTransport(this WebApplicationBuilder builder)
     {

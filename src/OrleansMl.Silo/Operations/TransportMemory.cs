@@ -5,15 +5,14 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>
-/// Blocks that sockets are read into and written from. ASP.NET Core's own have 4 KiB: a body of 100 KB is 25 reads of the socket, each
-/// with its wake-ups, and these reads cost more than the copying. Freed blocks are kept for later ones up to a limit.
+/// A pool of large socket buffers. With ASP.NET Core's 4 KiB blocks, a 100 KB body takes 25 reads and their wake-ups, which cost more than the
+/// copying. Returned blocks are retained up to a limit.
 /// </summary>
 internal sealed class TransportMemory : MemoryPool<byte>
 {
-    /// <summary>Bytes of a block.</summary>
     public const int BlockBytes = 32 * 1024;
 
-    /// <summary>Blocks kept; further ones are left to the garbage collector. 32 MiB in all.</summary>
+    /// <summary>Maximum number of retained blocks (32 MiB in total). The rest are garbage collected.</summary>
     public const int MaxKept = 1024;
 
     private readonly ConcurrentQueue<Block> _free = new();
@@ -23,7 +22,7 @@ internal sealed class TransportMemory : MemoryPool<byte>
     /// <inheritdoc/>
     public override int MaxBufferSize => BlockBytes;
 
-    /// <summary>Blocks that lie ready.</summary>
+    /// <summary>The number of free blocks in the pool.</summary>
     public int Kept => Volatile.Read(ref _kept);
 
     /// <inheritdoc/>
@@ -56,7 +55,7 @@ internal sealed class TransportMemory : MemoryPool<byte>
 
     private sealed class Block(TransportMemory pool) : IMemoryOwner<byte>
     {
-        // Pinned for good: the socket hands its address to the system.
+        // Permanently pinned, because the socket passes its address to the OS.
         private readonly Memory<byte> _memory = MemoryMarshal.CreateFromPinnedArray(
             GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true),
             0,
@@ -73,7 +72,7 @@ internal sealed class TransportMemory : MemoryPool<byte>
 
         public void Dispose()
         {
-            // Twice returned, a block would have two users.
+            // Guard against a double return, which would give the block two owners.
             if (Interlocked.Exchange(ref _isRented, 0) == 1)
                 pool.Return(this);
         }

@@ -5,7 +5,7 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Security;
 
-/// <summary>Tells Prometheus when this silo's certificates end, as their files have them now.</summary>
+/// <summary>Exports the expiry times of this silo's current certificate files as metrics.</summary>
 internal static class CertificateExpiry
 {
     private static readonly ConcurrentDictionary<string, CertificateSource> Sources = new();
@@ -20,8 +20,7 @@ internal static class CertificateExpiry
         );
 
     /// <summary>Adds a certificate.</summary>
-    /// <param name="use">What it is for.</param>
-    /// <param name="source">Its files.</param>
+    /// <param name="use">The certificate's purpose.</param>
     public static void Watch(string use, CertificateSource source) => Sources[use] = source;
 
     private static IEnumerable<Measurement<double>> Read() =>

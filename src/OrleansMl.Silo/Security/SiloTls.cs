@@ -9,14 +9,14 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Silo.Security;
 
-/// <summary>TLS of a silo's ports.</summary>
+/// <summary>Configures TLS for a silo's ports.</summary>
 internal static partial class SiloTls
 {
     private const string Http = $"{SecurityOptions.Section}:{nameof(SecurityOptions.Tls)}";
     private const string Cluster =
         $"{SecurityOptions.Section}:{nameof(SecurityOptions.ClusterTls)}";
 
-    /// <summary>Makes Kestrel speak TLS on its https addresses.</summary>
+    /// <summary>Enables TLS on Kestrel's https addresses.</summary>
     /// <exception cref="InvalidInputException">A file can't be used; the message names the key.</exception>
     public static IWebHostBuilder UseTls(this IWebHostBuilder web, TlsOptions options)
     {
@@ -53,7 +53,7 @@ internal static partial class SiloTls
                 https.ServerCertificateSelector = (_, _) => source.Current.TargetCertificate;
                 https.OnAuthenticate = (_, ssl) =>
                 {
-                    // With the intermediates, which a bare certificate leaves out.
+                    // The context includes the intermediate certificates, which a bare certificate omits.
                     ssl.ServerCertificateSelectionCallback = null;
                     ssl.ServerCertificateContext = source.Current;
                 };
@@ -76,7 +76,7 @@ internal static partial class SiloTls
         });
     }
 
-    /// <summary>Puts mutual TLS on the connections between silos and with Orleans clients.</summary>
+    /// <summary>Enables mutual TLS between silos and with Orleans clients.</summary>
     /// <exception cref="InvalidInputException">A file can't be used; the message names the key.</exception>
     public static void UseClusterTls(this ISiloBuilder silo, ClusterTlsOptions options)
     {

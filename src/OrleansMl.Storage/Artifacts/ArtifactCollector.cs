@@ -7,9 +7,8 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Garbage collection: an artifact goes when it was last put before the grace period and nobody refers to it. Those who
-/// refer put first, then write the reference, both within the grace period; a put makes young again, and the delete checks
-/// the age anew in the same step, so nothing goes that is about to be referred to.
+/// Deletes unreferenced artifacts last stored before the grace period. Writers store an artifact and then reference it, both within that
+/// period. Storing resets the age and deletion rechecks it atomically, so an artifact about to be referenced is never deleted.
 /// </summary>
 internal sealed partial class ArtifactCollector(
     IArtifactStore store,
@@ -61,7 +60,7 @@ internal sealed partial class ArtifactCollector(
         return total;
     }
 
-    /// <summary>Begins to count the first interval at once, whenever the pool gets to the rest.</summary>
+    /// <summary>Starts the timer synchronously, so that the first interval does not depend on thread pool scheduling.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         if (!options.Enabled)
@@ -86,7 +85,7 @@ internal sealed partial class ArtifactCollector(
             }
             catch (Exception e) when (e is IOException or UnavailableException or DbException)
             {
-                // The store or the database is away: what is garbage now is garbage at the next turn.
+                // The store or database is unavailable. The next pass collects the same garbage.
                 LogFailed(e);
             }
         }

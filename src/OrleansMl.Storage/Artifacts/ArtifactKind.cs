@@ -1,14 +1,14 @@
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Where artifacts are kept.</summary>
+/// <summary>The artifact storage backend.</summary>
 public enum ArtifactKind
 {
-    /// <summary>Files on each silo's disk; a silo fetches what only another has.</summary>
+    /// <summary>Files on each silo's disk. Missing artifacts are fetched from other silos.</summary>
     Local,
 
-    /// <summary>The PostgreSQL database, in chunks: nothing else to run or back up, for some tens of gigabytes.</summary>
+    /// <summary>Chunks in the PostgreSQL database. Needs no other service or backup, and suits up to tens of gigabytes.</summary>
     PostgreSql,
 
-    /// <summary>An S3 bucket, or a server that speaks its protocol.</summary>
+    /// <summary>An S3 bucket or S3-compatible server.</summary>
     S3,
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>An answer to another silo.</summary>
+/// <summary>A response to another silo's artifact request.</summary>
 public sealed class ArtifactPeerAnswer : IAsyncDisposable
 {
     /// <summary>200, 206, 400, 401, 404 or 416.</summary>

@@ -68,7 +68,7 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
         };
     }
 
-    /// <summary>Reads one range; a header that is none of ours is passed over, as HTTP has it. False when it lies outside.</summary>
+    /// <summary>Parses a single range, ignoring unsupported headers as HTTP specifies. Returns false if the range is unsatisfiable.</summary>
     private static bool TryReadRange(string? header, long bytes, out ArtifactRange? range)
     {
         range = null;
@@ -87,7 +87,7 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
         return true;
     }
 
-    /// <summary>Compares digests in constant time: neither the secret's text nor its length shows in how long it takes.</summary>
+    /// <summary>Compares digests in constant time, so timing leaks neither the secret nor its length.</summary>
     private bool IsAllowed(string? authorization)
     {
         const string Scheme = "Bearer ";

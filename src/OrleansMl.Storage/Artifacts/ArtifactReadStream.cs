@@ -5,8 +5,8 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Reads a known number of bytes of an artifact, once, forwards. A whole read is hashed on the way, and checked before its
-/// last bytes are handed out: who got them all, got the right ones.
+/// A forward-only stream over a known number of an artifact's bytes. A full read is hashed and verified before its last bytes are returned, so
+/// a complete read is always correct.
 /// </summary>
 internal sealed class ArtifactReadStream : ForwardStream
 {
@@ -20,14 +20,13 @@ internal sealed class ArtifactReadStream : ForwardStream
     private long _remaining;
     private bool _checked;
 
-    /// <summary>Takes a stream that stands at the first byte.</summary>
-    /// <param name="inner">Owned.</param>
-    /// <param name="id">The artifact.</param>
-    /// <param name="place">Where it is read from, for messages.</param>
-    /// <param name="length">Bytes to hand out.</param>
-    /// <param name="whole">Whether that is all of the artifact.</param>
+    /// <summary>Wraps a stream positioned at the first byte.</summary>
+    /// <param name="inner">The source stream, which this instance owns.</param>
+    /// <param name="place">The source location, for error messages.</param>
+    /// <param name="length">The number of bytes to return.</param>
+    /// <param name="whole">Whether the read covers the entire artifact.</param>
     /// <param name="owned">Disposed after the stream, for example a lease.</param>
-    /// <param name="damaged">Told when the bytes turn out wrong.</param>
+    /// <param name="damaged">Called if the data is corrupt.</param>
     public ArtifactReadStream(
         Stream inner,
         ArtifactId id,
@@ -53,7 +52,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Cuts a range to an artifact's size.</summary>
+    /// <summary>Clamps a range to an artifact's size.</summary>
     public static (long Offset, long Length) Cut(ArtifactRange? range, long bytes)
     {
         if (range is not { } r)

@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Lets one at a time work on an artifact. Keeps nothing of artifacts that nobody works on. Thread-safe.</summary>
+/// <summary>Per-artifact async locks. Keeps no state for unlocked artifacts. Thread-safe.</summary>
 internal sealed class ArtifactTurns
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ArtifactId, (SemaphoreSlim Gate, int Users)> _gates = [];
 
-    /// <summary>Waits for the turn, which ends when the result is disposed.</summary>
+    /// <summary>Acquires an artifact's lock, held until the result is disposed.</summary>
     public async Task<IDisposable> TakeAsync(ArtifactId id, CancellationToken cancellationToken)
     {
         SemaphoreSlim gate;

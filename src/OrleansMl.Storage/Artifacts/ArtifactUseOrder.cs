@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Which artifacts a cache holds, in the order of their last use. Thread-safe.</summary>
+/// <summary>Tracks cached artifacts in LRU order. Thread-safe.</summary>
 internal sealed class ArtifactUseOrder
 {
     private readonly Lock _lock = new();
@@ -26,7 +26,7 @@ internal sealed class ArtifactUseOrder
             return _nodes.ContainsKey(id);
     }
 
-    /// <summary>Adds an artifact, or uses it.</summary>
+    /// <summary>Adds an artifact, or marks an existing one as used.</summary>
     public void Add(ArtifactId id, long bytes)
     {
         lock (_lock)
@@ -41,7 +41,7 @@ internal sealed class ArtifactUseOrder
         }
     }
 
-    /// <summary>Makes an artifact the last used.</summary>
+    /// <summary>Marks an artifact as most recently used.</summary>
     public void Use(ArtifactId id)
     {
         lock (_lock)
@@ -59,7 +59,7 @@ internal sealed class ArtifactUseOrder
         }
     }
 
-    /// <summary>A copy of what is there, longest unused first.</summary>
+    /// <summary>Returns a snapshot of the entries, least recently used first.</summary>
     public IReadOnlyList<(ArtifactId Id, long Bytes)> Oldest()
     {
         lock (_lock)

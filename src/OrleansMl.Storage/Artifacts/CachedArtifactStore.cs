@@ -6,9 +6,8 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// A read-through cache on the local disk before a remote store: whole reads fill it, puts pass through it, ranges of what
-/// it lacks go straight to the remote store. Over its budget, what was used longest ago goes first; what is leased stays.
-/// Many readers of one missing artifact fetch it once. Thread-safe.
+/// A read-through disk cache in front of a remote store. Full reads populate it, writes pass through it, and range reads of uncached artifacts
+/// bypass it. When over budget, it evicts unleased artifacts in LRU order. Concurrent misses share one fetch. Thread-safe.
 /// </summary>
 internal sealed partial class CachedArtifactStore
     : IArtifactStore,
@@ -26,10 +25,9 @@ internal sealed partial class CachedArtifactStore
     private int _disposed;
     private readonly Lazy<Task> _loaded;
 
-    /// <param name="remote">The store that has everything. Owned.</param>
-    /// <param name="cache">The folder, this process's alone.</param>
+    /// <param name="remote">The authoritative store, which this instance owns.</param>
+    /// <param name="cache">The cache directory, exclusive to this process.</param>
     /// <param name="budgetBytes">Bytes that the cache may hold.</param>
-    /// <param name="logger">Where evictions are told.</param>
     public CachedArtifactStore(
         IArtifactStore remote,
         LocalArtifactStore cache,
@@ -62,7 +60,7 @@ internal sealed partial class CachedArtifactStore
         return info;
     }
 
-    /// <summary>What is here is known without the remote store, which may be away.</summary>
+    /// <summary>Checks the cache first, so that hits work while the remote store is unavailable.</summary>
     public async Task<ArtifactInfo?> FindAsync(
         ArtifactId id,
         CancellationToken cancellationToken
@@ -83,7 +81,7 @@ internal sealed partial class CachedArtifactStore
                 range is null && !_order.Contains(id)
                     ? await _remote.FindAsync(id, cancellationToken)
                     : null;
-            // What would push out all else is only passed through.
+            // Artifacts larger than the budget bypass the cache.
             if (info is null || info.Bytes <= _budget)
             {
                 var lease = await AcquireAsync(id, cancellationToken);
@@ -142,7 +140,7 @@ internal sealed partial class CachedArtifactStore
             }
             catch (ArtifactNotFoundException)
             {
-                // Fetched below; it may be evicted again before it is leased, then the loop goes round.
+                // Fetched below. The loop retries if it is evicted again before being leased.
             }
             catch (ArtifactCorruptException e)
             {
@@ -153,7 +151,7 @@ internal sealed partial class CachedArtifactStore
         }
     }
 
-    /// <summary>Harmless to repeat: a container disposes a service once for each name that it has.</summary>
+    /// <summary>Idempotent, because the container disposes a service once per registration.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
@@ -210,7 +208,7 @@ internal sealed partial class CachedArtifactStore
             .GetOrAdd(id, static (id, self) => new Lazy<Task>(() => self.FetchAsync(id)), this)
             .Value;
 
-    /// <summary>Fetches for all who wait; one of them giving up doesn't end it.</summary>
+    /// <summary>Performs the shared fetch, which no single waiter can cancel.</summary>
     private async Task FetchAsync(ArtifactId id)
     {
         try

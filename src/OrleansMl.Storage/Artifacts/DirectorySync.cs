@@ -3,16 +3,13 @@ using System.Runtime.Versioning;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>
-/// Makes a rename durable: on Unix a file's name lives in its directory, which is synchronized apart from the file. .NET
-/// can't open a directory, hence the C library.
-/// </summary>
+/// <summary>Makes renames durable. On Unix a file's name is stored in its directory, which needs its own fsync. Uses libc because .NET cannot open directories.</summary>
 internal static partial class DirectorySync
 {
     private const int ReadOnly = 0;
 
     /// <summary>Flushes a directory to the disk; does nothing on Windows, whose renames are journaled.</summary>
-    /// <exception cref="IOException">The disk refused.</exception>
+    /// <exception cref="IOException">The flush failed.</exception>
     public static void Flush(string path)
     {
         if (OperatingSystem.IsWindows())

@@ -3,9 +3,8 @@ using System.Net;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Ends a call for which no byte was sent or received for too long, as an error of the network, which the AWS SDK repeats.
-/// Of an object's bytes only the reading is watched; every other answer is short and read whole here, because the SDK reads
-/// it in a way that nothing can end.
+/// Fails a request that transfers no bytes for too long with a network error, which the AWS SDK retries. Object bodies are monitored as they
+/// are read. Other responses are short and are buffered here, because the SDK reads them without cancellation.
 /// </summary>
 internal sealed class IdleTimeoutHandler(
     HttpMessageHandler inner,
@@ -87,13 +86,13 @@ internal sealed class IdleTimeoutHandler(
         }
     }
 
-    /// <summary>A GET answers with an object, unless it asks for a list.</summary>
+    /// <summary>Checks for a successful GET that is not a list request.</summary>
     private static bool IsObject(HttpRequestMessage request, HttpResponseMessage response) =>
         request.Method == HttpMethod.Get
         && response.IsSuccessStatusCode
         && request.RequestUri?.Query.Contains("list-type", StringComparison.Ordinal) != true;
 
-    /// <summary>Tells of each piece that was sent.</summary>
+    /// <summary>Reports each chunk as it is sent.</summary>
     private sealed class WatchedContent : HttpContent
     {
         private const int PieceBytes = 64 << 10;

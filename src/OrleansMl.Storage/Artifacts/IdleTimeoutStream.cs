@@ -2,7 +2,7 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Reads a stream that another machine feeds; a read that gets nothing for too long is an error instead of a hang, and what breaks it is the network's error, told apart from the local disk's.</summary>
+/// <summary>Wraps a remote stream with an idle timeout. Read failures surface as network errors, distinguishable from local disk errors.</summary>
 internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvider time)
     : ForwardStream
 {

@@ -5,8 +5,8 @@ using OrleansMl.Platform;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Who holds which local file. Every step that gives a file its name or takes it away is here, under one lock, so that no
-/// file goes while it is held and none that was just put again goes for being old. Thread-safe.
+/// Tracks leases on local artifact files. All renames and deletes happen here under one lock, so a leased file is never removed and a file just
+/// stored again is never expired. Thread-safe.
 /// </summary>
 internal sealed class LocalArtifactLeases
 {
@@ -15,14 +15,14 @@ internal sealed class LocalArtifactLeases
     private readonly HashSet<ArtifactId> _doomed = [];
     private readonly HashSet<ArtifactId> _verified = [];
 
-    /// <summary>Whether it was deleted while held: gone for all but its holders.</summary>
+    /// <summary>Checks whether an artifact was deleted while leased, and so is visible only to its lease holders.</summary>
     public bool IsDoomed(ArtifactId id)
     {
         lock (_lock)
             return _doomed.Contains(id);
     }
 
-    /// <summary>Whether this process has seen the file's bytes match its name.</summary>
+    /// <summary>Checks whether this process has verified the file's hash.</summary>
     public bool IsVerified(ArtifactId id)
     {
         lock (_lock)
@@ -41,14 +41,14 @@ internal sealed class LocalArtifactLeases
             _verified.Add(id);
     }
 
-    /// <summary>Forgets that the file was verified.</summary>
+    /// <summary>Clears the file's verified flag.</summary>
     public void Suspect(ArtifactId id)
     {
         lock (_lock)
             _verified.Remove(id);
     }
 
-    /// <summary>Holds a file; null when there is none.</summary>
+    /// <summary>Leases a file, or returns null if it does not exist.</summary>
     public IArtifactLease? Acquire(ArtifactId id, string path)
     {
         lock (_lock)
@@ -83,7 +83,7 @@ internal sealed class LocalArtifactLeases
         }
     }
 
-    /// <summary>Deletes a file, or has its last holder delete it; false when there is none.</summary>
+    /// <summary>Deletes a file now or when its last lease ends. Returns false if it does not exist.</summary>
     public bool Delete(ArtifactId id, string path)
     {
         lock (_lock)
@@ -98,7 +98,7 @@ internal sealed class LocalArtifactLeases
         }
     }
 
-    /// <summary>Deletes a file that nobody holds and that was put before a moment.</summary>
+    /// <summary>Deletes an unleased file stored before the given time.</summary>
     public bool DeleteUnheld(ArtifactId id, string path, DateTimeOffset storedBefore)
     {
         lock (_lock)
@@ -113,7 +113,7 @@ internal sealed class LocalArtifactLeases
         }
     }
 
-    /// <summary>Makes a file the youngest; nothing happens when there is none.</summary>
+    /// <summary>Updates a file's timestamp if it exists.</summary>
     public void Touch(string path, DateTimeOffset now)
     {
         lock (_lock)

@@ -7,15 +7,15 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Artifacts as files: <c>objects/ab/abcd…</c>, made in <c>staging/</c> on the same file system, flushed and then renamed,
-/// so that a name is only ever on whole bytes. A file's time of change is when it was last put. Thread-safe; the folder
-/// belongs to one process, though a second one does no harm to files that are being written.
+/// Stores artifacts as <c>objects/ab/abcd…</c>. Files are written in <c>staging/</c> on the same file system, flushed and renamed, so partial
+/// files are never visible. The modification time is the time of the last put. Thread-safe. The directory belongs to one process, although a
+/// second does not harm files being written.
 /// </summary>
 internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifacts, IArtifactExpiry
 {
     private const int BufferBytes = 1 << 20;
 
-    // Linux keeps what is written so in pages of that size, and whoever maps the file waits for a fraction of them.
+    // Linux caches writes of this size in huge pages, which cuts page faults when the file is mapped.
     private const int LargePage = 2 << 20;
     private const UnixFileMode ReadOnlyMode =
         UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -38,7 +38,6 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         SweepStaging();
     }
 
-    /// <summary>The store's folder.</summary>
     public string Root { get; }
 
     /// <summary>Whether the cluster may have other silos whose artifacts this silo cannot fetch.</summary>
@@ -54,7 +53,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         return staged.Commit();
     }
 
-    /// <summary>Writes a stream to the disk and hashes it, without a name yet.</summary>
+    /// <summary>Writes a stream to a staging file and hashes it.</summary>
     public async Task<StagedArtifact> StageAsync(
         Stream content,
         CancellationToken cancellationToken
@@ -62,7 +61,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     {
         var path = Path.Combine(_staging, $"{Guid.NewGuid():N}.tmp");
         long written = 0;
-        // Held exclusively, which on Unix is an advisory lock: a sweep tells a live file from one that a crash left.
+        // Exclusive access (an advisory lock on Unix) lets a sweep distinguish live files from crash leftovers.
         var file = Writing(() => new FileStream(path, StagingOptions()), 0);
         var buffer = ArrayPool<byte>.Shared.Rent(
             content.CanSeek && content.Length >= LargePage ? LargePage : BufferBytes
@@ -106,7 +105,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         CancellationToken cancellationToken
     ) => Task.FromResult<Stream>(OpenRead(id, range, null));
 
-    /// <summary>Opens the bytes; what is owned is disposed with the stream.</summary>
+    /// <summary>Opens an artifact. The owned resource is disposed with the stream.</summary>
     public ArtifactReadStream OpenRead(ArtifactId id, ArtifactRange? range, IDisposable? owned)
     {
         var path = PathOf(id);
@@ -189,14 +188,14 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     /// <summary>Returns whether a reader holds a lease on a file.</summary>
     public bool IsHeld(ArtifactId id) => _leases.IsHeld(id);
 
-    /// <summary>Deletes a file that nobody holds; true when none is there after it.</summary>
+    /// <summary>Deletes an unleased file. Returns true if the file no longer exists.</summary>
     public bool TryDeleteUnheld(ArtifactId id) =>
         _leases.DeleteUnheld(id, PathOf(id), DateTimeOffset.MaxValue) || Lookup(id) is null;
 
-    /// <summary>Makes an artifact the youngest, if it is there: a cache's order of use outlives the process.</summary>
+    /// <summary>Updates an artifact's timestamp if it exists, so that the cache's LRU order survives restarts.</summary>
     public void Touch(ArtifactId id) => _leases.Touch(PathOf(id), _time.GetUtcNow());
 
-    /// <summary>Renames a flushed file to its artifact's name, over what may be there: the same bytes, or damaged ones.</summary>
+    /// <summary>Renames a flushed file to its artifact path, replacing any identical or corrupt copy.</summary>
     internal ArtifactInfo Commit(string staged, FileStream file, ArtifactId id, long bytes) =>
         Writing(
             () =>
@@ -205,7 +204,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
                 var folder = Path.GetDirectoryName(path)!;
                 var fresh = !Directory.Exists(folder);
                 Directory.CreateDirectory(folder);
-                // Who finds the file under its name must be able to open it, which its writer's lock forbids.
+                // Release the writer's lock before the rename, so that readers can open the file.
                 file.Dispose();
                 _leases.Move(id, staged, path);
                 DirectorySync.Flush(folder);

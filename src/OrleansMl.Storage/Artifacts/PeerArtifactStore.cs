@@ -8,10 +8,7 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>
-/// This silo's own files, and what only another silo's disk holds, fetched from there over HTTP and kept. Puts, lists and
-/// deletes are about this silo's files alone. Thread-safe.
-/// </summary>
+/// <summary>A local store that fetches missing artifacts from other silos over HTTP and keeps them. Put, list and delete affect local files only. Thread-safe.</summary>
 internal sealed partial class PeerArtifactStore(
     LocalArtifactStore local,
     IArtifactPeers peers,
@@ -21,7 +18,7 @@ internal sealed partial class PeerArtifactStore(
     ILogger<PeerArtifactStore> logger
 ) : IArtifactStore, ILocalArtifacts, IArtifactExpiry, IDisposable
 {
-    /// <summary>Where a silo answers, below its base address; the id follows.</summary>
+    /// <summary>The route relative to a silo's base address, followed by the artifact ID.</summary>
     public const string Route = "internal/artifacts/";
 
     private readonly ConcurrentDictionary<ArtifactId, Lazy<Task>> _fetches = new();
@@ -74,7 +71,7 @@ internal sealed partial class PeerArtifactStore(
         var (offset, length) = ArtifactReadStream.Cut(range, info.Bytes);
         if (length == 0)
             return new ArtifactReadStream(Stream.Null, id, "another silo", 0, whole: false);
-        // The range is taken whole before it is handed out, so that a silo that dies meanwhile is replaced by the next.
+        // Buffer the entire range, so that the read can fail over to the next silo.
         return await AskAsync(
                 id,
                 HttpMethod.Get,
@@ -136,7 +133,7 @@ internal sealed partial class PeerArtifactStore(
         }
     }
 
-    /// <summary>Harmless to repeat: a container disposes a service once for each name that it has.</summary>
+    /// <summary>Idempotent, because the container disposes a service once per registration.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
@@ -151,7 +148,7 @@ internal sealed partial class PeerArtifactStore(
             .GetOrAdd(id, static (id, self) => new Lazy<Task>(() => self.FetchAsync(id)), this)
             .Value.WaitAsync(cancellationToken);
 
-    /// <summary>Fetches for all who wait, over what may be here; one of them giving up doesn't end it.</summary>
+    /// <summary>Performs the shared fetch, replacing any local copy. No single waiter can cancel it.</summary>
     private async Task FetchAsync(ArtifactId id)
     {
         try
@@ -187,10 +184,8 @@ internal sealed partial class PeerArtifactStore(
         }
     }
 
-    /// <summary>
-    /// Asks one silo after the other until one has the artifact; null when all of them answered that they lack it.
-    /// </summary>
-    /// <exception cref="UnavailableException">None has it, and not all answered.</exception>
+    /// <summary>Queries silos in turn until one has the artifact. Returns null if all report that they lack it.</summary>
+    /// <exception cref="UnavailableException">The artifact was not found and some silos did not respond.</exception>
     private async Task<T?> AskAsync<T>(
         ArtifactId id,
         HttpMethod method,

@@ -9,8 +9,8 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Artifacts as rows of one mebibyte. A put is one transaction, so that half of one is never seen and a crash leaves
-/// nothing; a read takes a chunk at a time and holds no connection between two. Thread-safe.
+/// Stores artifacts as 1 MiB rows. Each put is one transaction, so partial artifacts are never visible or left after a crash. Reads fetch one
+/// chunk at a time and hold no connection in between. Thread-safe.
 /// </summary>
 internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider time)
     : IArtifactStore,

@@ -4,7 +4,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Reads an upload's chunks one after the other, each with a query of its own: a slow reader holds no connection.</summary>
+/// <summary>Reads an upload with one query per chunk, so that a slow reader holds no connection.</summary>
 internal sealed class PostgreSqlChunkStream(
     Database database,
     ArtifactId id,

@@ -2,17 +2,16 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Reads bytes that come over the network; when they stop coming, the rest is asked for again.</summary>
-/// <param name="open">Opens the bytes from a position on.</param>
-/// <param name="length">How many bytes there are.</param>
-/// <param name="failed">Makes the error of one that got no further in several tries.</param>
+/// <summary>A network stream that resumes from its current position after an interruption.</summary>
+/// <param name="open">Opens the source at an offset.</param>
+/// <param name="failed">Creates the exception after several attempts without progress.</param>
 internal sealed class ResumedStream(
     Func<long, CancellationToken, Task<Stream>> open,
     long length,
     Func<Exception, Exception> failed
 ) : ForwardStream
 {
-    /// <summary>Tries in a row without a byte.</summary>
+    /// <summary>Maximum consecutive attempts without progress.</summary>
     private const int Tries = 3;
 
     private Stream? _current;
@@ -25,7 +24,7 @@ internal sealed class ResumedStream(
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Opens the first bytes, so that what can't be had is told before it is read.</summary>
+    /// <summary>Opens the source eagerly, so that errors surface before the first read.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken) =>
         _current = await open(_position, cancellationToken);
 

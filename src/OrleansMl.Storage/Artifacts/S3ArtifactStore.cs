@@ -10,9 +10,9 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>
-/// Artifacts as objects <c>PREFIXab/abcd…</c> of a bucket. A put is first written to the local disk, which gives its name
-/// and size, and then sent in one request or in parts: S3 shows an object only when it is whole. What a crash leaves of
-/// parts is the bucket's lifecycle rule to remove (AbortIncompleteMultipartUpload). Thread-safe.
+/// Stores artifacts as <c>PREFIXab/abcd…</c> objects. A put is staged on disk to determine its hash and size, then sent as a single or
+/// multipart upload; S3 exposes only complete objects. The bucket's AbortIncompleteMultipartUpload lifecycle rule must remove parts left by a
+/// crash. Thread-safe.
 /// </summary>
 internal sealed partial class S3ArtifactStore(
     IAmazonS3 s3,
@@ -39,7 +39,7 @@ internal sealed partial class S3ArtifactStore(
         CancellationToken cancellationToken
     )
     {
-        // The same bytes once more are sent after the first: nobody gains by sending them side by side.
+        // Serialize uploads of the same artifact, since running them concurrently gains nothing.
         using var turn = await _turns.TakeAsync(staged.Id, cancellationToken);
         await AskAsync(
             $"store artifact {staged.Id}",
@@ -147,7 +147,7 @@ internal sealed partial class S3ArtifactStore(
     public Task<bool> DeleteAsync(ArtifactId id, CancellationToken cancellationToken) =>
         DeleteOlderAsync(id, DateTimeOffset.MaxValue, cancellationToken);
 
-    /// <summary>S3 can't compare and delete in one step; the moment between is far below any grace period.</summary>
+    /// <summary>S3 has no atomic compare-and-delete, but the race window is far shorter than any grace period.</summary>
     public async Task<bool> DeleteOlderAsync(
         ArtifactId id,
         DateTimeOffset storedBefore,
@@ -170,10 +170,7 @@ internal sealed partial class S3ArtifactStore(
 
     public void Dispose() => s3.Dispose();
 
-    /// <summary>
-    /// Always a range, all of an object too: of whole ones the SDK compares the MD5 with the ETag, which many buckets and
-    /// servers make in other ways.
-    /// </summary>
+    /// <summary>Always requests a range. For whole objects the SDK compares the MD5 with the ETag, which many buckets and servers compute differently.</summary>
     private Task<Stream> GetAsync(
         ArtifactId id,
         long first,
@@ -209,7 +206,7 @@ internal sealed partial class S3ArtifactStore(
     private ArtifactNotFoundException NotFound(ArtifactId id) =>
         new($"Artifact {id} is not in {Place}.");
 
-    /// <summary>A listing gives milliseconds, a HEAD whole seconds: one artifact has one age.</summary>
+    /// <summary>Truncates to seconds, so that listings (milliseconds) and HEAD (seconds) agree on an artifact's age.</summary>
     private static DateTimeOffset Moment(DateTime? modified)
     {
         var utc = modified?.ToUniversalTime() ?? DateTime.UnixEpoch;
@@ -267,7 +264,7 @@ internal sealed partial class S3ArtifactStore(
         }
     }
 
-    /// <summary>Even when the caller gave up: parts cost money until they are dropped. What broke the upload is the error to tell, so that a failure here is only logged.</summary>
+    /// <summary>Aborts a multipart upload even after cancellation, since parts are billed until removed. Failures are only logged, to preserve the original error.</summary>
     private async Task DropPartsAsync(string key, string upload)
     {
         try
@@ -310,7 +307,7 @@ internal sealed partial class S3ArtifactStore(
                         or (IOException and not ArtifactNotFoundException)
             )
         {
-            // An IOException is the network's, too: the SDK takes it out of what it came in.
+            // An IOException is also a network error, which the SDK has unwrapped.
             throw Failed(what, e);
         }
     }

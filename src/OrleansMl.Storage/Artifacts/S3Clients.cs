@@ -4,10 +4,10 @@ using Amazon.S3;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Makes S3 clients that Amazon and compatible servers both answer.</summary>
+/// <summary>Creates clients for Amazon S3 and compatible servers.</summary>
 internal static class S3Clients
 {
-    /// <summary>A client of the options; null credentials: those that the AWS SDK finds.</summary>
+    /// <summary>Creates a client. Null credentials select the AWS SDK's default chain.</summary>
     public static IAmazonS3 Create(
         S3ArtifactOptions options,
         AWSCredentials? credentials,
@@ -24,7 +24,7 @@ internal static class S3Clients
     {
         var config = new AmazonS3Config
         {
-            // Newer checksum trailers are unknown to many servers; what is read is verified by its SHA-256 anyway.
+            // Many servers do not support checksum trailers. Reads are verified by SHA-256 anyway.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             HttpClientFactory = new S3HttpClientFactory(

@@ -3,7 +3,7 @@ using Amazon.Runtime;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Makes the connections of an S3 client, whose calls end when nothing moves for too long: left alone, the AWS SDK waits for hours.</summary>
+/// <summary>Creates S3 HTTP clients with an idle timeout. By default the AWS SDK waits for hours.</summary>
 internal sealed class S3HttpClientFactory(TimeSpan limit, TimeProvider time) : HttpClientFactory
 {
     public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
@@ -11,11 +11,11 @@ internal sealed class S3HttpClientFactory(TimeSpan limit, TimeProvider time) : H
             new IdleTimeoutHandler(
                 new SocketsHttpHandler
                 {
-                    // S3 tells by them in which region a bucket is; the SDK follows.
+                    // S3 uses redirects to indicate a bucket's region, and the SDK handles them.
                     AllowAutoRedirect = false,
                     AutomaticDecompression = DecompressionMethods.None,
                     ConnectTimeout = limit,
-                    // The addresses behind S3's names change.
+                    // Recycle connections to pick up DNS changes.
                     PooledConnectionLifetime = TimeSpan.FromMinutes(5),
                 },
                 limit,

@@ -14,7 +14,7 @@ internal sealed class SqlArtifactReferences(
     PendingArtifacts pending
 ) : IArtifactReferences
 {
-    /// <summary>Artifacts a statement; a larger set takes several, in one transaction.</summary>
+    /// <summary>Artifacts per statement. Larger sets use several statements in one transaction.</summary>
     private const int BatchSize = 1000;
 
     private const string SelectRows =

@@ -3,7 +3,7 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Bytes that are wholly on the local disk, hashed and flushed, but not yet in a store under their name. Disposed without a commit, they are gone.</summary>
+/// <summary>An artifact that is written to local disk, hashed and flushed, but not yet committed. Disposing it without a commit deletes it.</summary>
 internal sealed class StagedArtifact(
     LocalArtifactStore store,
     string path,
@@ -18,14 +18,14 @@ internal sealed class StagedArtifact(
 
     public long Bytes { get; } = bytes;
 
-    /// <summary>A stream over the bytes from their beginning, that can seek.</summary>
+    /// <summary>Returns a seekable stream positioned at the start.</summary>
     public Stream OpenRead()
     {
         file.Position = 0;
         return new UnownedStream(file);
     }
 
-    /// <summary>Gives the bytes their name, durably.</summary>
+    /// <summary>Durably commits the artifact under its ID.</summary>
     public ArtifactInfo Commit()
     {
         var info = store.Commit(path, file, Id, Bytes);

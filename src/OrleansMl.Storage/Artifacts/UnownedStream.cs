@@ -1,6 +1,6 @@
 namespace OrleansMl.Storage.Artifacts;
 
-/// <summary>Reads a stream that somebody else closes: SDKs close what they are given.</summary>
+/// <summary>Keeps the inner stream open when disposed, because SDKs close the streams they are given.</summary>
 internal sealed class UnownedStream(Stream inner) : Stream
 {
     public override bool CanRead => true;

@@ -1,5 +1,8 @@
 namespace OrleansMl.Storage.Events;
 
-/// <summary>An event's id was appended by another, with another key, between a transaction's look and its write: the transaction is repeated, and then sees it.</summary>
+/// <summary>
+/// Another writer appended the same event ID, with a different key, between this transaction's check and its write. The retried transaction
+/// sees the duplicate.
+/// </summary>
 internal sealed class EventIdRaceException()
     : Exception("An event with the same ID was appended concurrently.");

@@ -7,7 +7,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Hears what other silos append, by the database; while it can't, consumers look for themselves from time to time.</summary>
+/// <summary>Listens for database notifications of other silos' appends. Consumers fall back to polling while it is disconnected.</summary>
 internal sealed partial class EventListener(
     Database database,
     EventSignals signals,
@@ -23,7 +23,7 @@ internal sealed partial class EventListener(
         {
             try
             {
-                // What came before the listening began was not heard: all look once.
+                // Wake all consumers once listening starts, to cover missed notifications.
                 await database.ListenAsync(signals.RaiseAll, signals.Raise, stoppingToken);
                 return;
             }

@@ -7,13 +7,13 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Reads and appends events within a caller's transaction: publishing and committing an effect are the same thing.</summary>
+/// <summary>Reads and appends events in the caller's transaction. Used both for publishing and for committing consumer output.</summary>
 internal sealed class EventRows(Database database, TimeProvider time)
 {
-    /// <summary>The most bytes of payloads of one read: a page of the largest events would fill the memory.</summary>
+    /// <summary>Maximum payload bytes per read. A full page of the largest events would exhaust memory.</summary>
     public const int MaxReadBytes = 8 << 20;
 
-    /// <summary>The columns that <see cref="Read"/> takes, from the first.</summary>
+    /// <summary>The columns that <see cref="Read"/> expects, starting at ordinal 0.</summary>
     public const string Columns =
         "part, position, published_ticks, event_id, event_key, event_type, payload, is_json";
 
@@ -51,7 +51,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
     public static NotFoundException NotFound(string topic) =>
         new($"Topic '{topic}' was not found. Create it with PUT /api/v1/topics/{topic}.");
 
-    /// <summary>Events of one partition from a position on.</summary>
+    /// <summary>Reads a partition's events starting at a position.</summary>
     public static Task<List<LoggedEvent>> PageAsync(
         DbConnection connection,
         string topic,
@@ -83,8 +83,8 @@ internal sealed class EventRows(Database database, TimeProvider time)
             ("bytes", (long)MaxReadBytes)
         );
 
-    /// <summary>Appends events to a topic. Whoever appends to the same partitions waits until this transaction ends.</summary>
-    /// <exception cref="EventIdRaceException">Another appended one of the ids meanwhile: repeat the transaction.</exception>
+    /// <summary>Appends events to a topic. Other appends to the same partitions block until this transaction ends.</summary>
+    /// <exception cref="EventIdRaceException">An event ID was appended concurrently; retry the transaction.</exception>
     public async Task<IReadOnlyList<EventReceipt>> AppendAsync(
         DbConnection connection,
         string topic,
@@ -131,7 +131,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         return receipts;
     }
 
-    /// <summary>Keeps every partition of a topic as it is until the transaction ends, in the order in which events are appended.</summary>
+    /// <summary>Locks all of a topic's partitions until the transaction ends, in the same lock order as appends.</summary>
     public Task LockAllAsync(DbConnection connection, string topic, CancellationToken token) =>
         connection.QueryAsync(
             database.LockRow(
@@ -149,7 +149,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         CancellationToken token
     )
     {
-        // In one order for all, so that two who append to several partitions never wait for each other.
+        // Lock partitions in a fixed order to avoid deadlocks.
         var wanted = partitions.Distinct().Order().ToList();
         var numbers = string.Join(',', wanted.Select(partition => partition.ToString()));
         var rows = await connection.QueryAsync(
@@ -211,7 +211,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         CancellationToken token
     )
     {
-        // By id for all, as with partitions.
+        // Insert in ID order to avoid deadlocks.
         var ids = await connection.RunManyAsync(
             "INSERT INTO oml_event_id (topic, event_id, part, position, published_ticks) VALUES (@topic, @id, @part, @position, @ticks) ON CONFLICT (topic, event_id) DO NOTHING",
             [

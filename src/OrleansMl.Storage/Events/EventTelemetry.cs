@@ -2,12 +2,12 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Metrics of topics; tags are names of topics and groups, of which there is a bounded number.</summary>
+/// <summary>Event metrics. Tags are topic and group names, so their cardinality is bounded.</summary>
 internal static class EventTelemetry
 {
     private static readonly Meter Meter = new("OrleansMl.Storage");
 
-    /// <summary>Events appended by this silo, by <c>topic</c>; repeated ones don't count.</summary>
+    /// <summary>Events appended by this silo, by <c>topic</c>, excluding duplicates.</summary>
     public static Counter<long> Published { get; } =
         Meter.CreateCounter<long>("oml.events.published", description: "Events appended, by topic");
 
@@ -25,7 +25,7 @@ internal static class EventTelemetry
             description: "Dead-lettered events, by topic and group"
         );
 
-    /// <summary>Events not consumed, by <c>topic</c> and <c>group</c>, as this silo last saw it.</summary>
+    /// <summary>Consumer lag by <c>topic</c> and <c>group</c>, as last seen by this silo.</summary>
     public static Gauge<long> Lag { get; } =
         Meter.CreateGauge<long>(
             "oml.events.lag",

@@ -4,7 +4,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Runs transactions that append events, and repeats those that met another's event.</summary>
+/// <summary>Runs transactions that append events, retrying on event ID races.</summary>
 internal sealed class EventTransactions(Database database)
 {
     private const int MaxRaces = 10;

@@ -4,10 +4,10 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Removes events and ids that a topic keeps no longer, a bounded number in each transaction.</summary>
+/// <summary>Deletes events and IDs past a topic's retention, in bounded batches.</summary>
 internal sealed class EventTrimming(Database database, TimeProvider time)
 {
-    // A transaction holds the partition's lock: publishers wait for so many deletions at the most.
+    // Bounds how long a transaction holds the partition lock and blocks publishers.
     private const int MaxDeletions = 2_000;
 
     public async Task<long> TrimAsync(CancellationToken cancellationToken)
@@ -46,7 +46,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
             "trim a topic",
             async (connection, token) =>
             {
-                // The lock keeps a new group from beginning at what is about to go, and the bytes' sum true.
+                // The lock keeps new groups from starting at events about to be deleted, and keeps the byte total consistent.
                 var rows = await connection.QueryAsync(
                     database.LockRow(
                         "SELECT first_position, next_position, bytes FROM oml_event_partition WHERE topic = @topic AND part = @part"
@@ -84,7 +84,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
             cancellationToken
         );
 
-    // Walks from the oldest event to the first that is neither too old nor beyond the bytes.
+    // Finds the oldest event within both the age and size limits.
     private async Task<long> FirstKeptAsync(
         DbConnection connection,
         string topic,

@@ -6,14 +6,14 @@ using OrleansMl.Core.Events;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Trims topics from time to time, on every silo: what one has trimmed, another finds done.</summary>
+/// <summary>Trims topics periodically. Idempotent, so it runs on every silo.</summary>
 internal sealed partial class EventUpkeep(
     IEventLog log,
     TimeProvider time,
     ILogger<EventUpkeep> logger
 ) : BackgroundService
 {
-    // Retention is a matter of hours.
+    // Retention is measured in hours.
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -29,7 +29,7 @@ internal sealed partial class EventUpkeep(
             }
             catch (Exception e) when (e is UnavailableException or DbException)
             {
-                // What may go now may go at the next turn.
+                // The next pass retries.
                 LogFailed(e);
             }
         }

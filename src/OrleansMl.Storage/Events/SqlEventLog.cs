@@ -98,7 +98,7 @@ internal sealed class SqlEventLog(
             "delete a topic",
             async (connection, token) =>
             {
-                // No group begins at it meanwhile, and whoever publishes is done, or comes too late.
+                // The locks block new groups, and make publishers either finish first or fail.
                 await connection.ScalarAsync(
                     database.LockRow("SELECT topic FROM oml_topic WHERE topic = @topic"),
                     token,
@@ -216,7 +216,7 @@ internal sealed class SqlEventLog(
                 var waiting = 0;
                 for (var i = 0; i < next.Length; i++)
                 {
-                    // Past the end is where the next event will be; before the beginning is gone.
+                    // A position past the end waits for future events. One before the start has been trimmed.
                     next[i] = Math.Max(from.Next[i], partitions[i].First);
                     if (next[i] < partitions[i].Next)
                         waiting++;

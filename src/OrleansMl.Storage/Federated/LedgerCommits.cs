@@ -5,15 +5,15 @@ using OrleansMl.Core.Federated;
 namespace OrleansMl.Storage.Federated;
 
 /// <summary>
-/// Group commit: one writer, and whatever comes while it commits shares the next transaction. There is no timer, so a lone
-/// write goes out at once. Thread-safe.
+/// Group commit with a single writer: rows that arrive during a commit share the next transaction. There is no timer, so a lone write commits
+/// immediately. Thread-safe.
 /// </summary>
 internal sealed class LedgerCommits<T> : IAsyncDisposable
 {
-    /// <summary>Bytes of one transaction, about: a large one would hold its locks for long.</summary>
+    /// <summary>The approximate size limit of a transaction, to keep lock times short.</summary>
     private const long MaxBatchBytes = 8 << 20;
 
-    /// <summary>What a row takes beside its data.</summary>
+    /// <summary>Per-row overhead in bytes.</summary>
     private const int RowBytes = 1024;
 
     private readonly Channel<Write> _queue = Channel.CreateUnbounded<Write>(
@@ -27,8 +27,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
     private long _waitingBytes;
 
     /// <summary>Starts the writer.</summary>
-    /// <param name="commit">Writes rows in one transaction and answers for each, in their order. It must be harmless to repeat.</param>
-    /// <param name="options">The limits.</param>
+    /// <param name="commit">Writes rows in one transaction and returns a result for each, in order. Must be idempotent.</param>
     public LedgerCommits(
         Func<IReadOnlyList<T>, CancellationToken, Task<LedgerResult[]>> commit,
         FederatedStorageOptions options
@@ -37,18 +36,17 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         _commit = commit;
         _maxBatch = options.CommitBatch;
         _maxWaitingBytes = (long)options.CommitQueueMebibytes << 20;
-        // The writer serves all: it mustn't take the scheduler, the trace or the request of whoever came first.
+        // The shared writer must not inherit the first caller's scheduler, trace or request context.
         using (ExecutionContext.SuppressFlow())
             _writer = Task.Run(WriteAsync, CancellationToken.None);
     }
 
     /// <summary>Writes a row; durable when this returns.</summary>
-    /// <param name="row">The row.</param>
-    /// <param name="bytes">Of its data.</param>
+    /// <param name="bytes">The size of the row's data.</param>
     /// <param name="alone">Whether to use a separate transaction.</param>
-    /// <param name="cancellationToken">Ends the wait; the row may have been written.</param>
-    /// <exception cref="OverloadedException">Too much waits.</exception>
-    /// <exception cref="UnavailableException">The database is away.</exception>
+    /// <param name="cancellationToken">Cancels the wait; the row may still be written.</param>
+    /// <exception cref="OverloadedException">The queue is full.</exception>
+    /// <exception cref="UnavailableException">The database is unavailable.</exception>
     public async Task<LedgerResult> AddAsync(
         T row,
         int bytes,
@@ -73,7 +71,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the writer. What it hasn't committed is not written, and its callers are told so.</summary>
+    /// <summary>Stops the writer and fails all uncommitted writes.</summary>
     public async ValueTask DisposeAsync()
     {
         var first = _queue.Writer.TryComplete();
@@ -103,7 +101,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
             if (batch.Count > 0 && (next.Alone || bytes + next.Bytes > MaxBatchBytes))
                 break;
             _queue.Reader.TryRead(out _);
-            // After an outage most of the queue may be of callers that gave up: their devices come again.
+            // Skip cancelled writes, which may fill the queue after an outage. Their devices will retry.
             if (next.CancellationToken.IsCancellationRequested)
                 continue;
             batch.Add(next);
@@ -125,7 +123,7 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
         catch (Exception e)
             when (batch.Count > 1 && e is not (UnavailableException or OperationCanceledException))
         {
-            // One of them can't be written: the others mustn't fail with it.
+            // Retry individually, so that one bad row does not fail the others.
             foreach (var write in batch)
                 await CommitAsync([write]);
         }

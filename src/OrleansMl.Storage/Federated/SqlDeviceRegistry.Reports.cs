@@ -5,26 +5,24 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Federated;
 
-/// <summary>What silos learn of devices.</summary>
+/// <summary>Device activity reports.</summary>
 internal sealed partial class SqlDeviceRegistry
 {
     private const int ReportBatch = 1_000;
 
-    /// <summary>
-    /// <inheritdoc/> When the database goes away while it commits, up to 1,000 reports may count twice.
-    /// </summary>
+    /// <summary><inheritdoc/> If the database fails during a commit, up to 1,000 reports may be counted twice.</summary>
     public async Task ReportAsync(
         IReadOnlyList<DeviceReport> reports,
         CancellationToken cancellationToken
     )
     {
-        // In one order for all, so that the rounds of two jobs never wait for each other.
+        // Lock devices in a fixed order to avoid deadlocks between jobs.
         foreach (var batch in reports.OrderBy(report => report.Device).Chunk(ReportBatch))
             await database.TransactAsync(
                 "write device reports",
                 async (connection, token) =>
                 {
-                    // All of them, which locks the rows that are read below.
+                    // Updating every device also locks the rows read below.
                     var changed = await connection.RunManyAsync(
                         "UPDATE oml_federated_device SET bytes_down = bytes_down + @down, bytes_up = bytes_up + @up WHERE number = @number AND status <> 3",
                         [
@@ -83,7 +81,7 @@ internal sealed partial class SqlDeviceRegistry
         );
     }
 
-    /// <summary>A reputation as it is today: refusals since it was written are forgotten by the day.</summary>
+    /// <summary>Returns the current reputation, which recovers daily after the last rejection.</summary>
     private double Since(double reputation, int refusedDay) =>
         refusedDay == 0 ? 1 : Reputation.After(reputation, Math.Max(0, Today - refusedDay), 0);
 }

@@ -7,10 +7,10 @@ namespace OrleansMl.Storage.Federated;
 
 internal sealed partial class SqlDeviceRegistry
 {
-    /// <summary>What looking a number up costs, in rows that a scan reads meanwhile: some 6 µs against 0.2 µs a row among a million devices.</summary>
+    /// <summary>The cost of a point lookup in scanned rows: about 6 µs versus 0.2 µs per row with a million devices.</summary>
     private const int LookUpCost = 30;
 
-    /// <summary>Numbers in one look-up.</summary>
+    /// <summary>Maximum device numbers per lookup.</summary>
     private const int MaxBlock = 5_000;
 
     private static readonly TimeSpan CountAge = TimeSpan.FromMinutes(1);
@@ -19,8 +19,8 @@ internal sealed partial class SqlDeviceRegistry
     private DeviceCounts? _counts;
 
     /// <summary>
-    /// <inheritdoc/> Draws numbers up to the highest and keeps those that may take part: the time follows the cohort, not the devices. When
-    /// few may, all devices are read instead, once.
+    /// <inheritdoc/> Uses rejection sampling over device numbers, so the cost depends on the cohort size rather than the population. Falls back
+    /// to one full scan if few devices are eligible.
     /// </summary>
     public async Task<IReadOnlyList<long>> SampleAsync(
         CohortDraw draw,
@@ -37,7 +37,7 @@ internal sealed partial class SqlDeviceRegistry
         while (chosen.Count < draw.Count)
         {
             var missing = draw.Count - chosen.Count;
-            // As many as the share of hits so far asks for; none yet counts as half a one.
+            // Estimate the draws needed from the hit rate so far, adding half a hit to handle zero.
             var expected =
                 drawn.Count == 0 ? missing : missing * (drawn.Count / (chosen.Count + 0.5));
             if (expected * LookUpCost > highest)
@@ -54,7 +54,7 @@ internal sealed partial class SqlDeviceRegistry
                     block.Add(number);
             }
             var eligible = await FindEligibleAsync(draw, block, cancellationToken);
-            // In the order in which they were drawn: by number, the first ones would have the better chance.
+            // Keep the draw order. Numeric order would favor low numbers.
             chosen.AddRange(
                 block
                     .Where(number => eligible.Contains(number) && !except.Contains(number))
@@ -95,7 +95,7 @@ internal sealed partial class SqlDeviceRegistry
 
     private async Task<DeviceCounts> CountsAsync(CancellationToken cancellationToken)
     {
-        // One reads all devices, the others wait for it.
+        // One caller scans while the others wait for its result.
         await _counting.WaitAsync(cancellationToken);
         try
         {
@@ -143,7 +143,7 @@ internal sealed partial class SqlDeviceRegistry
             ),
         ];
 
-    /// <summary>Reads all devices and keeps some of them, each with the same chance (Vitter 1985, algorithm R).</summary>
+    /// <summary>Samples uniformly from a full scan by reservoir sampling (Vitter 1985, algorithm R).</summary>
     private Task<List<long>> ScanAsync(
         CohortDraw draw,
         int count,
@@ -155,7 +155,7 @@ internal sealed partial class SqlDeviceRegistry
             "sample devices",
             async (connection, token) =>
             {
-                // A copy: a repeat after an outage draws the same.
+                // Copy the generator, so that a retry draws the same sample.
                 var generator = random;
                 var kept = new List<long>();
                 var seen = 0L;

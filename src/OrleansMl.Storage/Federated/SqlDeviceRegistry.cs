@@ -20,7 +20,7 @@ internal sealed partial class SqlDeviceRegistry(
     private const string Columns =
         "number, label_set, status, refusals, seen_day, last_round_day, rounds, reputation, privacy_rho, refused_day, bytes_down, bytes_up";
 
-    // Sets are never changed nor deleted, so that what is here holds.
+    // Label sets are immutable and never deleted, so this cache needs no invalidation.
     private readonly ConcurrentDictionary<string, int> _labelSets = new();
 
     private int Today => Day(time.GetUtcNow());
@@ -84,7 +84,7 @@ internal sealed partial class SqlDeviceRegistry(
         CancellationToken cancellationToken
     )
     {
-        // Nobody comes back from being forgotten. What takes the secret's place is shorter than any hash, and unlike the others'.
+        // Erasure is permanent. The secret's placeholder is unique and shorter than any hash.
         const string Forget =
             ", secret_hash = @nothing, label_set = 0, refusals = 0, seen_day = 0, last_round_day = 0, rounds = 0, reputation = 1, privacy_rho = 0, refused_day = 0, bytes_down = 0, bytes_up = 0";
         var deleted = status == DeviceStatus.Deleted;
@@ -147,8 +147,7 @@ internal sealed partial class SqlDeviceRegistry(
             ("day", Today),
         ];
         var secrets = database.SelectBytes("@secrets");
-        // Known ones apart from new ones: an insert that meets a row would use up a number, and drawing among numbers with
-        // gaps takes longer.
+        // Update known devices separately: a conflicting insert would consume a sequence number, and gaps slow down sampling.
         await connection.RunAsync(
             $"UPDATE oml_federated_device SET label_set = @labels, seen_day = @day WHERE secret_hash IN ({secrets}) AND (label_set <> @labels OR seen_day <> @day)",
             token,

@@ -52,7 +52,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             {
                 (string, object?)[] which = [("job", job), ("round", round), ("leaf", leaf)];
                 const string Where = "WHERE job = @job AND round = @round AND leaf = @leaf";
-                // The leaf's row first: no message comes between it and the messages.
+                // Lock the leaf's row first, so that no message is added between the two reads.
                 var step = await connection.ScalarAsync(
                     _database.LockRow($"SELECT step FROM oml_federated_leaf {Where}"),
                     token,
@@ -121,7 +121,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>One by one: there are a few hundred in a step, and what a repeat gets depends on what is there.</summary>
+    /// <summary>Inserts messages individually: a step has only a few hundred, and a retry's result depends on the stored row.</summary>
     private static async Task<LedgerResult> AddAsync(
         DbConnection connection,
         SecureMessage message,

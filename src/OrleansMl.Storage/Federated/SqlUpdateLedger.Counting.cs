@@ -5,10 +5,7 @@ namespace OrleansMl.Storage.Federated;
 
 internal sealed partial class SqlUpdateLedger
 {
-    /// <summary>
-    /// <inheritdoc/> That its leaves are empty says that it was counted: whoever comes again, after a restart or because the answer was lost,
-    /// finds them so.
-    /// </summary>
+    /// <summary><inheritdoc/> Emptied leaves mark the round as counted, so a retry after a restart or lost response has no effect.</summary>
     public Task CountAsync(
         string job,
         int round,
@@ -32,7 +29,7 @@ internal sealed partial class SqlUpdateLedger
                     return 0;
                 var devices =
                     $"status <> {(int)DeviceStatus.Deleted} AND number IN (SELECT device FROM oml_federated_update {Round} AND leaf IN ({string.Join(',', leaves)}))";
-                // In one order for all, so that the rounds of two jobs never wait for each other.
+                // Lock devices in a fixed order to avoid deadlocks between jobs.
                 await connection.RunAsync(
                     _database.LockRow(
                         $"SELECT number FROM oml_federated_device WHERE {devices} ORDER BY number"

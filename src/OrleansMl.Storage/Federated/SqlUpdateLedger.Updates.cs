@@ -10,7 +10,7 @@ namespace OrleansMl.Storage.Federated;
 
 internal sealed partial class SqlUpdateLedger
 {
-    /// <summary>Updates read at once: with their data some 13 MB at the most.</summary>
+    /// <summary>Updates per page: at most about 13 MB with their data.</summary>
     private const int PageSize = 200;
 
     public Task<LedgerResult> AddAsync(
@@ -27,7 +27,7 @@ internal sealed partial class SqlUpdateLedger
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        // From after the last one on: a buffered round may hold two updates of a device, from different bases.
+        // Page by device and base round, since a buffered round may hold two updates from one device.
         (long Device, int BaseRound) last = (0, 0);
         for (var more = true; more; )
         {
@@ -80,7 +80,7 @@ internal sealed partial class SqlUpdateLedger
         var answers = new LedgerResult[updates.Count];
         Array.Fill(answers, LedgerResult.Closed);
         var open = await LockOpenAsync(connection, updates, token);
-        // In one order for all, so that two who write the same updates never wait for each other.
+        // Write in a fixed order to avoid deadlocks.
         int[] candidates =
         [
             .. Enumerable
@@ -115,7 +115,7 @@ internal sealed partial class SqlUpdateLedger
         return answers;
     }
 
-    /// <summary>Holds the rows of the updates' leaves until the transaction ends, and tells which of them are open.</summary>
+    /// <summary>Locks the updates' leaf rows until the transaction ends and returns the open leaves.</summary>
     private async Task<HashSet<(string Job, int Round, int Leaf)>> LockOpenAsync(
         DbConnection connection,
         IReadOnlyList<UpdateEntry> updates,
@@ -147,7 +147,7 @@ internal sealed partial class SqlUpdateLedger
         return open;
     }
 
-    /// <summary>Answers for updates that were not added: whether they were there before, even though their leaf is closed by now.</summary>
+    /// <summary>Checks whether updates that were not inserted already exist, even if their leaf has since closed.</summary>
     private static async Task CompareAsync(
         DbConnection connection,
         IReadOnlyList<UpdateEntry> updates,

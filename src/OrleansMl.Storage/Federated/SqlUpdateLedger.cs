@@ -6,8 +6,8 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Federated;
 
 /// <summary>
-/// <inheritdoc cref="IUpdateLedger"/> Whoever adds to a leaf, fences or seals it holds the leaf's row until the transaction ends: an update comes wholly
-/// before the fence or is refused.
+/// <inheritdoc cref="IUpdateLedger"/> Adding, fencing and sealing all lock the leaf's row until the transaction ends, so an update either
+/// commits before the fence or is rejected.
 /// </summary>
 internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
 {
@@ -123,7 +123,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
             ("job", job),
             ("before", beforeRound)
         );
-        // A transaction a round: many rounds with large updates would hold up other writers for long.
+        // One transaction per round, to avoid blocking other writers for long.
         foreach (var round in rounds)
             await ForgetRoundAsync(job, round, contentOnly, cancellationToken);
     }
@@ -152,7 +152,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Forgets the content of a round's updates.</summary>
+    /// <summary>Deletes the content of a round's updates.</summary>
     private static async Task<int> EmptyAsync(
         DbConnection connection,
         string job,
@@ -186,6 +186,6 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
             ("owner", Owner(job, round))
         );
 
-    /// <summary>Who refers to the artifacts of a round's updates and sums.</summary>
+    /// <summary>Returns the owner ID that references a round's update and sum artifacts.</summary>
     private static string Owner(string job, int round) => $"federated/{job}/{round}";
 }

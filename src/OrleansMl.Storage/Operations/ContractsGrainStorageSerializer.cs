@@ -5,8 +5,8 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// Grain state as JSON in the contracts' form, without .NET type names: a renamed class still reads its state. Unknown
-/// members are passed over, so that an older silo reads what a newer one wrote.
+/// Serializes grain state as contract JSON without .NET type names, so classes can be renamed. Ignores unknown members, so older silos can read
+/// newer state.
 /// </summary>
 public sealed class ContractsGrainStorageSerializer : IGrainStorageSerializer
 {

@@ -5,9 +5,8 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// The one place where the databases differ. SQL that both understand is shared by the stores; what they don't share is a
-/// member here. Every call of <see cref="ExecuteAsync{T}"/> is repeated while the database is away, so the work must be
-/// harmless to repeat. Thread-safe.
+/// Encapsulates the differences between databases; the stores share all portable SQL. <see cref="ExecuteAsync{T}"/> retries while the database
+/// is unavailable, so its work must be idempotent. Thread-safe.
 /// </summary>
 internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
 {
@@ -17,22 +16,22 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     public GroupCommit Grouped =>
         _grouped ?? LazyInitializer.EnsureInitialized(ref _grouped, () => new GroupCommit(this));
 
-    /// <summary>The invariant that Orleans' providers know the driver by.</summary>
+    /// <summary>The driver's ADO.NET invariant name, for Orleans' providers.</summary>
     public abstract string Invariant { get; }
 
     /// <summary>The folder of this database's SQL among the embedded resources.</summary>
     public abstract string SqlFolder { get; }
 
-    /// <summary>A SELECT of a text that differs between a database and every copy of it, however it was copied; null where the database belongs to one process alone.</summary>
+    /// <summary>A SELECT of a string that distinguishes this database from any copy of it. Null for an embedded database.</summary>
     public abstract string? SelectPlace { get; }
 
     /// <summary>Opens pooled connections.</summary>
     public abstract DbDataSource DataSource { get; }
 
-    /// <summary>Where the database is, for messages: no secrets.</summary>
+    /// <summary>The database's location for messages, without secrets.</summary>
     public abstract string Location { get; }
 
-    /// <summary>A condition: the column's value is in a JSON array of texts that the parameter holds.</summary>
+    /// <summary>Builds a condition that the column's value is in the parameter's JSON string array.</summary>
     public abstract string InJsonArray(string column, string parameter);
 
     /// <summary>An expression: the 1-based position of a character's first occurrence in a string, or 0.</summary>
@@ -42,13 +41,13 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     public string Through(string text, char character) =>
         $"substr({text}, 1, {Position(text, character)})";
 
-    /// <summary>A SELECT of one row for each text in the parameter's JSON array: an expression, and the text.</summary>
+    /// <summary>Builds a SELECT that returns the expression and the string, for each string in the parameter's JSON array.</summary>
     public abstract string SelectFromJsonArray(string expression, string parameter);
 
-    /// <summary>A SELECT of bytes, in a column <c>bytes</c>: a row for each hexadecimal text in the parameter's JSON array.</summary>
+    /// <summary>Builds a SELECT that decodes each hex string in the parameter's JSON array into a <c>bytes</c> column.</summary>
     public abstract string SelectBytes(string parameter);
 
-    /// <summary>Makes a SELECT of one row hold that row until the transaction ends.</summary>
+    /// <summary>Makes a SELECT lock its row until the transaction ends.</summary>
     public abstract string LockRow(string select);
 
     /// <summary>Locks a name until the transaction ends. Does nothing if a transaction locks the whole database.</summary>
@@ -58,15 +57,15 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     ) => Task.CompletedTask;
 
-    /// <summary>Tells every process that listens about a topic, when the transaction commits; nothing where one process has the database to itself.</summary>
+    /// <summary>Notifies listening processes about a topic on commit. Does nothing for an embedded database.</summary>
     public virtual Task NotifyAsync(
         DbConnection connection,
         string topic,
         CancellationToken cancellationToken
     ) => Task.CompletedTask;
 
-    /// <summary>Listens for <see cref="NotifyAsync"/> until the connection breaks; returns at once where nobody notifies.</summary>
-    /// <param name="listening">Called when all from now on is heard.</param>
+    /// <summary>Listens for <see cref="NotifyAsync"/> until the connection fails. Returns immediately if the database has no notifications.</summary>
+    /// <param name="listening">Called once listening has started.</param>
     /// <param name="heard">Called with each topic.</param>
     public virtual Task ListenAsync(
         Action listening,
@@ -77,26 +76,25 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Makes the database ready for migrations, outside any transaction.</summary>
     public abstract Task PrepareAsync(DbConnection connection, CancellationToken cancellationToken);
 
-    /// <summary>Waits, inside a transaction, until no one else migrates.</summary>
+    /// <summary>Acquires the migration lock within a transaction.</summary>
     public abstract Task LockMigrationsAsync(
         DbConnection connection,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Opens a connection that answers: after a restart of the server a pool is full of dead ones.</summary>
+    /// <summary>Opens a live connection. After a server restart, pooled connections are dead.</summary>
     public virtual async Task<DbConnection> OpenAsync(CancellationToken cancellationToken) =>
         await DataSource.OpenConnectionAsync(cancellationToken);
 
-    /// <summary>Begins a transaction.</summary>
     public virtual async Task<DbTransaction> BeginAsync(
         DbConnection connection,
         CancellationToken cancellationToken
     ) => await connection.BeginTransactionAsync(cancellationToken);
 
-    /// <summary>Told that work on a connection failed, and may be repeated.</summary>
+    /// <summary>Called when work on a connection fails with a retryable error.</summary>
     protected internal virtual void OnFailed(DbConnection connection, DbException error) { }
 
-    /// <summary>Runs repeatable work on a connection.</summary>
+    /// <summary>Runs idempotent work on a connection, with retries.</summary>
     public Task<T> ExecuteAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
@@ -121,7 +119,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Runs one repeatable statement.</summary>
+    /// <summary>Runs one idempotent statement.</summary>
     /// <returns>Rows changed.</returns>
     public Task<int> RunAsync(
         string what,
@@ -173,7 +171,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Runs repeatable work in a transaction of its own; what it throws rolls it back.</summary>
+    /// <summary>Runs idempotent work in a transaction, which is rolled back on an exception.</summary>
     public Task<T> TransactAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
@@ -191,7 +189,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Runs work that can't be repeated in a transaction of its own; only the opening of its connection is.</summary>
+    /// <summary>Runs non-idempotent work in a transaction. Only opening the connection is retried.</summary>
     public async Task<T> TransactOnceAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,

@@ -47,7 +47,7 @@ internal static class DatabaseCommands
         batch.BatchCommands.Add(command);
     }
 
-    /// <summary>Adds a parameter; a null is a null text, because PostgreSQL wants every parameter typed.</summary>
+    /// <summary>Adds a parameter. Null is typed as a string, because PostgreSQL requires typed parameters.</summary>
     private static void Bind(
         DbParameterCollection parameters,
         DbParameter parameter,
@@ -74,7 +74,7 @@ internal static class DatabaseCommands
     }
 
     /// <summary>Runs one statement with many sets of values, in one round trip where the driver can.</summary>
-    /// <returns>Rows changed by all.</returns>
+    /// <returns>The total number of rows changed.</returns>
     public static async Task<int> RunManyAsync(
         this DbConnection connection,
         string sql,

@@ -40,7 +40,7 @@ internal sealed class DatabaseHealth(
             }
             catch (DbException e) when (DatabaseRetry.IsTransient(e))
             {
-                // A dead connection of the pool says nothing about the database; a new one does.
+                // A dead pooled connection does not prove an outage. Retry with a new one.
                 await RunAsync(token);
             }
         }

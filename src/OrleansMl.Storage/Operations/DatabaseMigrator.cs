@@ -6,8 +6,8 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// Brings the schema up to date. A migration that silos of the last release may run beside is noted under its negative number until
-/// the upgrade is finished: every release refuses greater numbers than it knows, and passes over negative ones.
+/// Migrates the schema. A backward-compatible migration is recorded with a negative number until the upgrade is finished, because every release
+/// rejects numbers above those it knows but ignores negative ones.
 /// </summary>
 internal sealed partial class DatabaseMigrator(
     Database database,
@@ -16,13 +16,13 @@ internal sealed partial class DatabaseMigrator(
     IReadOnlyList<SqlMigration>? migrations = null
 ) : IDatabaseMigrator, IClusterUpgrade
 {
-    /// <summary>Seconds for one migration: an index over a large table takes its time.</summary>
+    /// <summary>The timeout per migration. Indexing a large table is slow.</summary>
     private const int MigrationTimeoutSeconds = 600;
 
     private readonly IReadOnlyList<SqlMigration> _migrations =
         migrations ?? SqlResources.Migrations(database.SqlFolder);
 
-    // An upgrade that is finished stays so while this program runs: null until then.
+    // Cached once the upgrade is finished, which is permanent. Null until then.
     private volatile HashSet<int>? _finished;
 
     /// <summary>The last migration that this build knows.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class DatabaseMigrator(
     public async Task<bool> KnowsAsync(int migration, CancellationToken cancellationToken) =>
         !(await ReadAsync(cancellationToken)).Contains(-migration);
 
-    /// <summary>The numbers that the database notes, negative while silos may run that don't know them.</summary>
+    /// <summary>Reads the recorded migration numbers. They are negative while older silos may still run.</summary>
     private async Task<HashSet<int>> ReadAsync(CancellationToken cancellationToken)
     {
         if (_finished is { } finished)
@@ -96,7 +96,7 @@ internal sealed partial class DatabaseMigrator(
                 $"The database {database.Location} is at schema version {newer.Version}, but this build supports only up to version {Schema}. Start a newer build."
             );
 
-        // A new database and an embedded one have no silos of another release.
+        // New and embedded databases have no silos of another release.
         finish |= before.Count == 0 || database.SelectPlace is null;
         var applied = 0;
         foreach (var migration in _migrations)
@@ -135,7 +135,7 @@ internal sealed partial class DatabaseMigrator(
         return applied;
     }
 
-    /// <summary>The queries are code rather than data, so they follow the build; silos read them at their start.</summary>
+    /// <summary>Overwrites the Orleans queries, which are code and so follow the build. Silos read them at startup.</summary>
     private async Task WriteOrleansQueriesAsync(DbConnection connection, CancellationToken token)
     {
         foreach (var (key, text) in SqlResources.OrleansQueries(database.SqlFolder))

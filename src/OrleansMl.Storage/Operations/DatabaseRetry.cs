@@ -47,14 +47,14 @@ internal sealed partial class DatabaseRetry(
             )
             .Build();
 
-    /// <summary>Whether the same call may succeed later: the server is gone or restarting, a lock is held, a deadlock was broken.</summary>
+    /// <summary>Checks for retryable errors: an unavailable or restarting server, a busy lock or a deadlock.</summary>
     public static bool IsTransient(Exception? exception) =>
         exception switch
         {
             SqliteException { SqliteErrorCode: SqliteBusy or SqliteLocked } => true,
-            // Callers learn of it at once, and come again by themselves.
+            // Fail fast; callers do their own retries.
             _ when IsDiskFull(exception) => false,
-            // The server ended a transaction that stood still for too long: nothing of it was kept.
+            // The server rolled back a transaction that was idle for too long.
             PostgresException { SqlState: IdleInTransaction } => true,
             DbException e => e.IsTransient,
             _ => false,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Whether the database answered.</summary>
+/// <summary>The result of a database health check.</summary>
 /// <param name="Available">Whether it did.</param>
-/// <param name="Detail">Why not, without secrets; empty when it did.</param>
+/// <param name="Detail">The error without secrets, or empty on success.</param>
 public sealed record DatabaseStatus(bool Available, string Detail);

@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Texts from anywhere, as every database keeps them.</summary>
+/// <summary>Helpers for storing arbitrary strings in any supported database.</summary>
 internal static class DatabaseText
 {
     public static string Json<T>(T value) => JsonSerializer.Serialize(value, ContractsJson.Options);
@@ -12,15 +12,15 @@ internal static class DatabaseText
     public static T Parse<T>(string json) =>
         JsonSerializer.Deserialize<T>(json, ContractsJson.Options)!;
 
-    /// <summary>The text, cut to a length, with U+FFFD for what PostgreSQL refuses: NUL and halves of surrogate pairs.</summary>
+    /// <summary>Truncates a string and replaces NUL and unpaired surrogates, which PostgreSQL rejects, with U+FFFD.</summary>
     public static string Fit(string text, int most)
     {
         var cut = text.Length <= most ? text : text[..(most - 1)] + '…';
-        // UTF-8 has no halves: each is replaced on the way there.
+        // Encoding to UTF-8 replaces unpaired surrogates.
         return Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(cut)).Replace('\0', '\uFFFD');
     }
 
-    /// <summary>Adds the condition that a column begins with a text; none where there is no text.</summary>
+    /// <summary>Adds a prefix condition on a column, unless the prefix is empty.</summary>
     public static void AddPrefix(
         StringBuilder sql,
         List<(string, object?)> parameters,
@@ -32,7 +32,7 @@ internal static class DatabaseText
             return;
         sql.Append($" AND {column} >= @{column} AND {column} < @{column}_end");
         parameters.Add((column, prefix));
-        // The highest code point: what begins with the prefix sorts before it.
+        // Appending the highest code point gives an upper bound for strings with this prefix.
         parameters.Add(($"{column}_end", prefix + "\U0010FFFF"));
     }
 }

@@ -14,7 +14,7 @@ internal sealed partial class FormerMembers(
     ILogger<FormerMembers> logger
 ) : IFormerMembers
 {
-    /// <summary>After a long absence of the database, silos of release 0.1.0 mark themselves alive up to two minutes late.</summary>
+    /// <summary>After a long database outage, silos of release 0.1.0 write heartbeats up to two minutes late.</summary>
     private const int PatienceWith010 = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
@@ -31,12 +31,12 @@ internal sealed partial class FormerMembers(
             "look for the cluster's silos",
             async (connection, token) =>
             {
-                // What others commit meanwhile must be seen.
+                // Concurrent commits must be visible.
                 await using var transaction = await connection.BeginTransactionAsync(
                     IsolationLevel.ReadCommitted,
                     token
                 );
-                // One silo at a time: the next finds a database that is known.
+                // Serialize silos, so that the next one finds the database already identified.
                 await database.LockMigrationsAsync(connection, token);
                 var forgotten = await ForgetAsync(connection, cluster, patience, token);
                 await transaction.CommitAsync(token);
@@ -53,7 +53,7 @@ internal sealed partial class FormerMembers(
         CancellationToken token
     )
     {
-        // An embedded one belongs to this process alone.
+        // An embedded database has no other live silos.
         if (database.SelectPlace is not { } select)
             return await DeleteAsync(connection, cluster, token);
         var place = (string)(await connection.ScalarAsync(select, token))!;
@@ -94,11 +94,11 @@ internal sealed partial class FormerMembers(
             if (!before.SequenceEqual(await ReadMarksAsync(connection, cluster, token)))
                 return true;
         }
-        // A table without silos has nobody to forget.
+        // An empty membership table needs no cleanup.
         return before.Count == 0;
     }
 
-    /// <summary>When each silo that isn't known to be dead marked itself alive.</summary>
+    /// <summary>Reads the last heartbeat of each silo not marked dead.</summary>
     private static Task<List<(string, DateTime)>> ReadMarksAsync(
         DbConnection connection,
         string cluster,

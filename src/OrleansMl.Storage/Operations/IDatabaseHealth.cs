@@ -1,8 +1,8 @@
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Asks the database whether it is there, for readiness.</summary>
+/// <summary>Checks database availability for health checks.</summary>
 public interface IDatabaseHealth
 {
-    /// <summary>Runs one trivial query, once, within a few seconds; never throws for a database that is away.</summary>
+    /// <summary>Runs one trivial query with a timeout of a few seconds. Does not throw if the database is unavailable.</summary>
     Task<DatabaseStatus> CheckAsync(CancellationToken cancellationToken);
 }

@@ -3,13 +3,13 @@ using Orleans.Storage;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>What Orleans' AdoNet clustering, persistence and reminders are given: <c>options.Invariant</c> and <c>options.DataSource</c>.</summary>
+/// <summary>Supplies <c>options.Invariant</c> and <c>options.DataSource</c> for Orleans' ADO.NET clustering, persistence and reminders.</summary>
 public interface IOrleansDatabase
 {
     /// <summary>The provider's name as Orleans knows it.</summary>
     string Invariant { get; }
 
-    /// <summary>Opens connections, waiting out a short absence of the database. Owned by the container.</summary>
+    /// <summary>Opens connections, retrying through brief outages. Owned by the container.</summary>
     DbDataSource DataSource { get; }
 
     /// <summary>Wraps Orleans' ADO.NET grain storage so that the writes of concurrent grains are committed together. The rows stay the same.</summary>

@@ -4,8 +4,8 @@ using Npgsql;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// PostgreSQL through Npgsql, also behind PgBouncer: nothing is asked for at the start of a connection but what every pooler
-/// takes. Where a pooler lends sessions for one transaction each, transactions say for themselves what sessions else keep.
+/// PostgreSQL through Npgsql, compatible with PgBouncer. Uses only startup parameters that all poolers accept. Under transaction pooling,
+/// session settings are applied per transaction.
 /// </summary>
 internal sealed class PostgreSqlDatabase : Database
 {
@@ -15,12 +15,12 @@ internal sealed class PostgreSqlDatabase : Database
     private const string AdminShutdown = "57P01";
     private const string CrashShutdown = "57P02";
 
-    // How soon a listener notices that its server is gone without a word.
+    // Bounds how long a listener takes to detect a silently lost server.
     private const int KeepAliveSeconds = 10;
 
     private const string IdleLimit = "idle_in_transaction_session_timeout";
 
-    // A pooler may give the same session to two connections only when nobody else takes it between two statements.
+    // Detecting a pooler takes several attempts, because another client may take the session between two statements.
     private const int SharingTries = 5;
 
     private readonly NpgsqlDataSource _dataSource;
@@ -41,14 +41,14 @@ internal sealed class PostgreSqlDatabase : Database
             builder.SearchPath = _quotedSchema =
                 $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-        // What a session was told stays: it needs nothing else forgotten.
+        // Preserve session settings. Nothing else needs resetting.
         builder.NoResetOnClose = true;
         // The operator's own options win.
         _limitIdle = builder.Options?.Contains(IdleLimit, StringComparison.Ordinal) is true
             ? null
             : $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}";
         Location = $"{builder.Host}:{builder.Port}/{builder.Database}";
-        // A data source keeps the password to itself.
+        // The data source does not expose its password.
         _password = builder.Password;
         var source = new NpgsqlDataSourceBuilder(builder.ConnectionString);
         if (_limitIdle is not null)
@@ -64,14 +64,14 @@ internal sealed class PostgreSqlDatabase : Database
         _dataSource = source.Build();
     }
 
-    /// <summary>Whether the server's sessions are shared by connections: found out when listening begins.</summary>
+    /// <summary>Whether a pooler shares server sessions between connections. Detected when listening starts.</summary>
     public bool IsShared { get; private set; }
 
     public override string Invariant => "Npgsql";
 
     public override string SqlFolder => "PostgreSql";
 
-    // A copy beside the original has an id of its own; one of the whole server's files was started at another time.
+    // A copy on the same server has a different OID. A file-level copy has a different server start time.
     public override string SelectPlace =>
         "SELECT oid || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_database WHERE datname = current_database()";
 
@@ -121,7 +121,7 @@ internal sealed class PostgreSqlDatabase : Database
         CancellationToken cancellationToken
     )
     {
-        // One of its own, with keep-alive: a pooled connection would hand its notifications to whoever gets it next.
+        // Use a dedicated keep-alive connection. A pooled one would deliver notifications to its next user.
         var builder = new NpgsqlConnectionStringBuilder(_dataSource.ConnectionString)
         {
             Pooling = false,
@@ -191,8 +191,7 @@ internal sealed class PostgreSqlDatabase : Database
 
     protected internal override void OnFailed(DbConnection connection, DbException error)
     {
-        // A deadlock is one statement's matter; anything else that is worth repeating took the server or the network
-        // with it, and so every pooled connection.
+        // A deadlock affects one statement. Other retryable errors mean a server or network failure, which breaks all pooled connections.
         if (error is not PostgresException { SqlState: not (AdminShutdown or CrashShutdown) })
             NpgsqlConnection.ClearPool((NpgsqlConnection)connection);
     }
@@ -202,7 +201,7 @@ internal sealed class PostgreSqlDatabase : Database
         CancellationToken cancellationToken
     )
     {
-        // Whoever holds it may be busy for longer than a command may take; the token is what ends the wait.
+        // The lock may be held longer than the command timeout, so only the token ends the wait.
         await using var command = connection.CreateCommand(
             "SELECT pg_advisory_xact_lock(@key)",
             ("key", MigrationLock)
@@ -211,7 +210,7 @@ internal sealed class PostgreSqlDatabase : Database
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    /// <summary>A session of one's own has one process on the server, and nobody else has the same.</summary>
+    /// <summary>Detects session sharing. A dedicated session has a stable backend process that no other connection uses.</summary>
     private async Task<bool> IsSharedAsync(
         NpgsqlConnection connection,
         CancellationToken cancellationToken

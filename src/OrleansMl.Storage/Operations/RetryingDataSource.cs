@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Opens a database's connections, waiting out a short absence of it. To open is harmless to repeat; what is run on the connection is the caller's.</summary>
+/// <summary>Opens connections, retrying through brief outages. Retrying commands is up to the caller.</summary>
 internal sealed class RetryingDataSource(Database database, DatabaseRetry retry) : DbDataSource
 {
     public override string ConnectionString => database.DataSource.ConnectionString;

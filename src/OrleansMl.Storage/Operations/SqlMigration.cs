@@ -1,11 +1,9 @@
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>A step of the schema.</summary>
-/// <param name="Version">Its number, from 1.</param>
-/// <param name="Name">What it is about.</param>
-/// <param name="Finishing">Whether silos of the last release can't work beside it, so that it waits until an upgrade is declared finished.</param>
-/// <param name="Sql">Its statements.</param>
-/// <param name="Sha256">Their digest: an applied migration never changes.</param>
+/// <summary>A schema migration.</summary>
+/// <param name="Version">The migration number, from 1.</param>
+/// <param name="Finishing">Whether it is incompatible with the previous release, and so is deferred until the upgrade is declared finished.</param>
+/// <param name="Sha256">The SQL's digest. An applied migration must never change.</param>
 internal sealed record SqlMigration(
     int Version,
     string Name,

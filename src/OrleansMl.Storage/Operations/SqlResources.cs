@@ -10,7 +10,7 @@ internal static class SqlResources
     private const string KeyMark = "-- key: ";
     private const string FinishingMark = ".finish";
 
-    /// <summary>The migrations, in order: <c>0001-name.sql</c>, …, and <c>0002-name.finish.sql</c> for one that the last release can't work beside.</summary>
+    /// <summary>Returns the migrations in order. They are named like <c>0001-name.sql</c>, or <c>0002-name.finish.sql</c> if incompatible with the previous release.</summary>
     public static IReadOnlyList<SqlMigration> Migrations(string folder) =>
         [
             .. Names(folder)

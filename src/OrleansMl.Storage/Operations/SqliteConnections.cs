@@ -5,10 +5,7 @@ using SQLitePCL;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>
-/// Opens connections that wait for their turn to write inside SQLite, which looks again after a millisecond at first. The driver by
-/// itself would sleep 150 ms each time.
-/// </summary>
+/// <summary>Opens connections that wait for the write lock in SQLite's busy handler, which first retries after 1 ms. The driver would sleep 150 ms each time.</summary>
 internal sealed class SqliteConnections(string connectionString) : DbDataSource
 {
     private const int TurnMilliseconds = 5_000;

@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 namespace OrleansMl.Storage.Operations;
 
 /// <summary>
-/// SQLite through Microsoft.Data.Sqlite, in WAL mode with full synchronization: a commit is on the disk. A transaction
-/// begins with BEGIN IMMEDIATE, so it waits for its turn (the default timeout) and never fails half-way for a lock.
+/// SQLite through Microsoft.Data.Sqlite, in WAL mode with full synchronization, so commits are durable. Transactions use BEGIN IMMEDIATE, so
+/// they wait for the write lock up front (within the default timeout) and never fail on it midway.
 /// </summary>
 internal sealed class SqliteDatabase : Database
 {
@@ -38,7 +38,7 @@ internal sealed class SqliteDatabase : Database
     public override string InJsonArray(string column, string parameter) =>
         $"{column} IN (SELECT value FROM json_each({parameter}))";
 
-    // "WHERE true" keeps the parser from taking a following ON for a join's.
+    // "WHERE true" keeps the parser from reading a following ON as a join condition.
     public override string SelectFromJsonArray(string expression, string parameter) =>
         $"SELECT {expression}, value FROM json_each({parameter}) WHERE true";
 

@@ -18,7 +18,7 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         ArgumentNullException.ThrowIfNull(entry);
         var request = entry.Request.Length > 0 ? entry.Request : Guid.NewGuid().ToString("N");
         var at = time.GetUtcNow().UtcTicks;
-        // The write may be repeated after its first try was carried out: the key makes it one record.
+        // The key deduplicates a retry of a write that already succeeded.
         return database.RunGroupedAsync(
             "write the audit log",
             "INSERT INTO oml_audit (at_ticks, actor, action, subject, outcome, detail, origin, request) VALUES (@at, @actor, @action, @subject, @outcome, @detail, @origin, @request) ON CONFLICT (request, action, outcome) DO NOTHING",

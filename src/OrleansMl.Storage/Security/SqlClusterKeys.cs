@@ -16,7 +16,7 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
         var keys = await SelectAsync(cancellationToken);
         if (keys.Count > 0)
             return keys;
-        // Of silos that start together one makes it; the others read that one.
+        // If silos start concurrently, one insert wins and the others read its key.
         await InsertAsync(FirstId, cancellationToken);
         return await SelectAsync(cancellationToken);
     }
@@ -26,7 +26,7 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
         ArgumentException.ThrowIfNullOrEmpty(newest);
         var next = $"k{Number(newest) + 1}";
         var secret = await InsertAsync(next, cancellationToken);
-        // The write may be repeated after its first try was carried out: whose the key is, its secret tells.
+        // The insert may have been retried after succeeding, so compare secrets to see whether this call won.
         return (await SelectAsync(cancellationToken)).Any(key =>
             key.Id == next && key.Secret.Span.SequenceEqual(secret)
         )

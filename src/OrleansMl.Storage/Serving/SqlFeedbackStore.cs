@@ -21,7 +21,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             async (connection, token) =>
             {
                 List<FeedbackEntry> added = [];
-                // Always in the same order, so that two writers never wait for each other.
+                // Write in a fixed order to avoid deadlocks.
                 foreach (
                     var outcome in outcomes.OrderBy(outcome => outcome.Id, StringComparer.Ordinal)
                 )

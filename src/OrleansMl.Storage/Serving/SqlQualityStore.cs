@@ -21,7 +21,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
             "store predictions",
             async (connection, token) =>
             {
-                // Always in the same order, so that two writers never wait for each other.
+                // Write in a fixed order to avoid deadlocks.
                 var ordered = predictions
                     .OrderBy(p => p.Id, StringComparer.Ordinal)
                     .ThenBy(p => p.Row)
@@ -36,7 +36,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                 var joined = new List<(int Version, string Reference, QualityCounters Tally)>();
                 foreach (var prediction in ordered)
                 {
-                    // Its outcome came first: the row has no value yet.
+                    // The ground truth arrived first, so the row has no prediction yet.
                     var rows = await connection.RunAsync(
                         $"UPDATE oml_quality_prediction SET value = @value, version = @version, reference = @reference, predicted_at = @at, joined = 1 WHERE {Row} AND value IS NULL",
                         token,
@@ -133,7 +133,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
                         joined.Add((version, reference, tally));
                         continue;
                     }
-                    // A class was told of a number: the right outcome may still come.
+                    // A class label was submitted for a numeric prediction. A valid outcome may still arrive.
                     unknown++;
                     await connection.RunAsync(
                         $"UPDATE oml_quality_prediction SET joined = 0, label = NULL, actual = NULL WHERE {Row}",
@@ -214,7 +214,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
             cancellationToken
         );
 
-    /// <summary>Keeps an outcome whose prediction is not written yet; false where there is a row.</summary>
+    /// <summary>Stores an outcome whose prediction is not yet written. Returns false if the row exists.</summary>
     private static async Task<bool> TryKeepAsync(
         DbConnection connection,
         string model,
@@ -259,7 +259,7 @@ internal sealed class SqlQualityStore(Database database) : IQualityStore
             ];
             const string Window =
                 "model = @model AND window_seconds = @seconds AND window_begin = @begin AND version = @version AND reference = @reference";
-            // Where the row is there, this only locks it: what is read then is not changed by another until the commit.
+            // For an existing row, this only locks it until the commit.
             await connection.RunAsync(
                 "INSERT INTO oml_quality_window (model, window_seconds, window_begin, version, reference, tally) VALUES (@model, @seconds, @begin, @version, @reference, '{}') ON CONFLICT (model, window_seconds, window_begin, version, reference) DO UPDATE SET tally = oml_quality_window.tally",
                 cancellationToken,

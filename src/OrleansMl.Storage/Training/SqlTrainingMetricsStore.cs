@@ -22,8 +22,8 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
             "start recording an attempt's metrics",
             async (connection, token) =>
             {
-                // The row's lock, held to the end of the transaction, makes an append of the older attempt come wholly
-                // before (its points past the resumed step go below) or wholly after (it is refused).
+                // The row lock serializes this with an older attempt's append, which either commits first (its points past the resumed step
+                // are deleted below) or is rejected.
                 var raised = await connection.RunAsync(
                     "INSERT INTO oml_training_fence (run, attempt) VALUES (@run, @attempt) ON CONFLICT (run) DO UPDATE SET attempt = excluded.attempt WHERE oml_training_fence.attempt < excluded.attempt",
                     token,
@@ -32,7 +32,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
                 );
                 if (raised == 0)
                 {
-                    // The same attempt begun twice is the same command again: its points stay.
+                    // Beginning the same attempt again is a retry, so keep its points.
                     await CheckFenceAsync(connection, run, attempt, token);
                     return 0;
                 }
@@ -169,7 +169,7 @@ internal sealed class SqlTrainingMetricsStore(Database database) : ITrainingMetr
         );
     }
 
-    /// <summary>Locks the fence against a newer attempt until the transaction ends, and refuses any but the current attempt.</summary>
+    /// <summary>Locks the fence row until the transaction ends, and rejects all but the current attempt.</summary>
     private async Task CheckFenceAsync(
         DbConnection connection,
         TrainingRunId run,

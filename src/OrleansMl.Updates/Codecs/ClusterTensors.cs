@@ -3,28 +3,28 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// The weights of a job's several models beside each other, as if they were one: sums, masks and noise know nothing of them. The first
-/// model's tensors have their plain names, those of the others <c>cluster/1/NAME</c> and so on.
+/// Concatenates a job's cluster models into one layout, transparently to summation, masking and noise. The first model's tensors keep their
+/// names; the others are named <c>cluster/1/NAME</c> and so on.
 /// </summary>
 public static class ClusterTensors
 {
-    /// <summary>Models of a job at most: each device downloads all of them.</summary>
+    /// <summary>The maximum number of models per job. Each device downloads all of them.</summary>
     public const int Most = 16;
 
     private const string Others = "cluster/";
 
-    /// <summary>What stands before the names of a model's tensors.</summary>
-    /// <param name="cluster">From 0.</param>
+    /// <summary>Returns the name prefix of a model's tensors.</summary>
+    /// <param name="cluster">The zero-based model index.</param>
     public static string Prefix(int cluster) => cluster == 0 ? "" : $"{Others}{cluster}/";
 
-    /// <summary>Whether a tensor is another model's than the first one's.</summary>
+    /// <summary>Checks whether a tensor belongs to a model other than the first.</summary>
     public static bool IsOther(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
         return name.StartsWith(Others, StringComparison.Ordinal);
     }
 
-    /// <summary>The tensors of all models: those of one, repeated.</summary>
+    /// <summary>Builds the combined layout by repeating one model's tensors.</summary>
     public static UpdateLayout Repeat(UpdateLayout one, int clusters)
     {
         ArgumentNullException.ThrowIfNull(one);
@@ -41,7 +41,7 @@ public static class ClusterTensors
         ]);
     }
 
-    /// <summary>The tensors of one model by their plain names, out of those of all.</summary>
+    /// <summary>Extracts one model's layout, with unprefixed names, from the combined layout.</summary>
     public static UpdateLayout One(UpdateLayout all, int clusters)
     {
         ArgumentNullException.ThrowIfNull(all);

@@ -2,13 +2,13 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
 
-/// <summary>An array that an update's file has to hold.</summary>
-/// <param name="Name">In the file, without the prefix of its set.</param>
-/// <param name="Type">Of its elements.</param>
+/// <summary>Describes an array that an update file must contain.</summary>
+/// <param name="Name">The name in the file, without the set prefix.</param>
+/// <param name="Type">The element type.</param>
 /// <param name="Shape">Dimensions, row-major.</param>
 public sealed record EncodedTensor(string Name, SafetensorsType Type, IReadOnlyList<long> Shape)
 {
-    /// <summary>Its length.</summary>
+    /// <summary>The size in bytes.</summary>
     public long Bytes =>
         Shape.Aggregate(
             (long)SafetensorsTensor.SizeOf(Type),

@@ -4,10 +4,10 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
 
-/// <summary>Nothing left out: each tensor under its own name, 32-bit floats.</summary>
+/// <summary>A lossless codec that stores each tensor under its own name as 32-bit floats.</summary>
 public sealed class Float32Codec : IUpdateCodec
 {
-    /// <summary>The one there is; it has no state.</summary>
+    /// <summary>The stateless singleton.</summary>
     public static Float32Codec Instance { get; } = new();
 
     private Float32Codec() { }

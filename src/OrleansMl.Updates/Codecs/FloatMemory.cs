@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Updates.Codecs;
 
-/// <summary>Bytes seen as floats, without a copy.</summary>
+/// <summary>A zero-copy view of bytes as floats.</summary>
 internal sealed class FloatMemory(ReadOnlyMemory<byte> bytes) : MemoryManager<float>
 {
     public override Span<float> GetSpan() =>

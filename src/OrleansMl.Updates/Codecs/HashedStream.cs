@@ -21,7 +21,7 @@ internal sealed class HashedStream(Stream stream) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>The SHA-256 of all bytes that passed.</summary>
+    /// <summary>Returns the SHA-256 of all bytes read or written.</summary>
     public byte[] GetHash() => _hash.GetCurrentHash();
 
     public override int Read(Span<byte> buffer)

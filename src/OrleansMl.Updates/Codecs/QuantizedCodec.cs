@@ -6,12 +6,12 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// 8 or 4 bits a value, rounded up or down by chance so that the mean is right (QSGD: Alistarh et al. 2017, arXiv 1610.02132,
-/// section 3.1, with the largest magnitude as norm). Each 1,024 values of a tensor share a scale.
+/// Quantizes values to 8 or 4 bits with unbiased stochastic rounding (QSGD: Alistarh et al. 2017, arXiv 1610.02132, section 3.1, with the max
+/// norm). Each block of 1,024 values in a tensor shares a scale.
 /// </summary>
 /// <remarks>
-/// Arrays: <c>NAME</c> U8, one code a byte, or two with the first in the lower four bits; <c>NAME.scale</c> F32 [blocks]. A value
-/// is (code − 128) · scale, or (code − 8) · scale.
+/// Arrays: <c>NAME</c> U8, with one code per byte, or two with the first in the low nibble; <c>NAME.scale</c> F32 [blocks]. A value is (code −
+/// 128) · scale, or (code − 8) · scale.
 /// </remarks>
 public sealed class QuantizedCodec : IUpdateCodec
 {
@@ -26,10 +26,10 @@ public sealed class QuantizedCodec : IUpdateCodec
 
     private QuantizedCodec(int perByte, int zero) => (_perByte, _zero) = (perByte, zero);
 
-    /// <summary>8 bits a value.</summary>
+    /// <summary>The 8-bit codec.</summary>
     public static QuantizedCodec Int8 { get; } = new(1, 128);
 
-    /// <summary>4 bits a value.</summary>
+    /// <summary>The 4-bit codec.</summary>
     public static QuantizedCodec Int4 { get; } = new(2, 8);
 
     /// <inheritdoc/>
@@ -156,7 +156,7 @@ public sealed class QuantizedCodec : IUpdateCodec
         }
     }
 
-    /// <summary>(code − zero) · scale: exact but for one rounding, so the same on every machine.</summary>
+    /// <summary>Computes (code − zero) · scale. It rounds only once, so the result is identical on every machine.</summary>
     private static void Restore(ReadOnlySpan<byte> codes, int zero, float scale, Span<float> into)
     {
         var i = 0;
@@ -177,7 +177,7 @@ public sealed class QuantizedCodec : IUpdateCodec
     private static Vector256<float> Restore(Vector256<uint> codes, int zero, float scale) =>
         Vector256.ConvertToSingle(codes.AsInt32() - Vector256.Create(zero)) * scale;
 
-    /// <summary>Writes a block's codes, leaves in <paramref name="values"/> what they miss, and returns the scale.</summary>
+    /// <summary>Writes a block's codes, leaves the quantization error in <paramref name="values"/>, and returns the scale.</summary>
     private float Encode(Span<float> values, Span<byte> codes, ref SplitMix64 random)
     {
         var largest = 0f;
@@ -187,7 +187,7 @@ public sealed class QuantizedCodec : IUpdateCodec
         var scale = largest / most;
         for (var i = 0; i < values.Length; i++)
         {
-            // The smallest magnitudes divide to a scale of 0: such a block is all zeros.
+            // Tiny magnitudes underflow to a scale of 0, which encodes the block as zeros.
             var level =
                 scale > 0 ? Math.Floor((values[i] / (double)scale) + random.NextDouble()) : 0;
             var code = (int)Math.Clamp(level, -most, most);

@@ -6,12 +6,12 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// Values at places that follow from the round's seed (Konečný et al. 2016, arXiv 1610.05492, section 2): the same for all devices,
-/// so that nobody has to send them and masked sums of them work. The others count as 0 and are carried on by the device.
+/// Sends the values at indices derived from the round's seed (Konečný et al. 2016, arXiv 1610.05492, section 2). All devices use the same
+/// indices, so these need not be sent and masked sums work. Other values decode as 0 and stay in the device's residual.
 /// </summary>
 /// <remarks>
-/// Array: <c>values</c> F32 [k], by rising place. The places are Floyd's sample (Bentley and Floyd 1987) of k out of n: for t from
-/// n − k to n − 1, p is the upper 64 bits of SplitMix64's next number times t + 1; take p, or t if p is taken.
+/// Array: <c>values</c> F32 [k], in ascending index order. The indices are Floyd's sample (Bentley and Floyd 1987) of k out of n: for t from n
+/// − k to n − 1, p is the upper 64 bits of SplitMix64's next number times t + 1; take p, or t if p is taken.
 /// </remarks>
 public sealed class RandomMaskCodec : IUpdateCodec
 {
@@ -21,12 +21,12 @@ public sealed class RandomMaskCodec : IUpdateCodec
     private readonly double _share;
     private readonly long _seed;
 
-    /// <summary>Of the layout that was asked for last; a round has one.</summary>
+    /// <summary>The cached indices of the last layout. A round has only one.</summary>
     private Places? _places;
 
-    /// <summary>Makes the codec of a round.</summary>
-    /// <param name="share">Of the values that are sent, over 0 to 1; rounded up to a whole number of them.</param>
-    /// <param name="seed">The round's.</param>
+    /// <summary>Creates a round's codec.</summary>
+    /// <param name="share">The fraction of values to send, in (0, 1]. The count is rounded up.</param>
+    /// <param name="seed">The round's seed.</param>
     public RandomMaskCodec(double share, long seed) =>
         (_share, _seed) = (UpdateCodecs.CheckShare(share), seed);
 
@@ -34,11 +34,11 @@ public sealed class RandomMaskCodec : IUpdateCodec
     public IReadOnlyList<EncodedTensor> Describe(UpdateLayout layout) =>
         [new EncodedTensor("values", SafetensorsType.F32, [UpdateCodecs.Kept(layout, _share)])];
 
-    /// <summary>The places in the flat layout, rising.</summary>
+    /// <summary>Returns the selected indices in the flat layout, ascending.</summary>
     public ReadOnlySpan<int> GetPlaces(UpdateLayout layout)
     {
         var kept = UpdateCodecs.Kept(layout, _share);
-        // Two threads may both draw them: they draw the same.
+        // The race is benign: both threads draw the same indices.
         if (Volatile.Read(ref _places) is not { } places || places.Elements != layout.Elements)
             Volatile.Write(
                 ref _places,

@@ -7,12 +7,12 @@ public sealed class SafetensorsBuilder
 {
     private readonly List<SafetensorsTensor> _tensors = [];
 
-    /// <summary>Put before the names of what is added; empty, or one of <see cref="UpdateFile.Prefix"/>.</summary>
+    /// <summary>The name prefix for added arrays: empty, or a result of <see cref="UpdateFile.Prefix"/>.</summary>
     public string Prefix { get; set; } = "";
 
-    /// <summary>Adds an array and gives its bytes, all 0, to be filled.</summary>
-    /// <param name="name">Its name, after <see cref="Prefix"/>.</param>
-    /// <param name="type">Of its elements.</param>
+    /// <summary>Adds an array and returns its zeroed bytes for the caller to fill.</summary>
+    /// <param name="name">The array's name, without <see cref="Prefix"/>.</param>
+    /// <param name="type">The element type.</param>
     /// <param name="shape">Dimensions.</param>
     public Span<byte> Add(string name, SafetensorsType type, IReadOnlyList<long> shape)
     {
@@ -22,13 +22,13 @@ public sealed class SafetensorsBuilder
         return data;
     }
 
-    /// <summary>The file.</summary>
-    /// <param name="metadata">Free text by key.</param>
+    /// <summary>Builds the file.</summary>
+    /// <param name="metadata">Arbitrary string metadata.</param>
     /// <exception cref="ArgumentException">Two arrays have the same name.</exception>
     public SafetensorsFile Build(IReadOnlyDictionary<string, string>? metadata = null) =>
         new(_tensors, metadata);
 
-    /// <summary>The file's bytes: what a device sends.</summary>
+    /// <summary>Serializes the file to the bytes that a device sends.</summary>
     /// <inheritdoc cref="Build"/>
     public byte[] ToBytes(IReadOnlyDictionary<string, string>? metadata = null)
     {

@@ -5,22 +5,22 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// The values of the largest magnitude with their places; the others count as 0 and are carried on by the device (Aji and
-/// Heafield 2017, arXiv 1704.05021).
+/// Sends the largest-magnitude values with their indices. Other values decode as 0 and stay in the device's residual (Aji and Heafield 2017,
+/// arXiv 1704.05021).
 /// </summary>
-/// <remarks>Arrays: <c>indices</c> I32 [k], rising, in the flat layout; <c>values</c> F32 [k].</remarks>
+/// <remarks>Arrays: <c>indices</c> I32 [k], ascending, in the flat layout; <c>values</c> F32 [k].</remarks>
 public sealed class TopKCodec : IUpdateCodec
 {
     private const int Indices = 0;
     private const int Values = 1;
 
-    /// <summary>Places read at a time.</summary>
+    /// <summary>Indices read at a time.</summary>
     private const int Chunk = 2_048;
 
     private readonly double _share;
 
-    /// <summary>Makes the codec.</summary>
-    /// <param name="share">Of the values that are sent, over 0 to 1; rounded up to a whole number of them.</param>
+    /// <summary>Creates a top-k codec.</summary>
+    /// <param name="share">The fraction of values to send, in (0, 1]. The count is rounded up.</param>
     public TopKCodec(double share) => _share = UpdateCodecs.CheckShare(share);
 
     /// <inheritdoc/>
@@ -73,7 +73,7 @@ public sealed class TopKCodec : IUpdateCodec
     }
 
     /// <inheritdoc/>
-    /// <remarks>The window at 0 checks all places: who reads an update from its begin to judge it has seen all that others will read.</remarks>
+    /// <remarks>Decoding the window at offset 0 validates all indices, so a validation pass from the start covers every later read.</remarks>
     public void Decode(UpdateFile file, int set, long offset, Span<float> into)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -128,7 +128,7 @@ public sealed class TopKCodec : IUpdateCodec
             throw Disorder();
     }
 
-    /// <summary>The first of the kept values whose place is at least an offset.</summary>
+    /// <summary>Finds the first kept value whose index is at least the offset.</summary>
     private static int Find(UpdateFile file, int set, int kept, long offset)
     {
         Span<int> place = stackalloc int[1];
@@ -150,7 +150,7 @@ public sealed class TopKCodec : IUpdateCodec
             "The update's 'indices' are not increasing, or an index is out of range for the model."
         );
 
-    /// <summary>The k-th largest magnitude, and how many that are equal to it are kept: by two counts over 16 bits each, without sorting.</summary>
+    /// <summary>Finds the k-th largest magnitude and the number of ties to keep, by two 16-bit radix passes instead of a sort.</summary>
     private static (int Least, int Ties) FindLeast(float[] values, int kept)
     {
         var counts = new int[1 << 16];
@@ -168,7 +168,7 @@ public sealed class TopKCodec : IUpdateCodec
         return ((high << 16) | low, ties);
     }
 
-    /// <summary>The bucket in which the k-th lies, from above, and its rank in it.</summary>
+    /// <summary>Finds the bucket of the k-th largest value, and its rank within that bucket.</summary>
     private static (int Bucket, int Left) Descend(int[] counts, int kept)
     {
         var bucket = counts.Length - 1;
@@ -177,7 +177,7 @@ public sealed class TopKCodec : IUpdateCodec
         return (bucket, kept);
     }
 
-    // Magnitudes have the order of their bits.
+    // Non-negative floats sort like their bit patterns.
     private static int Magnitude(float value) =>
         BitConverter.SingleToInt32Bits(value) & int.MaxValue;
 }

@@ -3,12 +3,12 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Updates.Codecs;
 
-/// <summary>The codecs by what a device's plan asks for.</summary>
+/// <summary>Creates the codec that a device's plan specifies.</summary>
 public static class UpdateCodecs
 {
-    /// <summary>A plan's codec. One of <see cref="UpdateEncoding.RandomMask"/> remembers its places: make it once a round.</summary>
-    /// <param name="encoding">Of the plan.</param>
-    /// <exception cref="InvalidInputException">The encoding is unknown, or its share isn't over 0 to 1.</exception>
+    /// <summary>Creates a plan's codec. A <see cref="UpdateEncoding.RandomMask"/> codec caches its indices, so create it once per round.</summary>
+    /// <param name="encoding">The plan's encoding.</param>
+    /// <exception cref="InvalidInputException">The encoding is unknown, or its fraction is outside (0, 1].</exception>
     public static IUpdateCodec Create(DeviceEncoding encoding)
     {
         ArgumentNullException.ThrowIfNull(encoding);
@@ -25,7 +25,7 @@ public static class UpdateCodecs
         };
     }
 
-    /// <summary>Values that are sent of a flat update: the share of them, rounded up.</summary>
+    /// <summary>Returns the number of values to send: the given fraction, rounded up.</summary>
     internal static int Kept(UpdateLayout layout, double share)
     {
         ArgumentNullException.ThrowIfNull(layout);

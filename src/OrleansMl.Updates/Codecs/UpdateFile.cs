@@ -4,12 +4,12 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// A device's update, checked: it has the arrays that the plan asks for and nothing else. Their order doesn't matter, as the
-/// format's usual writers sort them by name. Reads may come from several threads at once.
+/// A device's update, validated to contain exactly the arrays that the plan specifies. Their order is irrelevant, since common safetensors
+/// writers sort by name. Supports concurrent reads.
 /// </summary>
 public sealed class UpdateFile : IDisposable
 {
-    /// <summary>Sets that an update can have: the changes of the weights, and those of SCAFFOLD's control.</summary>
+    /// <summary>The maximum number of tensor sets: weight deltas and SCAFFOLD control variate deltas.</summary>
     public const int MostSets = 2;
 
     private readonly SafetensorsSource _source;
@@ -34,16 +34,16 @@ public sealed class UpdateFile : IDisposable
     /// <summary>The shared tensors.</summary>
     public UpdateLayout Layout { get; }
 
-    /// <summary>What reads it.</summary>
+    /// <summary>The codec that decodes the update.</summary>
     public IUpdateCodec Codec { get; }
 
-    /// <summary>Sets in it, 1 or 2.</summary>
+    /// <summary>The number of tensor sets, 1 or 2.</summary>
     public int Sets => _entries.Length / Math.Max(1, _arrays);
 
-    /// <summary>What the device says of its work, unchecked.</summary>
+    /// <summary>Device-reported metadata, not validated.</summary>
     public IReadOnlyDictionary<string, string> Metadata => _source.Header.Metadata;
 
-    /// <summary>What stands before the names of a set's arrays.</summary>
+    /// <summary>Returns the name prefix of a set's arrays.</summary>
     public static string Prefix(int set) =>
         set switch
         {
@@ -56,19 +56,19 @@ public sealed class UpdateFile : IDisposable
             ),
         };
 
-    /// <summary>The longest file that can be right: what is longer may be refused before it is read.</summary>
+    /// <summary>Returns the maximum valid file size. Larger files can be rejected unread.</summary>
     public static long MostBytes(UpdateLayout layout, IUpdateCodec codec, int sets = 1)
     {
         var arrays = Describe(layout, codec, sets);
         return 8 + MostHeaderBytes(arrays) + arrays.Sum(static a => a.Bytes);
     }
 
-    /// <summary>Opens an update in memory, which must not change as long as this is used.</summary>
+    /// <summary>Opens an update in memory. The content must not change while it is in use.</summary>
     /// <param name="content">The whole file.</param>
     /// <param name="layout">The plan's tensors.</param>
     /// <param name="codec">The plan's encoding.</param>
-    /// <param name="sets">Sets that the strategy asks for, 1 or 2.</param>
-    /// <exception cref="InvalidDataException">It isn't what the plan asks for; the message names the array, what was expected and what came.</exception>
+    /// <param name="sets">The number of sets that the strategy requires, 1 or 2.</param>
+    /// <exception cref="InvalidDataException">The update does not match the plan; the message gives the array and the expected and actual values.</exception>
     public static UpdateFile Open(
         ReadOnlyMemory<byte> content,
         UpdateLayout layout,
@@ -86,7 +86,7 @@ public sealed class UpdateFile : IDisposable
         );
     }
 
-    /// <summary>Opens an update on disk. The file is closed with this, or here when it is refused.</summary>
+    /// <summary>Opens an update on disk. Takes ownership of the handle, and closes it if validation fails.</summary>
     /// <inheritdoc cref="Open(ReadOnlyMemory{byte}, UpdateLayout, IUpdateCodec, int)"/>
     public static UpdateFile Open(
         SafeFileHandle file,
@@ -121,13 +121,13 @@ public sealed class UpdateFile : IDisposable
 
     /// <summary>Reads bytes of an array, for a codec.</summary>
     /// <param name="set">0 or 1.</param>
-    /// <param name="array">Its place in <see cref="IUpdateCodec.Describe"/>.</param>
+    /// <param name="array">The array's index in <see cref="IUpdateCodec.Describe"/>.</param>
     /// <param name="offset">The first byte in the array.</param>
-    /// <param name="into">Filled whole.</param>
+    /// <param name="into">The buffer, which is filled completely.</param>
     public void ReadBytes(int set, int array, long offset, Span<byte> into) =>
         _source.Read(_entries[(set * _arrays) + array], offset, into);
 
-    /// <summary>A whole set as it lies in memory, without a copy: only where it is there as plain floats in the layout's order.</summary>
+    /// <summary>Gets a zero-copy view of a set, if it is in memory as plain floats in layout order.</summary>
     /// <param name="set">0 or 1.</param>
     /// <param name="floats">The flat set.</param>
     public bool TryGetFloats(int set, out ReadOnlyMemory<float> floats)
@@ -196,7 +196,7 @@ public sealed class UpdateFile : IDisposable
         ];
     }
 
-    /// <summary>Room for each array's entry, its name escaped, and for metadata of a usual size.</summary>
+    /// <summary>Allows for each array's entry with an escaped name, plus typical metadata.</summary>
     private static long MostHeaderBytes(EncodedTensor[] arrays) =>
         65_536 + arrays.Sum(static a => 256L + (6 * a.Name.Length) + (20 * a.Shape.Count));
 

@@ -2,22 +2,22 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Codecs;
 
-/// <summary>The tensors that devices share, flat: one after the other, each row-major.</summary>
-/// <param name="Tensors">In the weights file's order; those that stay on the devices are left out.</param>
-/// <param name="Elements">Of all of them.</param>
+/// <summary>The flat layout of the tensors that devices share: concatenated, each in row-major order.</summary>
+/// <param name="Tensors">The tensors in the weights file's order, excluding device-local ones.</param>
+/// <param name="Elements">The total element count.</param>
 public sealed record UpdateLayout(IReadOnlyList<ParameterSpec> Tensors, long Elements)
 {
-    /// <summary>The layout of some tensors.</summary>
+    /// <summary>Creates a layout from tensors.</summary>
     public static UpdateLayout Of(IReadOnlyList<ParameterSpec> tensors)
     {
         ArgumentNullException.ThrowIfNull(tensors);
         return new(tensors, tensors.Sum(static t => t.Elements));
     }
 
-    /// <summary>The pieces of tensors that a window covers, in order.</summary>
+    /// <summary>Enumerates the tensor slices that a window covers, in order.</summary>
     /// <param name="offset">The window's first element.</param>
-    /// <param name="count">Its elements; not past the last tensor.</param>
-    /// <returns>The tensor's place in <see cref="Tensors"/>, the piece's first element in the tensor, and its elements.</returns>
+    /// <param name="count">The window's length, which must not extend past the last tensor.</param>
+    /// <returns>Each slice's index in <see cref="Tensors"/>, offset within the tensor, and length.</returns>
     public IEnumerable<(int Tensor, long Offset, int Count)> Pieces(long offset, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);

@@ -5,34 +5,34 @@ using System.Security.Cryptography;
 namespace OrleansMl.Updates.Codecs;
 
 /// <summary>
-/// What turns one weights file into another of the same size, smaller than the file: for devices that have the former base.
-/// Nothing is lost, and what was made is checked against the new file's hash.
+/// A lossless, compressed delta between two weights files of the same size, for devices that have the previous base. The result is verified
+/// against the new file's hash.
 /// </summary>
 /// <remarks>
-/// Format: <c>DELTA1\0\0</c>; the SHA-256 of the old file and of the new one; then a zlib stream of the new file's header (its length
-/// and JSON, as they stand) and of its data, old XOR new, in blocks of 65,536 32-bit words, the last one shorter: a block is all its
-/// words' lowest bytes, then the next, then the highest. Signs and exponents mostly stay, and so are runs of zeros.
+/// Format: <c>DELTA1\0\0</c>; the SHA-256 of the old and the new file; then a zlib stream of the new file's header (length and JSON, verbatim)
+/// and of the data, old XOR new, in blocks of 65,536 32-bit words (the last may be shorter). Each block is split into byte planes, lowest byte
+/// first. Signs and exponents rarely change, so they become runs of zeros.
 /// </remarks>
 public static class WeightsDelta
 {
-    /// <summary>Of smaller files none is asked for or made: they are a few packets anyway.</summary>
+    /// <summary>The minimum file size for a delta. Smaller files take only a few packets.</summary>
     public const long LeastBytes = 16 << 10;
 
     private const int Word = sizeof(float);
     private const int BlockBytes = 65_536 * Word;
     private const int LengthBytes = sizeof(long);
 
-    /// <summary>The format's own limit.</summary>
+    /// <summary>The safetensors header size limit.</summary>
     private const long MostHeaderBytes = 100_000_000;
 
     private static ReadOnlySpan<byte> Magic => "DELTA1\0\0"u8;
 
-    /// <summary>Writes what turns <paramref name="before"/> into <paramref name="after"/>.</summary>
-    /// <param name="before">A safetensors file of 32-bit floats, from its begin.</param>
-    /// <param name="after">Another with as many; its header may differ.</param>
-    /// <param name="into">Seekable.</param>
-    /// <param name="cancellationToken">Ends it between two blocks.</param>
-    /// <exception cref="InvalidDataException">The files have not equally many floats.</exception>
+    /// <summary>Writes the delta from <paramref name="before"/> to <paramref name="after"/>.</summary>
+    /// <param name="before">A safetensors file of 32-bit floats, positioned at its start.</param>
+    /// <param name="after">A file with the same number of floats. Its header may differ.</param>
+    /// <param name="into">The destination, which must be seekable.</param>
+    /// <param name="cancellationToken">Cancels between blocks.</param>
+    /// <exception cref="InvalidDataException">The files have different numbers of floats.</exception>
     public static void Write(
         Stream before,
         Stream after,
@@ -74,12 +74,12 @@ public static class WeightsDelta
         into.Position = end;
     }
 
-    /// <summary>Makes the new file from the old one.</summary>
-    /// <param name="before">The old file, from its begin.</param>
-    /// <param name="delta">What <see cref="Write"/> wrote.</param>
-    /// <param name="into">Gets the new file; worthless when this throws.</param>
-    /// <param name="cancellationToken">Ends it between two blocks.</param>
-    /// <exception cref="InvalidDataException">The delta is damaged or belongs to another old file: ask for the whole new one.</exception>
+    /// <summary>Reconstructs the new file from the old file and a delta.</summary>
+    /// <param name="before">The old file, positioned at its start.</param>
+    /// <param name="delta">The output of <see cref="Write"/>.</param>
+    /// <param name="into">Receives the new file. Discard its contents if this throws.</param>
+    /// <param name="cancellationToken">Cancels between blocks.</param>
+    /// <exception cref="InvalidDataException">The delta is corrupt or has a different base. Download the full file instead.</exception>
     public static void Apply(
         Stream before,
         Stream delta,
@@ -126,7 +126,7 @@ public static class WeightsDelta
         Check(next, hashes[SHA256.HashSizeInBytes..], "new");
     }
 
-    /// <summary>Copies a safetensors file's begin up to its data.</summary>
+    /// <summary>Copies a safetensors file's header.</summary>
     /// <returns>Bytes that follow in a file of <paramref name="length"/>.</returns>
     private static long CopyHeader(Stream from, Stream to, long length)
     {
@@ -147,10 +147,10 @@ public static class WeightsDelta
         return length - LengthBytes - header;
     }
 
-    /// <summary>Turns rows into columns, a byte each.</summary>
+    /// <summary>Transposes a byte matrix.</summary>
     /// <param name="from">Rows × columns.</param>
     /// <param name="to">Columns × rows.</param>
-    /// <param name="rows">Of <paramref name="from"/>.</param>
+    /// <param name="rows">The number of rows in <paramref name="from"/>.</param>
     private static void Transpose(ReadOnlySpan<byte> from, Span<byte> to, int rows)
     {
         var columns = from.Length / rows;

@@ -3,13 +3,13 @@ using System.Numerics;
 namespace OrleansMl.Updates.Noise;
 
 /// <summary>
-/// Noise in whole numbers with probabilities exactly proportional to e^(−n²/2σ²) (Canonne, Kamath and Steinke 2020, arXiv 2004.00010, algorithm 3): no
-/// floating-point number touches the sum that it hides, so no gap between such numbers gives the sum away (Mironov 2012). From the system's generator, and so
-/// never the same twice. Thread-safe.
+/// Samples integer noise with probabilities exactly proportional to e^(−n²/2σ²) (Canonne, Kamath and Steinke 2020, arXiv 2004.00010, algorithm
+/// 3). The protected sum never passes through floating point, whose gaps could leak it (Mironov 2012). Uses the system's random generator, so
+/// it is not reproducible. Thread-safe.
 /// </summary>
 public sealed class DiscreteGaussian
 {
-    // |noise| stays below 2^62 but for a chance of e^-2000.
+    // |noise| stays below 2^62 except with probability e^-2000.
     private const double MostDeviation = 1L << 56;
 
     private readonly IRandomBytes _random;
@@ -22,16 +22,16 @@ public sealed class DiscreteGaussian
     internal DiscreteGaussian(IRandomBytes random, double? doubt = null) =>
         (_random, _doubt) = (random, doubt);
 
-    /// <summary>The deviation, in units of a fixed-point sum, that hides a contribution.</summary>
-    /// <param name="noise">As multiple of the largest contribution.</param>
+    /// <summary>Computes the noise's standard deviation in fixed-point units.</summary>
+    /// <param name="noise">The noise multiplier, relative to the largest contribution.</param>
     /// <param name="clip">The largest norm of a contribution before it was rounded.</param>
-    /// <param name="scaleBits">A unit is 2^−this.</param>
-    /// <param name="elements">Of a contribution: rounding may have moved each by half a unit, and so lengthened it.</param>
+    /// <param name="scaleBits">The number of fractional bits: one unit is 2^−scaleBits.</param>
+    /// <param name="elements">The number of elements per contribution. Rounding can move each by half a unit, which increases the norm.</param>
     public static double Deviation(double noise, double clip, int scaleBits, long elements) =>
         noise * (Math.ScaleB(clip, scaleBits) + Math.Sqrt(elements) / 2);
 
     /// <summary>Adds independent noise to each sum.</summary>
-    /// <param name="sums">Changed in place; wrap.</param>
+    /// <param name="sums">The sums, modified in place with wrapping arithmetic.</param>
     /// <param name="deviation">σ: above 0, at most 2^56.</param>
     public void Add(Span<long> sums, double deviation)
     {
@@ -69,7 +69,7 @@ public sealed class DiscreteGaussian
         }
     }
 
-    /// <summary>Probabilities proportional to e^(−|n|/scale): algorithm 2.</summary>
+    /// <summary>Samples the discrete Laplace distribution, proportional to e^(−|n|/scale) (algorithm 2).</summary>
     private static long DrawLaplace(RandomWords words, ExactBernoulli chance, ulong scale)
     {
         while (true)
@@ -89,13 +89,13 @@ public sealed class DiscreteGaussian
                 whole++;
             var magnitude = (long)rest + whole * (long)scale;
             var negative = (words.Next() & 1) != 0;
-            // Zero would come twice as often as it should.
+            // Reject negative zero, which would double the probability of zero.
             if (!negative || magnitude != 0)
                 return negative ? -magnitude : magnitude;
         }
     }
 
-    /// <summary>The exponent (|n| − σ²/t)² / 2σ² as a fraction: σ is a floating-point number and so a fraction itself.</summary>
+    /// <summary>The exponent (|n| − σ²/t)² / 2σ² as an exact fraction. A floating-point σ is itself rational.</summary>
     private sealed class Shape
     {
         private readonly BigInteger _above;

@@ -3,20 +3,20 @@ using System.Numerics;
 namespace OrleansMl.Updates.Noise;
 
 /// <summary>
-/// Says yes with a probability of exactly e^−x. A uniform number is compared with it digit by digit: 64 bits and a floating-point estimate with a
-/// generous bound on its error settle nearly all; the rest is settled with whole numbers, as many digits as it takes.
+/// Samples true with probability exactly e^−x, by comparing it with a uniform number digit by digit. 64 bits and a floating-point estimate with
+/// a conservative error bound decide nearly all draws; the rest use arbitrary-precision integers.
 /// </summary>
 /// <param name="words">Uniform bits.</param>
-/// <param name="doubt">The estimate's largest relative error. Each operation is right to 2^-52 or so, and there are few of them.</param>
+/// <param name="doubt">The bound on the estimate's relative error. Each of its few operations is accurate to about 2^-52.</param>
 internal sealed class ExactBernoulli(RandomWords words, double doubt = 1.0 / (1L << 40))
 {
     private const double WordSize = 18_446_744_073_709_551_616.0;
 
-    /// <summary>Decides.</summary>
-    /// <param name="estimate">x as floating-point number, to a relative error of e^−x below the doubt.</param>
-    /// <param name="numerator">Of x; asked for only in doubt.</param>
-    /// <param name="denominator">Of x.</param>
-    /// <param name="state">What the two are made of.</param>
+    /// <summary>Draws one sample.</summary>
+    /// <param name="estimate">A floating-point estimate of x that keeps the relative error of e^−x within the bound.</param>
+    /// <param name="numerator">Computes the numerator of x. Called only if the estimate is inconclusive.</param>
+    /// <param name="denominator">Computes the denominator of x.</param>
+    /// <param name="state">Passed to both callbacks.</param>
     public bool Decide<T>(
         double estimate,
         T state,
@@ -49,7 +49,7 @@ internal sealed class ExactBernoulli(RandomWords words, double doubt = 1.0 / (1L
         }
     }
 
-    /// <summary>e^−x = (e^(−x/2^k))^(2^k), the inner one by its series, in whole numbers of 2^-precision.</summary>
+    /// <summary>Bounds e^−x = (e^(−x/2^k))^(2^k), computing the inner term by its series in fixed-point units of 2^-precision.</summary>
     private static (BigInteger Least, BigInteger Most) Bounds(
         BigInteger numerator,
         BigInteger denominator,
@@ -57,7 +57,7 @@ internal sealed class ExactBernoulli(RandomWords words, double doubt = 1.0 / (1L
     )
     {
         var halvings = (int)Math.Max(0, (numerator / denominator).GetBitLength());
-        // Each squaring doubles the error and each term adds one unit: 32 bits more than that leave room.
+        // Each squaring doubles the error and each term adds one unit. 32 further bits provide a margin.
         var precision = bits + 2 * halvings + 64;
         var one = BigInteger.One << precision;
         var x = (numerator << precision) / (denominator << halvings);

@@ -1,8 +1,8 @@
 namespace OrleansMl.Updates.Noise;
 
 /// <summary>
-/// Where noise, masks and shares come from. Internal on purpose: nothing outside this project can hand in a source that repeats, so
-/// what was drawn in production can't be drawn again from a seed. The tests' assembly alone has a seeded one.
+/// The randomness source for noise, masks and secret shares. Deliberately internal, so that external code cannot inject a reproducible source.
+/// Only the test assembly has a seeded one.
 /// </summary>
 internal interface IRandomBytes
 {

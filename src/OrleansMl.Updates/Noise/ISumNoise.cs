@@ -1,6 +1,6 @@
 namespace OrleansMl.Updates.Noise;
 
-/// <summary>Hides single updates in a round's sums. Called from several threads at once, once for each window.</summary>
+/// <summary>Adds noise that hides individual updates in a round's sums. Called concurrently, once per window.</summary>
 public interface ISumNoise
 {
     /// <summary>Adds noise to sums before anything is computed from them.</summary>

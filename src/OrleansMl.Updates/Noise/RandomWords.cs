@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Updates.Noise;
 
-/// <summary>Random numbers by the block, since a call to the system's generator costs more than most numbers do. For one thread.</summary>
+/// <summary>Buffers random words to amortize calls to the system generator. Not thread-safe.</summary>
 internal sealed class RandomWords(IRandomBytes source)
 {
     private readonly ulong[] _words = new ulong[2_048];
@@ -19,7 +19,7 @@ internal sealed class RandomWords(IRandomBytes source)
         return _words[_next++];
     }
 
-    /// <summary>A whole number from 0 to below <paramref name="bound"/>, each equally likely (Lemire 2019, arXiv 1805.10941).</summary>
+    /// <summary>Returns a uniform integer in [0, <paramref name="bound"/>) (Lemire 2019, arXiv 1805.10941).</summary>
     public ulong NextBelow(ulong bound)
     {
         var high = Math.BigMul(Next(), bound, out var low);

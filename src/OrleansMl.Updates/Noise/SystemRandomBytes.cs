@@ -7,7 +7,7 @@ internal sealed class SystemRandomBytes : IRandomBytes
 {
     private SystemRandomBytes() { }
 
-    /// <summary>The one there is.</summary>
+    /// <summary>The singleton.</summary>
     public static SystemRandomBytes Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -1,33 +1,33 @@
 namespace OrleansMl.Updates.Numbers;
 
-/// <summary>What random numbers of a run are for; each purpose has its own sequence. A number is never used twice.</summary>
+/// <summary>Identifies a run's independent random streams. Enum values are never reused.</summary>
 public enum RandomPurpose
 {
-    /// <summary>The first weights.</summary>
+    /// <summary>Weight initialization.</summary>
     Initialization = 1,
 
     /// <summary>The order of rows in an epoch.</summary>
     Order = 2,
 
-    /// <summary>Changes of images in a step.</summary>
+    /// <summary>Image augmentation in a step.</summary>
     Augmentation = 3,
 
     /// <summary>Dropout in a step.</summary>
     Dropout = 4,
 
-    /// <summary>Which earlier rows are learnt again.</summary>
+    /// <summary>Sampling of earlier rows for replay.</summary>
     Replay = 5,
 
-    /// <summary>Which way a change's numbers are rounded.</summary>
+    /// <summary>Stochastic rounding of updates.</summary>
     Rounding = 6,
 
-    /// <summary>The rows and inputs that a tree learns from.</summary>
+    /// <summary>Row and feature subsampling for trees.</summary>
     Trees = 7,
 
-    /// <summary>The parts that rows are judged by.</summary>
+    /// <summary>Assignment of rows to cross-validation folds.</summary>
     Folds = 8,
 
-    /// <summary>What a search tries next.</summary>
+    /// <summary>Sampling of search trials.</summary>
     Search = 9,
 
     /// <summary>Where an epoch starts to read a table that is streamed.</summary>

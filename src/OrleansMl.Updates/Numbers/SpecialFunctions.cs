@@ -1,6 +1,6 @@
 namespace OrleansMl.Updates.Numbers;
 
-/// <summary>The distribution functions of the tests. Formulas by their numbers in the NIST Digital Library of Mathematical Functions, dlmf.nist.gov.</summary>
+/// <summary>Distribution functions for statistical tests. Formula numbers refer to the NIST Digital Library of Mathematical Functions, dlmf.nist.gov.</summary>
 public static class SpecialFunctions
 {
     private const int MaxTerms = 10_000;
@@ -34,7 +34,7 @@ public static class SpecialFunctions
         return (0.5 * Math.Log(2 * Math.PI)) + ((x + 0.5) * Math.Log(t)) - t + Math.Log(sum);
     }
 
-    /// <summary>The part of a standard normal that lies farther from 0 than |z|: Q(1/2, z²/2), by the series 8.11.4 or the continued fraction 8.9.2.</summary>
+    /// <summary>Returns the two-sided tail probability of the standard normal: Q(1/2, z²/2), by series 8.11.4 or continued fraction 8.9.2.</summary>
     public static double TwoSidedNormal(double z)
     {
         var x = z * z / 2;
@@ -73,7 +73,7 @@ public static class SpecialFunctions
         return front * h;
     }
 
-    /// <summary>The part of Student's t that lies farther from 0 than |t|: I(ν/(ν+t²); ν/2, 1/2).</summary>
+    /// <summary>Returns the two-sided tail probability of Student's t: I(ν/(ν+t²); ν/2, 1/2).</summary>
     public static double TwoSidedStudent(double t, double degrees)
     {
         if (double.IsNaN(t) || double.IsNaN(degrees))
@@ -98,9 +98,9 @@ public static class SpecialFunctions
             : 1 - (front * BetaFraction(1 - x, b, a) / b);
     }
 
-    /// <summary>How far from 0 a two-sided tail of this probability begins, by bisection.</summary>
-    /// <param name="tail">The tail's probability as it grows less with distance.</param>
-    /// <param name="probability">Above 0 and below 1.</param>
+    /// <summary>Finds the critical value for a two-sided tail probability, by bisection.</summary>
+    /// <param name="tail">The tail probability, as a decreasing function of the distance from 0.</param>
+    /// <param name="probability">The target probability, in (0, 1).</param>
     public static double Quantile(Func<double, double> tail, double probability)
     {
         ArgumentNullException.ThrowIfNull(tail);

@@ -1,8 +1,8 @@
 namespace OrleansMl.Updates.Numbers;
 
 /// <summary>
-/// A small generator of 64-bit numbers (Steele, Lea and Flood 2014). Its sequence is the algorithm's, not a library
-/// version's, so that a seed means the same rows in the same order for as long as runs are resumed.
+/// The SplitMix64 generator (Steele, Lea and Flood 2014). Its output does not depend on a library version, so a seed gives the same row order
+/// whenever a run resumes.
 /// </summary>
 public struct SplitMix64
 {
@@ -12,7 +12,7 @@ public struct SplitMix64
     /// <summary>Starts a sequence.</summary>
     public SplitMix64(ulong seed) => _state = seed;
 
-    /// <summary>A sequence that belongs to a seed, what it is for, and a position: other sequences of the seed are unrelated to it.</summary>
+    /// <summary>Derives an independent stream from a seed, a purpose and a position.</summary>
     public static SplitMix64 For(long seed, RandomPurpose purpose, long position)
     {
         var generator = new SplitMix64((ulong)seed);
@@ -29,13 +29,13 @@ public struct SplitMix64
         return z ^ (z >> 31);
     }
 
-    /// <summary>A whole number from 0 to below <paramref name="bound"/>, which is above 0; the bias is below 2⁻³² for bounds that fit an array.</summary>
+    /// <summary>Returns an integer in [0, <paramref name="bound"/>). The bound must be positive. The bias is below 2⁻³² for array-sized bounds.</summary>
     public long NextBelow(long bound)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bound, 1);
         return (long)Math.BigMul(Next(), (ulong)bound, out _);
     }
 
-    /// <summary>A number from 0 to below 1, with 53 random bits.</summary>
+    /// <summary>Returns a number in [0, 1) with 53 random bits.</summary>
     public double NextDouble() => (Next() >> 11) * (1.0 / (1UL << 53));
 }

@@ -1,7 +1,7 @@
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>One array of a network's state.</summary>
-/// <param name="Name">Its name in a state dictionary and in the weights file.</param>
+/// <param name="Name">The name in the state dictionary and the weights file.</param>
 /// <param name="Shape">Dimensions, row-major; elements are 32-bit floats.</param>
 /// <param name="Trained">Whether the optimizer changes it; false for the running statistics of batch normalization.</param>
 public sealed record ParameterSpec(string Name, IReadOnlyList<long> Shape, bool Trained)

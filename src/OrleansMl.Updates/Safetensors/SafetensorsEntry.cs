@@ -1,11 +1,11 @@
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>What a file's header says of an array.</summary>
-/// <param name="Name">Unique in its file.</param>
-/// <param name="Type">Of its elements.</param>
+/// <summary>An array's entry in a safetensors header.</summary>
+/// <param name="Name">The name, unique within the file.</param>
+/// <param name="Type">The element type.</param>
 /// <param name="Shape">Dimensions, row-major; none for a scalar.</param>
-/// <param name="Begin">Its first byte, counted from the header's end.</param>
-/// <param name="End">One past its last byte.</param>
+/// <param name="Begin">The start offset in bytes, relative to the end of the header.</param>
+/// <param name="End">The exclusive end offset.</param>
 public sealed record SafetensorsEntry(
     string Name,
     SafetensorsType Type,
@@ -14,7 +14,7 @@ public sealed record SafetensorsEntry(
     long End
 )
 {
-    /// <summary>By type and shape; null past the largest whole number.</summary>
+    /// <summary>Computes the size from the type and shape. Returns null on overflow.</summary>
     internal long? Bytes()
     {
         long bytes = SafetensorsTensor.SizeOf(Type);

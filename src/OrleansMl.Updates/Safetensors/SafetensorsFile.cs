@@ -1,14 +1,14 @@
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>
-/// A safetensors file: eight bytes with the header's length, a JSON header that gives each array's type, shape and
-/// place, then the arrays one after the other. Read and written whole.
+/// A safetensors file, read and written in full: an 8-byte header length, a JSON header with each array's type, shape and offsets, then the
+/// concatenated arrays.
 /// </summary>
 public sealed class SafetensorsFile
 {
     private readonly Dictionary<string, SafetensorsTensor> _byName;
 
-    /// <summary>Makes one in memory.</summary>
+    /// <summary>Creates a file in memory.</summary>
     /// <exception cref="ArgumentException">Two arrays have the same name, or an array's bytes don't fit its shape.</exception>
     public SafetensorsFile(
         IReadOnlyList<SafetensorsTensor> tensors,
@@ -36,19 +36,19 @@ public sealed class SafetensorsFile
     /// <summary>The arrays, in the file's order.</summary>
     public IReadOnlyList<SafetensorsTensor> Tensors { get; }
 
-    /// <summary>Free text by key.</summary>
+    /// <summary>Arbitrary string metadata.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; }
 
-    /// <summary>An array by its name, or null.</summary>
+    /// <summary>Finds an array by name, or returns null.</summary>
     public SafetensorsTensor? Find(string name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>An array by its name.</summary>
-    /// <exception cref="InvalidDataException">There is none.</exception>
+    /// <summary>Gets an array by name.</summary>
+    /// <exception cref="InvalidDataException">The array does not exist.</exception>
     public SafetensorsTensor Get(string name) =>
         Find(name) ?? throw new InvalidDataException($"The file has no array '{name}'.");
 
-    /// <summary>Reads a file, checking all that its header says.</summary>
-    /// <exception cref="InvalidDataException">It is no safetensors file, or a damaged one; the message names the file and what is wrong.</exception>
+    /// <summary>Reads and validates a file.</summary>
+    /// <exception cref="InvalidDataException">The file is not valid safetensors; the message gives the path and reason.</exception>
     public static SafetensorsFile Read(string path)
     {
         using var stream = File.OpenRead(path);
@@ -65,8 +65,8 @@ public sealed class SafetensorsFile
         }
     }
 
-    /// <summary>Reads a file's bytes, checking all that its header says.</summary>
-    /// <exception cref="InvalidDataException">They are no safetensors file, or a damaged one.</exception>
+    /// <summary>Reads and validates a file from bytes.</summary>
+    /// <exception cref="InvalidDataException">The content is not valid safetensors.</exception>
     public static SafetensorsFile Read(byte[] content)
     {
         ArgumentNullException.ThrowIfNull(content);
@@ -74,7 +74,7 @@ public sealed class SafetensorsFile
         return SafetensorsReader.Read(stream);
     }
 
-    /// <summary>Writes the file so that it is there whole or not at all, also after a power cut: a temporary file, flushed to disk, then renamed.</summary>
+    /// <summary>Writes the file atomically, even across a power failure, by flushing a temporary file to disk and renaming it.</summary>
     public void Write(string path)
     {
         var temporary = path + ".tmp";

@@ -1,9 +1,9 @@
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>The beginning of a safetensors file, checked: its arrays fill the rest without gap or overlap.</summary>
-/// <param name="Entries">In the order of their bytes.</param>
-/// <param name="Metadata">Free text by key.</param>
-/// <param name="DataOffset">Where the first array begins in the file.</param>
+/// <summary>A validated safetensors header, whose arrays cover the data section without gaps or overlaps.</summary>
+/// <param name="Entries">The arrays, in offset order.</param>
+/// <param name="Metadata">Arbitrary string metadata.</param>
+/// <param name="DataOffset">The file offset of the first array.</param>
 public sealed record SafetensorsHeader(
     IReadOnlyList<SafetensorsEntry> Entries,
     IReadOnlyDictionary<string, string> Metadata,
@@ -13,7 +13,7 @@ public sealed record SafetensorsHeader(
     /// <summary>The file's length.</summary>
     public long FileBytes => DataOffset + (Entries.Count == 0 ? 0 : Entries[^1].End);
 
-    /// <summary>A header for a file that is to be written: its arrays one after the other.</summary>
+    /// <summary>Creates a header that lays the arrays out consecutively.</summary>
     public static SafetensorsHeader Of(
         IEnumerable<(string Name, SafetensorsType Type, IReadOnlyList<long> Shape)> arrays,
         IReadOnlyDictionary<string, string> metadata

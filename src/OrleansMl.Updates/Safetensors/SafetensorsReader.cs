@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>Reads the format and trusts nothing in it: lengths before memory is taken, then types, shapes, places, and that the arrays fill the file without gap or overlap.</summary>
+/// <summary>
+/// Parses untrusted safetensors data. Validates lengths before allocating, then types, shapes and offsets, and that the arrays cover the file
+/// without gaps or overlaps.
+/// </summary>
 internal static class SafetensorsReader
 {
     public const string MetadataKey = "__metadata__";
@@ -28,7 +31,7 @@ internal static class SafetensorsReader
         return new SafetensorsFile(tensors, header.Metadata);
     }
 
-    /// <summary>The header's length, from the file's first eight bytes and its own length.</summary>
+    /// <summary>Reads the header length from the first eight bytes and checks it against the file length.</summary>
     public static int HeaderBytes(ReadOnlySpan<byte> first, long fileBytes, long most)
     {
         if (first.Length < 8)
@@ -71,7 +74,7 @@ internal static class SafetensorsReader
                 else
                     entries.Add(ParseEntry(ref json, name));
             }
-            // Reading on finds anything after the object that isn't white space.
+            // Read to the end to reject trailing content.
             while (json.Read()) { }
             return (entries, metadata);
         }

@@ -2,10 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>
-/// A safetensors file of which parts are read: in memory, or on disk. Only its header is held. Reads may come from several
-/// threads at once.
-/// </summary>
+/// <summary>Random access to a safetensors file in memory or on disk. Only the header is loaded. Supports concurrent reads.</summary>
 public sealed class SafetensorsSource : IDisposable
 {
     private readonly SafeFileHandle? _file;
@@ -21,19 +18,19 @@ public sealed class SafetensorsSource : IDisposable
         _file = file;
     }
 
-    /// <summary>What the file says of itself.</summary>
+    /// <summary>The file's header.</summary>
     public SafetensorsHeader Header { get; }
 
     /// <summary>Whether all bytes are in memory, in <see cref="Content"/>.</summary>
     public bool InMemory => _file is null;
 
-    /// <summary>The whole file where it is in memory; else empty.</summary>
+    /// <summary>The entire file if it is in memory; otherwise empty.</summary>
     public ReadOnlyMemory<byte> Content { get; }
 
-    /// <summary>Reads bytes in memory, which must not change as long as this is used.</summary>
+    /// <summary>Opens a file in memory. The content must not change while it is in use.</summary>
     /// <param name="content">The whole file.</param>
-    /// <param name="mostHeaderBytes">A longer header is refused: for files of strangers.</param>
-    /// <exception cref="InvalidDataException">It is no sound file; the message says why.</exception>
+    /// <param name="mostHeaderBytes">The maximum header size, for untrusted files.</param>
+    /// <exception cref="InvalidDataException">The content is not valid safetensors; the message says why.</exception>
     public static SafetensorsSource Of(
         ReadOnlyMemory<byte> content,
         long mostHeaderBytes = long.MaxValue
@@ -53,7 +50,7 @@ public sealed class SafetensorsSource : IDisposable
     }
 
     /// <summary>Opens a file on disk.</summary>
-    /// <exception cref="InvalidDataException">It is no sound file; the message names it and says why.</exception>
+    /// <exception cref="InvalidDataException">The file is not valid safetensors; the message gives the path and reason.</exception>
     public static SafetensorsSource Open(string path)
     {
         var file = File.OpenHandle(path, options: FileOptions.RandomAccess);
@@ -71,10 +68,10 @@ public sealed class SafetensorsSource : IDisposable
         }
     }
 
-    /// <summary>Reads an open file, which this closes with itself.</summary>
-    /// <param name="file">Seekable; its position doesn't matter.</param>
-    /// <param name="mostHeaderBytes">A longer header is refused: for files of strangers.</param>
-    /// <exception cref="InvalidDataException">It is no sound file; the message says why. The file stays open.</exception>
+    /// <summary>Reads from an open file and takes ownership of the handle.</summary>
+    /// <param name="file">A seekable file, at any position.</param>
+    /// <param name="mostHeaderBytes">The maximum header size, for untrusted files.</param>
+    /// <exception cref="InvalidDataException">The file is not valid safetensors; the message says why. The handle stays open.</exception>
     public static SafetensorsSource Of(SafeFileHandle file, long mostHeaderBytes = long.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -95,10 +92,10 @@ public sealed class SafetensorsSource : IDisposable
         Header.Entries.FirstOrDefault(entry => entry.Name == name);
 
     /// <summary>Reads a part of an array.</summary>
-    /// <param name="entry">One of this file's.</param>
-    /// <param name="offset">The part's first byte in the array.</param>
-    /// <param name="into">Filled whole.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The part goes past the array's end.</exception>
+    /// <param name="entry">An entry of this file.</param>
+    /// <param name="offset">The byte offset within the array.</param>
+    /// <param name="into">The buffer, which is filled completely.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The range extends past the array's end.</exception>
     public void Read(SafetensorsEntry entry, long offset, Span<byte> into)
     {
         ArgumentNullException.ThrowIfNull(entry);
@@ -114,7 +111,7 @@ public sealed class SafetensorsSource : IDisposable
             ReadExactly(_file, into, place);
     }
 
-    /// <summary>All that stands before the arrays.</summary>
+    /// <summary>Reads all bytes before the data section.</summary>
     internal byte[] ReadHeaderBytes()
     {
         var bytes = new byte[Header.DataOffset];

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>A safetensors file whose arrays are written in parts and in any order, from several threads at once. What isn't written is 0.</summary>
+/// <summary>Writes a safetensors file in slices, concurrently and in any order. Unwritten bytes are 0.</summary>
 public sealed class SafetensorsTarget : IDisposable
 {
     private readonly SafeFileHandle _file;
@@ -13,13 +13,13 @@ public sealed class SafetensorsTarget : IDisposable
         _file = file;
     }
 
-    /// <summary>What the file says of itself.</summary>
+    /// <summary>The file's header.</summary>
     public SafetensorsHeader Header { get; }
 
     /// <summary>Creates a file.</summary>
-    /// <param name="path">Replaced when it is there.</param>
-    /// <param name="arrays">Its arrays, in order.</param>
-    /// <param name="metadata">Free text by key.</param>
+    /// <param name="path">The output path, overwritten if it exists.</param>
+    /// <param name="arrays">The arrays, in order.</param>
+    /// <param name="metadata">Arbitrary string metadata.</param>
     public static SafetensorsTarget Create(
         string path,
         IEnumerable<(string Name, SafetensorsType Type, IReadOnlyList<long> Shape)> arrays,
@@ -30,9 +30,9 @@ public sealed class SafetensorsTarget : IDisposable
         return Create(path, header, SafetensorsWriter.Header(header));
     }
 
-    /// <summary>Creates a file that begins as another one does, byte for byte: with the same arrays' bytes it has the same hash, whoever wrote the other.</summary>
-    /// <param name="path">Replaced when it is there.</param>
-    /// <param name="like">The other file.</param>
+    /// <summary>Creates a file with a byte-for-byte copy of another's header, so that equal data gives an equal hash regardless of the original's writer.</summary>
+    /// <param name="path">The output path, overwritten if it exists.</param>
+    /// <param name="like">The file whose header is copied.</param>
     public static SafetensorsTarget Create(string path, SafetensorsSource like)
     {
         ArgumentNullException.ThrowIfNull(like);
@@ -40,9 +40,9 @@ public sealed class SafetensorsTarget : IDisposable
     }
 
     /// <summary>Writes a part of an array.</summary>
-    /// <param name="entry">One of this file's.</param>
-    /// <param name="offset">The part's first byte in the array.</param>
-    /// <param name="bytes">Not past the array's end.</param>
+    /// <param name="entry">An entry of this file.</param>
+    /// <param name="offset">The byte offset within the array.</param>
+    /// <param name="bytes">The data, which must not extend past the array's end.</param>
     public void Write(SafetensorsEntry entry, long offset, ReadOnlySpan<byte> bytes)
     {
         ArgumentNullException.ThrowIfNull(entry);

@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Updates.Safetensors;
 
 /// <summary>A named array of a safetensors file.</summary>
-/// <param name="Name">Unique in its file.</param>
-/// <param name="Type">Of its elements.</param>
+/// <param name="Name">The name, unique within the file.</param>
+/// <param name="Type">The element type.</param>
 /// <param name="Shape">Dimensions; none for a scalar.</param>
-/// <param name="Data">Little-endian, row-major; as long as type and shape say.</param>
+/// <param name="Data">The little-endian, row-major data, whose length must match the type and shape.</param>
 public sealed record SafetensorsTensor(
     string Name,
     SafetensorsType Type,
@@ -21,8 +21,8 @@ public sealed record SafetensorsTensor(
         ReadOnlySpan<float> values
     ) => new(name, SafetensorsType.F32, shape, MemoryMarshal.AsBytes(values).ToArray());
 
-    /// <summary>Its values.</summary>
-    /// <exception cref="InvalidDataException">It doesn't hold 32-bit floats.</exception>
+    /// <summary>Returns the values as 32-bit floats.</summary>
+    /// <exception cref="InvalidDataException">The element type is not F32.</exception>
     public ReadOnlySpan<float> AsSingles() =>
         Type is SafetensorsType.F32
             ? MemoryMarshal.Cast<byte, float>(Data.Span)

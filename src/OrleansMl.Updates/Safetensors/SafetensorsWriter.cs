@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Updates.Safetensors;
 
-/// <summary>Writes the format; the same arrays give the same bytes.</summary>
+/// <summary>Writes safetensors files deterministically.</summary>
 public static class SafetensorsWriter
 {
     private const int Alignment = 8;
@@ -21,7 +21,7 @@ public static class SafetensorsWriter
             stream.Write(tensor.Data.Span);
     }
 
-    /// <summary>All that stands before the arrays.</summary>
+    /// <summary>Serializes the header with its length prefix and padding.</summary>
     public static byte[] Header(SafetensorsHeader file)
     {
         var buffer = new ArrayBufferWriter<byte>();

@@ -3,12 +3,12 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// The field of 2^16 elements, modulo x^16 + x^12 + x^3 + x + 1, whose root 2 generates all that aren't zero. Addition is exclusive or.
-/// Secrets are only ever multiplied by public numbers, without tables and branches on the secret: their bits don't show in time or cache.
+/// GF(2^16) modulo x^16 + x^12 + x^3 + x + 1, with generator 2. Addition is XOR. Secrets are multiplied only by public values, without
+/// secret-dependent lookups or branches, so they do not leak through timing or caches.
 /// </summary>
 internal static class BinaryField16
 {
-    /// <summary>Elements that aren't zero.</summary>
+    /// <summary>The number of nonzero elements.</summary>
     public const int Order = 65_535;
 
     private const ushort Reduction = 0x100B;
@@ -16,7 +16,7 @@ internal static class BinaryField16
     private static readonly ushort[] Powers = MakePowers();
     private static readonly ushort[] Logarithms = MakeLogarithms(Powers);
 
-    /// <summary>Sixteen elements, each times the public <paramref name="factor"/>.</summary>
+    /// <summary>Multiplies sixteen elements by the public <paramref name="factor"/>.</summary>
     public static Vector256<ushort> Multiply(Vector256<ushort> values, ushort factor)
     {
         var reduction = Vector256.Create(Reduction);
@@ -31,11 +31,11 @@ internal static class BinaryField16
         return product;
     }
 
-    /// <summary>The power of 2 that a public element is.</summary>
-    /// <param name="element">Not zero.</param>
+    /// <summary>Returns the base-2 discrete logarithm of a public element.</summary>
+    /// <param name="element">A nonzero element.</param>
     public static int LogarithmOf(int element) => Logarithms[element];
 
-    /// <summary>2 to the power of <paramref name="exponent"/>, which may be any whole number.</summary>
+    /// <summary>Returns 2 to the power of <paramref name="exponent"/>, which may be any integer.</summary>
     public static ushort Power(long exponent) =>
         Powers[(int)(((exponent % Order) + Order) % Order)];
 

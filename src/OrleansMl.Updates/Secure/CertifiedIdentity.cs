@@ -1,18 +1,18 @@
 using NSec.Cryptography;
 
-// The name under which apps know it since the first release.
+// The namespace is kept for compatibility with the first release.
 namespace OrleansMl.Core.Federated.Secure;
 
-/// <summary>A device with a key and the authority's certificate for it.</summary>
+/// <summary>A device identity: a signing key and the authority's certificate for it.</summary>
 public sealed class CertifiedIdentity : CertifiedProofs, IDeviceIdentity, IDisposable
 {
     private readonly Key _key;
     private readonly byte[] _head;
 
-    /// <summary>Takes the device's key into use.</summary>
-    /// <param name="privateKey">Ed25519, 32 bytes; stays on the device.</param>
+    /// <summary>Creates an identity from the device's key and certificate.</summary>
+    /// <param name="privateKey">The 32-byte Ed25519 private key, which never leaves the device.</param>
     /// <param name="certificate">The authority's signature over <see cref="CertifiedProofs.Statement"/>, 64 bytes.</param>
-    /// <param name="authority">Its public key, 32 bytes.</param>
+    /// <param name="authority">The authority's 32-byte public key.</param>
     public CertifiedIdentity(
         ReadOnlySpan<byte> privateKey,
         ReadOnlySpan<byte> certificate,

@@ -1,20 +1,20 @@
 using System.Buffers.Binary;
 using NSec.Cryptography;
 
-// The name under which apps know it since the first release.
+// The namespace is kept for compatibility with the first release.
 namespace OrleansMl.Core.Federated.Secure;
 
 /// <summary>
-/// Proofs by Ed25519 (RFC 8032) under an authority that isn't the server: the device's public key, the authority's signature over device
-/// number and key, then the device's signature over the message.
+/// Verifies Ed25519 (RFC 8032) proofs under an authority independent of the server. A proof is the device's public key, the authority's
+/// signature over the device number and key, and the device's signature over the message.
 /// </summary>
-/// <param name="authority">The authority's public key, 32 bytes, as the app was shipped with it.</param>
+/// <param name="authority">The authority's 32-byte public key, shipped with the app.</param>
 public class CertifiedProofs(ReadOnlySpan<byte> authority) : IDeviceProofs
 {
-    /// <summary>Of a public key.</summary>
+    /// <summary>The size of a public key in bytes.</summary>
     protected const int KeyBytes = 32;
 
-    /// <summary>Of a signature.</summary>
+    /// <summary>The size of a signature in bytes.</summary>
     protected const int SignatureBytes = 64;
 
     private readonly PublicKey _authority = PublicKey.Import(
@@ -42,9 +42,9 @@ public class CertifiedProofs(ReadOnlySpan<byte> authority) : IDeviceProofs
         )
         && SignatureAlgorithm.Ed25519.Verify(key!, message, proof[^SignatureBytes..]);
 
-    /// <summary>What the authority signs for a device.</summary>
-    /// <param name="device">Its number.</param>
-    /// <param name="publicKey">Its Ed25519 key, 32 bytes.</param>
+    /// <summary>Builds the statement that the authority signs for a device.</summary>
+    /// <param name="device">The device number.</param>
+    /// <param name="publicKey">The device's 32-byte Ed25519 public key.</param>
     public static byte[] Statement(long device, ReadOnlySpan<byte> publicKey)
     {
         ReadOnlySpan<byte> purpose = "oml device certificate 1"u8;

@@ -1,7 +1,7 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>A step's end.</summary>
-/// <param name="Step">Which.</param>
-/// <param name="Devices">Who took part, rising.</param>
-/// <param name="Failure">Why the round can't go on; null: it does. Nothing about any update is revealed then.</param>
+/// <summary>The result of closing a protocol step.</summary>
+/// <param name="Step">The step that closed.</param>
+/// <param name="Devices">The participating devices, in ascending order.</param>
+/// <param name="Failure">The reason the round cannot continue, or null. A failure reveals nothing about any update.</param>
 public sealed record ClosedStep(SecureStep Step, IReadOnlyList<long> Devices, string? Failure);

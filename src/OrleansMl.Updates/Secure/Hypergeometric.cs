@@ -1,13 +1,13 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>How many of some marked devices are among a device's neighbours, when the neighbours are drawn without replacement.</summary>
+/// <summary>The distribution of the number of marked devices among a device's neighbours, drawn without replacement.</summary>
 internal sealed class Hypergeometric
 {
     private readonly double[] _logFactorials;
     private readonly int _population;
 
-    /// <summary>Prepares.</summary>
-    /// <param name="population">All devices.</param>
+    /// <summary>Precomputes the log factorials.</summary>
+    /// <param name="population">The total number of devices.</param>
     public Hypergeometric(int population)
     {
         _population = population;
@@ -38,7 +38,7 @@ internal sealed class Hypergeometric
         return tail;
     }
 
-    /// <summary>ln of the number of ways to take <paramref name="drawn"/> of <paramref name="from"/>.</summary>
+    /// <summary>Returns the natural logarithm of <paramref name="from"/> choose <paramref name="drawn"/>.</summary>
     public double LogChoices(int from, int drawn) =>
         _logFactorials[from] - _logFactorials[drawn] - _logFactorials[from - drawn];
 

@@ -1,13 +1,13 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>One side's private key.</summary>
+/// <summary>One party's private key for key agreement.</summary>
 public interface IAgreementKey : IDisposable
 {
-    /// <summary>32 bytes for the others.</summary>
+    /// <summary>The 32-byte public key.</summary>
     ReadOnlyMemory<byte> PublicKey { get; }
 
-    /// <summary>What this key and the owner of <paramref name="publicKey"/> alone can compute. To be hashed before it serves as a key.</summary>
-    /// <returns>32 bytes.</returns>
-    /// <exception cref="InvalidDataException">The public key isn't 32 bytes, or is one of the few that agree on the same secret with everybody.</exception>
+    /// <summary>Computes the secret shared with the owner of <paramref name="publicKey"/>. Hash it before using it as a key.</summary>
+    /// <returns>The 32-byte shared secret.</returns>
+    /// <exception cref="InvalidDataException">The public key is not 32 bytes long, or is a low-order point.</exception>
     byte[] Agree(ReadOnlySpan<byte> publicKey);
 }

@@ -1,7 +1,7 @@
-// The name under which apps know it since the first release.
+// The namespace is kept for compatibility with the first release.
 namespace OrleansMl.Core.Federated.Secure;
 
-/// <summary>A device's own means to sign.</summary>
+/// <summary>A device's signing identity.</summary>
 public interface IDeviceIdentity : IDeviceProofs
 {
     /// <summary>Signs as this device.</summary>

@@ -1,12 +1,12 @@
-// The name under which apps know it since the first release.
+// The namespace is kept for compatibility with the first release.
 namespace OrleansMl.Core.Federated.Secure;
 
-/// <summary>Checks what devices signed. In the active mode secrecy rests on this: it must come with the app, not from the server that it guards against.</summary>
+/// <summary>Verifies device signatures. Secrecy in active mode depends on it, so it must ship with the app and never come from the server.</summary>
 public interface IDeviceProofs
 {
-    /// <summary>Bytes of every proof.</summary>
+    /// <summary>The size of each proof in bytes.</summary>
     int ProofBytes { get; }
 
-    /// <summary>Whether the device signed the message.</summary>
+    /// <summary>Checks whether the device signed the message.</summary>
     bool Verify(long device, ReadOnlySpan<byte> message, ReadOnlySpan<byte> proof);
 }

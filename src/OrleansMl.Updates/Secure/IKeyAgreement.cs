@@ -1,12 +1,12 @@
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// X25519 (RFC 7748). A silo uses <see cref="X25519Agreement"/>; an app on a platform without its native library can bring its own, whose
-/// results must be the same bytes.
+/// X25519 key agreement (RFC 7748). Silos use <see cref="X25519Agreement"/>. Apps on platforms without its native library can supply a
+/// byte-compatible implementation.
 /// </summary>
 public interface IKeyAgreement
 {
-    /// <summary>Takes a private key into use.</summary>
-    /// <param name="privateKey">32 bytes; any are a key.</param>
+    /// <summary>Imports a private key.</summary>
+    /// <param name="privateKey">Any 32 bytes.</param>
     IAgreementKey Open(ReadOnlySpan<byte> privateKey);
 }

@@ -8,22 +8,21 @@ using System.Security.Cryptography;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// Masks: the key stream of AES-256 in counter mode (NIST SP 800-38A, 6.5; the counter has 128 bits, big-endian, and begins at 0), read as
-/// little-endian ring elements. Any library's AES-CTR with an initial vector of zeros gives the same. A window can begin anywhere, so
-/// that memory doesn't grow with the model.
+/// Generates masks from the AES-256-CTR keystream (NIST SP 800-38A, 6.5; a 128-bit big-endian counter from 0), read as little-endian ring
+/// elements. Matches any AES-CTR implementation with a zero IV. The stream is seekable, so memory is independent of model size.
 /// </summary>
 public static class MaskStream
 {
-    /// <summary>Elements of a window: its counters, key stream and sums stay in a core's cache.</summary>
+    /// <summary>Elements per window, chosen so that counters, keystream and sums fit in a core's cache.</summary>
     public const int Window = 65_536;
 
     private const int BlockBytes = 16;
 
-    /// <summary>Adds or takes away masks.</summary>
+    /// <summary>Adds or subtracts masks.</summary>
     /// <typeparam name="T"><see cref="uint"/> for a ring of 32 bits, <see cref="ulong"/> for 64.</typeparam>
-    /// <param name="masks">Any number.</param>
-    /// <param name="offset">Of the first element in the whole ring vector; a multiple of 4.</param>
-    /// <param name="ring">Changed in place; wraps.</param>
+    /// <param name="masks">The masks to apply.</param>
+    /// <param name="offset">The first element's index in the full ring vector. Must be a multiple of 4.</param>
+    /// <param name="ring">The elements, modified in place with wrapping arithmetic.</param>
     public static void Add<T>(IReadOnlyList<MaskKey> masks, long offset, Span<T> ring)
         where T : unmanaged, IBinaryInteger<T>
     {

@@ -7,15 +7,15 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// A masked update as devices send it: safetensors with one array <c>ring</c>, I32 or I64, and no word about the training but <c>steps</c>.
-/// Nothing can be read of it: it can only be summed.
+/// A masked update as sent by a device: safetensors with one I32 or I64 array, <c>ring</c>, and no training metadata except <c>steps</c>. Its
+/// values cannot be read, only summed.
 /// </summary>
 public sealed class MaskedUpdate : IDisposable
 {
     private const string Ring = "ring";
     private const string StepsKey = "steps";
 
-    // One array's entry and a number.
+    // Enough for one array entry and one number.
     private const long MostHeaderBytes = 4_096;
 
     private readonly SafetensorsSource _source;
@@ -48,12 +48,12 @@ public sealed class MaskedUpdate : IDisposable
             );
     }
 
-    /// <summary>Optimizer steps that the device took; 0: it doesn't say.</summary>
+    /// <summary>The number of optimizer steps that the device took, or 0 if unreported.</summary>
     public int Steps { get; }
 
-    /// <summary>Elements of an update in the ring: what its encoding sends, and its weight.</summary>
+    /// <summary>Returns the number of ring elements per update: the encoded values plus one for the weight.</summary>
     /// <param name="layout">The shared tensors.</param>
-    /// <param name="codec">One that sends the same places for all devices.</param>
+    /// <param name="codec">A codec that sends the same indices for all devices.</param>
     public static long ElementsOf(UpdateLayout layout, IUpdateCodec codec)
     {
         ArgumentNullException.ThrowIfNull(codec);
@@ -64,9 +64,9 @@ public sealed class MaskedUpdate : IDisposable
     }
 
     /// <summary>Writes the file that a device sends.</summary>
-    /// <param name="ring">From <see cref="SecureClient.Mask"/>.</param>
+    /// <param name="ring">The result of <see cref="SecureClient.Mask"/>.</param>
     /// <param name="ringBits">32 or 64.</param>
-    /// <param name="steps">As <see cref="Steps"/>.</param>
+    /// <param name="steps">See <see cref="Steps"/>.</param>
     public static byte[] Write(ReadOnlySpan<byte> ring, int ringBits, int steps)
     {
         var builder = new SafetensorsBuilder();
@@ -79,15 +79,15 @@ public sealed class MaskedUpdate : IDisposable
         );
     }
 
-    /// <summary>Opens one in memory, which must not change as long as this is used.</summary>
+    /// <summary>Opens a masked update in memory. The content must not change while it is in use.</summary>
     /// <param name="content">The whole file.</param>
-    /// <param name="elements">As <see cref="ElementsOf"/>.</param>
+    /// <param name="elements">The expected count, from <see cref="ElementsOf"/>.</param>
     /// <param name="ringBits">32 or 64.</param>
-    /// <exception cref="InvalidDataException">It is none of this form; the message says what was expected and what came.</exception>
+    /// <exception cref="InvalidDataException">The format is wrong; the message gives the expected and actual values.</exception>
     public static MaskedUpdate Open(ReadOnlyMemory<byte> content, long elements, int ringBits) =>
         new(SafetensorsSource.Of(content, MostHeaderBytes), elements, ringBits);
 
-    /// <summary>Opens one on disk. The file is closed with this, or here when it is refused.</summary>
+    /// <summary>Opens a masked update on disk. Takes ownership of the handle, and closes it if validation fails.</summary>
     /// <inheritdoc cref="Open(ReadOnlyMemory{byte}, long, int)"/>
     public static MaskedUpdate Open(SafeFileHandle file, long elements, int ringBits)
     {
@@ -103,7 +103,7 @@ public sealed class MaskedUpdate : IDisposable
         }
     }
 
-    /// <summary>Adds it to a sum, a window at a time.</summary>
+    /// <summary>Adds the update to a sum, one window at a time.</summary>
     public void AddTo(RingSum sum)
     {
         ArgumentNullException.ThrowIfNull(sum);

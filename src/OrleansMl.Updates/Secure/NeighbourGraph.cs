@@ -4,17 +4,17 @@ using System.Security.Cryptography;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// Who masks with whom: a Harary graph over a random order of the devices (Bell et al. 2020, algorithm 2). Everybody's neighbours are the
-/// half degree before and after it in a ring. Immutable; the same devices and seed give the same graph.
+/// The pairwise masking graph: a Harary graph over a random permutation of the devices (Bell et al. 2020, algorithm 2). Each device's
+/// neighbours are the degree/2 devices on either side in a ring. Immutable, and deterministic for given devices and seed.
 /// </summary>
 public sealed class NeighbourGraph
 {
     private readonly int[][] _neighbours;
 
-    /// <summary>Builds it.</summary>
-    /// <param name="devices">Their numbers, rising, each once.</param>
-    /// <param name="degree">Neighbours of each: even, or all the others.</param>
-    /// <param name="seed">What the order follows from; nobody may know it before the devices are known.</param>
+    /// <summary>Builds the graph.</summary>
+    /// <param name="devices">The distinct device numbers, in ascending order.</param>
+    /// <param name="degree">The number of neighbours per device: even, or all other devices.</param>
+    /// <param name="seed">The permutation's seed, which must be unpredictable until the device set is fixed.</param>
     public NeighbourGraph(IReadOnlyList<long> devices, int degree, ReadOnlySpan<byte> seed)
     {
         ArgumentNullException.ThrowIfNull(devices);
@@ -50,13 +50,13 @@ public sealed class NeighbourGraph
     /// <summary>Neighbours of each device.</summary>
     public int Degree { get; }
 
-    /// <summary>The places, in the list of devices, of a device's neighbours: rising.</summary>
+    /// <summary>Returns the indexes of a device's neighbours in the device list, in ascending order.</summary>
     public IReadOnlyList<int> Neighbours(int place) => _neighbours[place];
 
-    /// <summary>The place of a device in another's list of neighbours; negative: it isn't one.</summary>
+    /// <summary>Returns a device's index in another's neighbour list, or a negative value if absent.</summary>
     public int PlaceAmong(int neighbour, int of) => Array.BinarySearch(_neighbours[of], neighbour);
 
-    /// <summary>Sorted by a hash under the seed: a random permutation without a bias to care about.</summary>
+    /// <summary>Sorts by a seeded hash, which gives a random permutation with negligible bias.</summary>
     private static int[] Order(IReadOnlyList<long> devices, ReadOnlySpan<byte> seed)
     {
         var keys = new UInt128[devices.Count];

@@ -1,28 +1,28 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>How many neighbours a device has, and how many of their shares give back its secrets.</summary>
+/// <summary>The neighbour count per device and the number of shares needed to reconstruct its secrets.</summary>
 /// <param name="Degree">Neighbours of each device: even, or all others.</param>
-/// <param name="Threshold">Shares that a secret needs: 1 to <paramref name="Degree"/>.</param>
+/// <param name="Threshold">The number of shares needed to reconstruct a secret: 1 to <paramref name="Degree"/>.</param>
 public readonly record struct NeighbourLimits(int Degree, int Threshold)
 {
-    /// <summary>Bits by which a breach of secrecy is improbable, whatever the devices that collude.</summary>
+    /// <summary>The statistical security parameter: secrecy fails with probability at most 2^−SecurityBits, whichever devices collude.</summary>
     public const int SecurityBits = 40;
 
-    /// <summary>Bits by which a failure for want of shares is improbable.</summary>
+    /// <summary>The correctness parameter: too few shares remain with probability at most 2^−CorrectnessBits.</summary>
     public const int CorrectnessBits = 20;
 
-    /// <summary>Up to so many clients everybody is everybody's neighbour: it costs little, and a threshold of half of them asks for more who would have to collude.</summary>
+    /// <summary>Groups up to this size use the complete graph. It is cheap, and a threshold of half the group requires more colluders.</summary>
     public const int AllPairs = 50;
 
     /// <summary>
-    /// Against an honest-but-curious server: the smallest degree of a random Harary graph, and its smallest threshold, with which (Bell,
-    /// Bonawitz, Gascón, Lepoint and Raykova 2020, section 3.2): colluding devices are a threshold among nobody's neighbours; the honest
-    /// survivors are connected; and everybody keeps a threshold of neighbours. The first two fail with at most 2^−<see cref="SecurityBits"/>
-    /// together, the last with 2^−<see cref="CorrectnessBits"/>. Grows with the logarithm of <paramref name="clients"/>.
+    /// Computes limits for an honest-but-curious server (Bell, Bonawitz, Gascón, Lepoint and Raykova 2020, section 3.2). Finds the smallest
+    /// degree of a random Harary graph, and its smallest threshold, such that colluders reach the threshold in no neighbourhood, the honest
+    /// survivors stay connected, and every device keeps a threshold of neighbours. The first two fail with a combined probability of at most
+    /// 2^−<see cref="SecurityBits"/>, the last with 2^−<see cref="CorrectnessBits"/>. The degree is logarithmic in <paramref name="clients"/>.
     /// </summary>
-    /// <param name="clients">2 to 65,536.</param>
-    /// <param name="adversaries">Largest share of devices that collude with the server, from 0.</param>
-    /// <param name="dropouts">Largest share of devices that vanish, from 0; both together at most 0.9.</param>
+    /// <param name="clients">The number of devices, 2 to 65,536.</param>
+    /// <param name="adversaries">The maximum fraction of devices that collude with the server, at least 0.</param>
+    /// <param name="dropouts">The maximum fraction of devices that drop out, at least 0. The two fractions must total at most 0.9.</param>
     /// <exception cref="ArgumentOutOfRangeException">A number is outside its range.</exception>
     public static NeighbourLimits Curious(int clients, double adversaries, double dropouts)
     {
@@ -35,10 +35,10 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// Against a server that lies: all pairs, so that it can't choose a device's neighbours, and a threshold above two thirds of them
-    /// (Bonawitz et al. 2017, section 6.2): secure with up to a third of the devices on its side.
+    /// Computes limits for a malicious server: the complete graph, so that it cannot choose a device's neighbours, and a threshold above two
+    /// thirds (Bonawitz et al. 2017, section 6.2). Secure with up to a third of the devices colluding.
     /// </summary>
-    /// <param name="clients">2 to 65,536.</param>
+    /// <param name="clients">The number of devices, 2 to 65,536.</param>
     public static NeighbourLimits Active(int clients)
     {
         Check(clients, 0, 0);
@@ -46,13 +46,13 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
         return new(degree, Math.Min(degree, 2 * degree / 3 + 1));
     }
 
-    /// <summary>The bound without the exception for few clients; null: no degree below all pairs will do.</summary>
+    /// <summary>Computes the bound without the small-group exception. Returns null if only the complete graph suffices.</summary>
     internal static NeighbourLimits? FindSparse(int clients, double adversaries, double dropouts)
     {
         var neighbours = new Hypergeometric(clients);
         var colluding = Floor(adversaries, clients);
         var gone = Floor(dropouts, clients);
-        // Half of the allowance for each way to lose secrecy; a union bound over the devices.
+        // Split the failure probability evenly between the two secrecy conditions, with a union bound over devices.
         var breach = Math.ScaleB(1, -SecurityBits - 1);
         var shortage = Math.ScaleB(1, -CorrectnessBits) / clients;
         for (var degree = 2; degree < clients - 1; degree += 2)
@@ -73,8 +73,8 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// A Harary graph falls apart only where half a degree of successive devices are missing in two places of its ring. The bound is the
-    /// number of such pairs of places times the probability that just those devices are missing.
+    /// A Harary graph is disconnected only if degree/2 consecutive devices are missing at two positions in its ring. The bound is the number of
+    /// such position pairs times the probability that those devices are missing.
     /// </summary>
     private static double LogDisconnected(
         Hypergeometric neighbours,
@@ -90,7 +90,7 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
                 + neighbours.LogChoices(clients - degree, missing - degree)
                 - neighbours.LogChoices(clients, missing);
 
-    // The addition keeps 0.07 · 100 from being 6.
+    // The epsilon keeps floating-point error from flooring an exact product one too low.
     private static int Floor(double share, int clients) =>
         (int)Math.Floor((share + 1e-12) * clients);
 

@@ -4,18 +4,18 @@ using OrleansMl.Contracts.Federated;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// Turns an update's values into whole numbers for the ring in which masked updates are summed. One level is 2^−<see cref="ScaleBits"/>, so
-/// that the sum of a secure round is a fixed-point sum like any other. Rounds half to even: the same integers on every machine.
+/// Quantizes update values to integers in the secure aggregation ring. One level is 2^−<see cref="ScaleBits"/>, so a secure round's sum is an
+/// ordinary fixed-point sum. Rounds half to even, giving identical results on every machine.
 /// </summary>
 public sealed class RingQuantizer
 {
     private readonly double _range;
     private readonly double _scale;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a quantizer.</summary>
     /// <param name="ringBits">32 or 64.</param>
-    /// <param name="levels">Of one value, over both signs: 4 to 2^24.</param>
-    /// <param name="range">Largest magnitude of a value, above 0; larger ones are cut to it.</param>
+    /// <param name="levels">The number of quantization levels across both signs: 4 to 2^24.</param>
+    /// <param name="range">The maximum magnitude, above 0. Larger values are clamped.</param>
     public RingQuantizer(int ringBits, int levels, double range)
     {
         if (ringBits is not (32 or 64))
@@ -37,28 +37,28 @@ public sealed class RingQuantizer
         _scale = Math.ScaleB(1, ScaleBits);
     }
 
-    /// <summary>The one that a job asks for.</summary>
+    /// <summary>Creates the quantizer that a job specifies.</summary>
     public static RingQuantizer Of(SecureSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
         return new(spec.RingBits, spec.Levels, spec.ValueRange);
     }
 
-    /// <summary>Of the ring.</summary>
+    /// <summary>The ring's width in bits.</summary>
     public int RingBits { get; }
 
-    /// <summary>Of one value.</summary>
+    /// <summary>The number of quantization levels per value.</summary>
     public int Levels { get; }
 
-    /// <summary>A value of 1 is 2 to this power of levels.</summary>
+    /// <summary>The number of fractional bits: a value of 1 is 2^ScaleBits levels.</summary>
     public int ScaleBits { get; }
 
     /// <summary>
-    /// The largest weight with which no sum of so many updates can leave the ring: clients · weight · levels &lt; 2^bits, so that either
-    /// sign has half of it. 0: not even 1 fits.
+    /// Returns the largest weight for which the sum cannot overflow the signed ring: clients · weight · levels &lt; 2^bits. Returns 0 if even a
+    /// weight of 1 could overflow.
     /// </summary>
-    /// <param name="clients">At most so many are summed.</param>
-    /// <param name="noise">Standard deviation, in levels, of the noise in the sum; twelve times it is kept free, which it passes with a probability below 2^-100.</param>
+    /// <param name="clients">The maximum number of updates summed.</param>
+    /// <param name="noise">The standard deviation of the sum's noise, in levels. Twelve standard deviations are reserved, which the noise exceeds with probability below 2^-100.</param>
     public long LargestWeight(int clients, double noise = 0)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(clients, 1);
@@ -67,11 +67,11 @@ public sealed class RingQuantizer
         return weight.Sign < 0 ? 0 : (long)BigInteger.Min(weight, long.MaxValue);
     }
 
-    /// <summary>Refuses a ring that a sum could leave.</summary>
-    /// <param name="clients">At most so many are summed.</param>
-    /// <param name="maxWeight">The largest weight of one of them.</param>
+    /// <summary>Checks that the sum cannot overflow the ring.</summary>
+    /// <param name="clients">The maximum number of updates summed.</param>
+    /// <param name="maxWeight">The maximum weight of an update.</param>
     /// <param name="noise">As for <see cref="LargestWeight"/>.</param>
-    /// <exception cref="ArgumentException">It could; the message says what fits.</exception>
+    /// <exception cref="ArgumentException">The sum could overflow; the message gives the limit.</exception>
     public void Check(int clients, long maxWeight, double noise = 0)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxWeight, 1);
@@ -89,10 +89,10 @@ public sealed class RingQuantizer
     }
 
     /// <summary>Quantizes: weight · round(value · 2^<see cref="ScaleBits"/>).</summary>
-    /// <typeparam name="T"><see cref="uint"/> or <see cref="ulong"/>, as the ring has bits.</typeparam>
-    /// <param name="values">Finite.</param>
-    /// <param name="weight">At least 1.</param>
-    /// <param name="ring">As many elements; two's complement.</param>
+    /// <typeparam name="T"><see cref="uint"/> or <see cref="ulong"/>, matching the ring's width.</typeparam>
+    /// <param name="values">The values, which must be finite.</param>
+    /// <param name="weight">The update's weight, at least 1.</param>
+    /// <param name="ring">Receives one two's complement element per value.</param>
     /// <exception cref="ArgumentException">A value is not finite.</exception>
     public void Quantize<T>(ReadOnlySpan<float> values, long weight, Span<T> ring)
         where T : unmanaged, IBinaryInteger<T>

@@ -5,16 +5,16 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// The sum of masked updates, modulo 2^32 or 2^64, in any order. Means nothing until all masks of an <see cref="UnmaskPlan"/> are gone. Not
-/// thread-safe, but different windows may be unmasked at once.
+/// The order-independent sum of masked updates, modulo 2^32 or 2^64. Meaningless until all masks of an <see cref="UnmaskPlan"/> are removed.
+/// Not thread-safe, except that different windows may be unmasked concurrently.
 /// </summary>
 public sealed class RingSum
 {
     private readonly byte[] _ring;
     private readonly int _width;
 
-    /// <summary>Begins at zero.</summary>
-    /// <param name="elements">Of an update in the ring, its weight included.</param>
+    /// <summary>Creates a zero sum.</summary>
+    /// <param name="elements">The number of ring elements per update, including the weight.</param>
     /// <param name="ringBits">32 or 64.</param>
     public RingSum(long elements, int ringBits)
     {
@@ -27,14 +27,14 @@ public sealed class RingSum
         _ring = new byte[elements * _width];
     }
 
-    /// <summary>Of an update.</summary>
+    /// <summary>The number of ring elements per update.</summary>
     public long Elements { get; }
 
     /// <summary>Windows to unmask.</summary>
     public int Windows => (int)((Elements + MaskStream.Window - 1) / MaskStream.Window);
 
-    /// <summary>Adds a piece of a masked update.</summary>
-    /// <param name="offset">Its first element.</param>
+    /// <summary>Adds a slice of a masked update.</summary>
+    /// <param name="offset">The index of the slice's first element.</param>
     /// <param name="update">Little-endian elements.</param>
     public void Add(long offset, ReadOnlySpan<byte> update)
     {
@@ -50,7 +50,7 @@ public sealed class RingSum
             Add<ulong>(ring, update);
     }
 
-    /// <summary>Takes the masks out of one window: once for each.</summary>
+    /// <summary>Removes the masks from one window. Call once per window.</summary>
     public void Unmask(UnmaskPlan plan, int window)
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -63,14 +63,14 @@ public sealed class RingSum
             MaskStream.Add(plan.Masks, offset, MemoryMarshal.Cast<byte, ulong>(bytes));
     }
 
-    /// <summary>Takes the masks out of all of it.</summary>
+    /// <summary>Removes the masks from all windows.</summary>
     public void Unmask(UnmaskPlan plan)
     {
         for (var window = 0; window < Windows; window++)
             Unmask(plan, window);
     }
 
-    /// <summary>The sum as signed whole numbers.</summary>
+    /// <summary>Reads the sum as signed integers.</summary>
     public void Read(long offset, Span<long> into)
     {
         var bytes = _ring.AsSpan((int)(offset * _width), into.Length * _width);

@@ -2,21 +2,21 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>Two shares (of the self mask's secret, then of the mask key) sealed by AES-256-GCM for one neighbour; the server passes them on and can't read them.</summary>
+/// <summary>Two secret shares (self-mask secret, then mask key) encrypted with AES-256-GCM for one neighbour. The server relays them but cannot read them.</summary>
 internal static class SealedShares
 {
-    /// <summary>Of the two shares.</summary>
+    /// <summary>The plaintext size of the two shares.</summary>
     public const int OpenBytes = 2 * ShamirShares.Bytes;
 
-    /// <summary>Sealed.</summary>
+    /// <summary>The ciphertext size, including the tag.</summary>
     public const int Bytes = OpenBytes + TagBytes;
 
-    /// <summary>Of the nonce, one for all that a device seals in a round: each neighbour has a key of its own.</summary>
+    /// <summary>The nonce size. A device uses one nonce per round, since each neighbour has a separate key.</summary>
     public const int NonceBytes = 12;
 
     private const int TagBytes = 16;
 
-    /// <summary>Seals.</summary>
+    /// <summary>Encrypts the shares.</summary>
     public static void Seal(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,
@@ -28,8 +28,8 @@ internal static class SealedShares
         cipher.Encrypt(nonce, open, into[..OpenBytes], into[OpenBytes..]);
     }
 
-    /// <summary>Opens.</summary>
-    /// <returns>False: somebody changed it, or it is for another.</returns>
+    /// <summary>Decrypts and authenticates the shares.</summary>
+    /// <returns>False if the data was tampered with or is for another device.</returns>
     public static bool TryOpen(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,

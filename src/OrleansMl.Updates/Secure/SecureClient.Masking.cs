@@ -8,17 +8,17 @@ namespace OrleansMl.Updates.Secure;
 public sealed partial class SecureClient
 {
     /// <summary>
-    /// The masked update: the quantized values times their weight, then the weight itself, all in the ring. Keep the bytes for repetitions: the same
-    /// masks never serve for two updates, and noise is drawn anew each time.
+    /// Builds the masked update: the weighted, quantized values followed by the weight, as ring elements. Keep the result for retries, because
+    /// masks must never cover two different updates and each call draws new noise.
     /// </summary>
-    /// <param name="answer">The neighbours that are still there and their shares, from the server.</param>
+    /// <param name="answer">The server's response, with the remaining neighbours and their shares.</param>
     /// <param name="values">The update, clipped and finite.</param>
-    /// <param name="weight">At least 1.</param>
-    /// <param name="quantizer">As the plan tells it.</param>
-    /// <param name="noise">Deviation, in levels, of this device's part of the sum's noise: the sum's by the root of the fewest updates that may count. 0: none.</param>
+    /// <param name="weight">The update's weight, at least 1.</param>
+    /// <param name="quantizer">The plan's quantizer.</param>
+    /// <param name="noise">The standard deviation of this device's noise, in levels: the sum's, divided by the square root of the minimum update count. 0 for none.</param>
     /// <returns>Little-endian elements, one more than <paramref name="values"/>.</returns>
-    /// <exception cref="SecureFailedException">Fewer neighbours are left than could give back this device's secrets, or another update was masked before.</exception>
-    /// <exception cref="InvalidDataException">The answer is none of this step.</exception>
+    /// <exception cref="SecureFailedException">Too few neighbours remain to reconstruct this device's secrets, or a different update was already masked.</exception>
+    /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Mask(
         ReadOnlyMemory<byte> answer,
         ReadOnlySpan<float> values,
@@ -60,7 +60,7 @@ public sealed partial class SecureClient
         }
     }
 
-    /// <summary>This device's own mask, and one for each neighbour: the device with the lower number adds it, the other takes it away.</summary>
+    /// <summary>Returns the self mask and one pairwise mask per neighbour. The lower-numbered device adds a pairwise mask and the other subtracts it.</summary>
     private List<MaskKey> Masks(long[] devices, Neighbours neighbours)
     {
         var masks = new List<MaskKey>(devices.Length + 1)

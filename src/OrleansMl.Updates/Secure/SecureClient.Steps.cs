@@ -5,16 +5,16 @@ namespace OrleansMl.Updates.Secure;
 
 public sealed partial class SecureClient
 {
-    /// <summary>The message of the second step: shares of both secrets, sealed for each neighbour.</summary>
+    /// <summary>Builds the second step's message: shares of both secrets, encrypted for each neighbour.</summary>
     /// <param name="answer">The neighbours and their keys, from the server.</param>
-    /// <exception cref="SecureFailedException">Too few neighbours, a threshold that is too low, or a false signature.</exception>
-    /// <exception cref="InvalidDataException">The answer is none of this step.</exception>
+    /// <exception cref="SecureFailedException">There are too few neighbours, the threshold is too low, or a signature is invalid.</exception>
+    /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Shares(ReadOnlyMemory<byte> answer)
     {
         var packet = Take(SecureStep.Shares, answer);
         var neighbours = Neighbours.Read(packet);
         Check(neighbours, packet);
-        // Bound to the answer: a restored client that gets another one never seals something else under the same key and nonce.
+        // Bind to the response, so that a restored client given a different one never reuses a key and nonce for other plaintext.
         var bound = SHA256.HashData([.. _context, .. SHA256.HashData(answer.Span)]);
         var nonce = SecureSecrets.Derive(_root, "nonce", bound)[..SealedShares.NonceBytes];
         var count = neighbours.Devices.Length;
@@ -50,10 +50,10 @@ public sealed partial class SecureClient
         );
     }
 
-    /// <summary>Active mode: signs the set of devices whose updates came, once.</summary>
-    /// <param name="answer">The set, from the server.</param>
-    /// <exception cref="SecureFailedException">The set is too small, or isn't one of devices with keys.</exception>
-    /// <exception cref="InvalidDataException">The answer is none of this step.</exception>
+    /// <summary>In active mode, signs the set of devices whose updates arrived. Only one set is ever signed.</summary>
+    /// <param name="answer">The server's response, with the survivor set.</param>
+    /// <exception cref="SecureFailedException">The set is too small or includes devices without keys.</exception>
+    /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Consistency(ReadOnlyMemory<byte> answer)
     {
         var survivors = Take(SecureStep.Consistency, answer).Devices("survivors");

@@ -3,12 +3,12 @@ namespace OrleansMl.Updates.Secure;
 public sealed partial class SecureClient
 {
     /// <summary>
-    /// The last message: for each neighbour whose update came a share of its self mask's secret, for each other one a share of its mask key.
-    /// Never both for one device: either alone hides its update.
+    /// Builds the final message: a self-mask share for each surviving neighbour, and a mask key share for each dropped one. Never reveals both
+    /// for one device, since either secret alone hides its update.
     /// </summary>
-    /// <param name="answer">Who is which, from the server.</param>
-    /// <exception cref="SecureFailedException">Too few are left, the server names somebody twice, or too few signatures are right. Nothing is told.</exception>
-    /// <exception cref="InvalidDataException">The answer is none of this step.</exception>
+    /// <param name="answer">The server's response, listing surviving and dropped neighbours.</param>
+    /// <exception cref="SecureFailedException">Too few devices remain, the server lists one twice, or too few signatures are valid. No shares are revealed.</exception>
+    /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Unmask(ReadOnlyMemory<byte> answer)
     {
         var packet = Take(SecureStep.Unmask, answer);
@@ -39,7 +39,7 @@ public sealed partial class SecureClient
                 continue;
             var row = rows.Slice(i * width, width);
             var key = SealKey(neighbours.SealKey(neighbours.PlaceOf(device)), device, _device);
-            // Who sealed nonsense has one share less; the others' do.
+            // Skip a share that fails to decrypt. The other holders' shares suffice.
             if (
                 !SealedShares.TryOpen(
                     key,
@@ -60,8 +60,8 @@ public sealed partial class SecureClient
     }
 
     /// <summary>
-    /// In the active mode the set that this device signed itself, once a threshold of others signed the same: two different sets can't both
-    /// get there, so no server can have one half of the devices tell one kind of share and the rest the other.
+    /// In active mode, returns the set that this device signed, once a threshold of others signed it too. Two different sets cannot both reach
+    /// the threshold, so the server cannot get one kind of share from some devices and the other kind from the rest.
     /// </summary>
     private (long[] Survivors, long[] Gone) Agreed(SecurePacket packet, int threshold, long[] known)
     {
@@ -93,7 +93,7 @@ public sealed partial class SecureClient
 
     private byte[] SealKey(ReadOnlySpan<byte> publicKey, long from, long to)
     {
-        // An agreement costs more than all else here, and serves both directions.
+        // Cache the key agreement, which dominates the cost and serves both directions.
         var other = from == _device ? to : from;
         if (!_agreed.TryGetValue(other, out var agreed))
             _agreed[other] = agreed = _sealKey.Agree(publicKey);
@@ -129,7 +129,7 @@ public sealed partial class SecureClient
                 );
     }
 
-    /// <summary>The answer for the second step.</summary>
+    /// <summary>The server's response for the second step.</summary>
     private sealed record Neighbours(int Threshold, long[] Devices, ReadOnlyMemory<byte> Rows)
     {
         public static Neighbours Read(SecurePacket packet)
@@ -148,8 +148,8 @@ public sealed partial class SecureClient
         public ReadOnlySpan<byte> MaskKey(int place) =>
             Keys(place).Slice(SecureSecrets.Bytes, SecureSecrets.Bytes);
 
-        /// <summary>Of a device.</summary>
-        /// <exception cref="InvalidDataException">It isn't a neighbour.</exception>
+        /// <summary>Returns a device's index among the neighbours.</summary>
+        /// <exception cref="InvalidDataException">The device is not a neighbour.</exception>
         public int PlaceOf(long device) =>
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place

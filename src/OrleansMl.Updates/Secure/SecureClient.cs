@@ -6,9 +6,9 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// A device's side of secure aggregation. All its secrets follow from 32 random bytes, so a step that is repeated, or made by a restored
-/// client, gives the same message. Keep <see cref="Save"/> before each message is sent: a device that forgot what it had answered could
-/// be made to tell both kinds of share. Not thread-safe.
+/// The device side of secure aggregation. All secrets derive from 32 random bytes, so a repeated step or a restored client produces the same
+/// message. Persist <see cref="Save"/> before sending each message: a device that forgets its earlier messages could be tricked into revealing
+/// both kinds of share. Not thread-safe.
 /// </summary>
 public sealed partial class SecureClient : IDisposable
 {
@@ -25,17 +25,17 @@ public sealed partial class SecureClient : IDisposable
 
     private readonly Dictionary<long, byte[]> _agreed = [];
 
-    /// <summary>Hash of the update that was masked: another under the same masks would show the server how the two differ.</summary>
+    /// <summary>The hash of the masked update. Masking a different one would reveal their difference to the server.</summary>
     private byte[]? _masked;
 
-    /// <summary>What the server answered for each step; a second answer that differs is refused.</summary>
+    /// <summary>The server's response for each step. A different second response is rejected.</summary>
     private readonly byte[]?[] _answers = new byte[Enum.GetValues<SecureStep>().Length][];
 
-    /// <summary>Begins.</summary>
-    /// <param name="group">As the plan tells it.</param>
+    /// <summary>Creates a client with new random secrets.</summary>
+    /// <param name="group">The group parameters from the plan.</param>
     /// <param name="device">This device's number.</param>
-    /// <param name="identity">For the active mode.</param>
-    /// <param name="agreement">Null: <see cref="X25519Agreement"/>.</param>
+    /// <param name="identity">The signing identity, for active mode.</param>
+    /// <param name="agreement">The key agreement, or null for <see cref="X25519Agreement"/>.</param>
     public SecureClient(
         SecureGroup group,
         long device,
@@ -70,8 +70,8 @@ public sealed partial class SecureClient : IDisposable
         _sealKey = _agreement.Open(SecureSecrets.Derive(root, "seal key", _context));
     }
 
-    /// <summary>A client as it was saved.</summary>
-    /// <exception cref="InvalidDataException">The bytes are damaged.</exception>
+    /// <summary>Restores a client from saved state.</summary>
+    /// <exception cref="InvalidDataException">The saved state is corrupt.</exception>
     public static SecureClient Restore(
         SecureGroup group,
         long device,
@@ -90,7 +90,7 @@ public sealed partial class SecureClient : IDisposable
         return client;
     }
 
-    /// <summary>The client's state. Secret: it belongs into the app's own storage.</summary>
+    /// <summary>Serializes the client's state. It contains secrets, so keep it in the app's private storage.</summary>
     public byte[] Save() =>
         SecurePacket.Write([
             SecurePacket.Rows("root", SecureSecrets.Bytes, _root),
@@ -102,7 +102,7 @@ public sealed partial class SecureClient : IDisposable
                 .Select(step => SecurePacket.Rows(step.ToString(), 1, _answers[(int)step])),
         ]);
 
-    /// <summary>The message of the first step.</summary>
+    /// <summary>Builds the first step's message.</summary>
     public byte[] Keys()
     {
         byte[] keys =
@@ -137,7 +137,7 @@ public sealed partial class SecureClient : IDisposable
     private SafetensorsTensor Prove(byte[] statement) =>
         SecurePacket.Rows("proof", _group.ProofBytes, _identity!.Sign(statement));
 
-    /// <summary>Keeps an answer; the first one stands.</summary>
+    /// <summary>Records a step's response, which must match any earlier one.</summary>
     private SecurePacket Take(SecureStep step, ReadOnlyMemory<byte> answer)
     {
         if (_answers[(int)step] is { } before && !answer.Span.SequenceEqual(before))

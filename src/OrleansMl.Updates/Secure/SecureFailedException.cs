@@ -1,4 +1,4 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>Secure aggregation can't or must not go on: too few devices are left, or the server asked for what it must not have. Nothing was revealed.</summary>
+/// <summary>Secure aggregation was aborted because too few devices remain or the server made a forbidden request. Nothing was revealed.</summary>
 public sealed class SecureFailedException(string message) : Exception(message);

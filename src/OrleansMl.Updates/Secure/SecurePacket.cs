@@ -3,18 +3,18 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The steps' messages and answers: safetensors files of bytes and device numbers, so that any language can read and write them.</summary>
+/// <summary>The protocol's wire format: safetensors files of bytes and device numbers, which any language can read and write.</summary>
 internal sealed class SecurePacket(SafetensorsFile file)
 {
-    /// <summary>Reads what came.</summary>
-    /// <exception cref="InvalidDataException">It is no safetensors file.</exception>
+    /// <summary>Parses a packet.</summary>
+    /// <exception cref="InvalidDataException">The content is not valid safetensors.</exception>
     public static SecurePacket Read(ReadOnlyMemory<byte> content)
     {
         using var stream = new MemoryStream(content.ToArray(), writable: false);
         return new SecurePacket(SafetensorsReader.Read(stream));
     }
 
-    /// <summary>Writes.</summary>
+    /// <summary>Serializes a packet.</summary>
     public static byte[] Write(params IReadOnlyList<SafetensorsTensor> tensors)
     {
         using var stream = new MemoryStream();
@@ -26,15 +26,15 @@ internal sealed class SecurePacket(SafetensorsFile file)
     public static SafetensorsTensor Rows(string name, int width, ReadOnlyMemory<byte> bytes) =>
         new(name, SafetensorsType.U8, [bytes.Length / width, width], bytes);
 
-    /// <summary>An array of whole numbers.</summary>
+    /// <summary>Creates an integer array.</summary>
     public static SafetensorsTensor Numbers(string name, ReadOnlySpan<long> numbers) =>
         new(name, SafetensorsType.I64, [numbers.Length], MemoryMarshal.AsBytes(numbers).ToArray());
 
     /// <summary>Reads rows.</summary>
-    /// <param name="name">Of the array.</param>
-    /// <param name="rows">How many must be there.</param>
-    /// <param name="width">Bytes of each.</param>
-    /// <exception cref="InvalidDataException">The array is missing or of another form.</exception>
+    /// <param name="name">The array's name.</param>
+    /// <param name="rows">The required row count.</param>
+    /// <param name="width">Bytes per row.</param>
+    /// <exception cref="InvalidDataException">The array is missing or has the wrong type or shape.</exception>
     public ReadOnlyMemory<byte> Rows(string name, int rows, int width)
     {
         var tensor = file.Get(name);
@@ -53,8 +53,8 @@ internal sealed class SecurePacket(SafetensorsFile file)
     /// <summary>An array's bytes, or null.</summary>
     public ReadOnlyMemory<byte>? Find(string name) => file.Find(name)?.Data;
 
-    /// <summary>Reads whole numbers.</summary>
-    /// <exception cref="InvalidDataException">The array is missing or of another form.</exception>
+    /// <summary>Reads an integer array.</summary>
+    /// <exception cref="InvalidDataException">The array is missing or has the wrong type or shape.</exception>
     public long[] Numbers(string name)
     {
         var tensor = file.Get(name);
@@ -66,7 +66,7 @@ internal sealed class SecurePacket(SafetensorsFile file)
     }
 
     /// <summary>Reads device numbers.</summary>
-    /// <exception cref="InvalidDataException">The array is missing, of another form, or not strictly rising.</exception>
+    /// <exception cref="InvalidDataException">The array is missing, malformed or not strictly ascending.</exception>
     public long[] Devices(string name)
     {
         var devices = Numbers(name);

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The devices whose keys came in time, and who neighbours whom. Follows from the messages alone, so that a silo that takes over finds the same.</summary>
+/// <summary>The devices whose keys arrived in time, and their neighbour graph. Derived only from the messages, so it is identical after a failover.</summary>
 internal sealed class SecureRoster
 {
-    /// <summary>A public key for sealing, one for masks, and the commitment to the self mask's secret.</summary>
+    /// <summary>The combined size of the encryption public key, the mask public key and the self-mask commitment.</summary>
     public const int KeyBytes = 3 * SecureSecrets.Bytes;
 
     private readonly NeighbourGraph _graph;
@@ -31,12 +31,12 @@ internal sealed class SecureRoster
 
     public NeighbourLimits Limits { get; }
 
-    /// <summary>Place of a device in <see cref="Devices"/>; negative: its keys didn't come.</summary>
+    /// <summary>Returns a device's index in <see cref="Devices"/>, or a negative value if its keys did not arrive.</summary>
     public int PlaceOf(long device) => Array.BinarySearch(Devices, device);
 
     public IReadOnlyList<int> Neighbours(int place) => _graph.Neighbours(place);
 
-    /// <summary>Which of the shares of <paramref name="of"/>'s secrets a neighbour holds; negative: none.</summary>
+    /// <summary>Returns the index of a neighbour's share of <paramref name="of"/>'s secrets, or a negative value if it holds none.</summary>
     public int Holder(int neighbour, int of) => _graph.PlaceAmong(neighbour, of);
 
     public ReadOnlyMemory<byte> Keys(int place) => _keys[place];

@@ -4,10 +4,7 @@ using System.Text;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>
-/// Keys from secrets by HKDF-SHA256 (RFC 5869). Each is bound to its purpose, its group (job, round, leaf) and the devices that it
-/// belongs to, so that a secret never serves twice.
-/// </summary>
+/// <summary>Derives keys with HKDF-SHA256 (RFC 5869). Each key is bound to its purpose, group (job, round, leaf) and devices, to prevent reuse.</summary>
 internal static class SecureSecrets
 {
     /// <summary>Bytes of every key.</summary>
@@ -15,12 +12,12 @@ internal static class SecureSecrets
 
     private const int LongestPurpose = 32;
 
-    /// <summary>Derives one.</summary>
-    /// <param name="secret">Random, or agreed.</param>
+    /// <summary>Derives a key.</summary>
+    /// <param name="secret">A random secret or the result of a key agreement.</param>
     /// <param name="purpose">ASCII, at most 32 characters.</param>
     /// <param name="context"><see cref="SecureGroup.Context"/>.</param>
-    /// <param name="first">A device.</param>
-    /// <param name="second">Another.</param>
+    /// <param name="first">The first device that the key is bound to.</param>
+    /// <param name="second">The second device that the key is bound to.</param>
     public static byte[] Derive(
         ReadOnlySpan<byte> secret,
         string purpose,
@@ -40,11 +37,11 @@ internal static class SecureSecrets
         return key;
     }
 
-    /// <summary>The key of the mask that a device adds for itself.</summary>
+    /// <summary>Derives a device's self-mask key.</summary>
     public static byte[] SelfMask(ReadOnlySpan<byte> self, ReadOnlySpan<byte> context) =>
         Derive(self, "self mask", context);
 
-    /// <summary>The key of the mask that one of two devices adds and the other takes away.</summary>
+    /// <summary>Derives the key of a pairwise mask, which one device adds and the other subtracts.</summary>
     public static byte[] PairMask(
         ReadOnlySpan<byte> agreed,
         ReadOnlySpan<byte> context,
@@ -52,7 +49,7 @@ internal static class SecureSecrets
         long other
     ) => Derive(agreed, "pair mask", context, Math.Min(one, other), Math.Max(one, other));
 
-    /// <summary>What a device says of its self mask's secret beforehand, so that a false share is noticed.</summary>
+    /// <summary>Derives the commitment to a self-mask secret, which exposes forged shares.</summary>
     public static byte[] Commit(ReadOnlySpan<byte> self, ReadOnlySpan<byte> context) =>
         Derive(self, "commitment", context);
 }

@@ -4,10 +4,10 @@ namespace OrleansMl.Updates.Secure;
 
 public sealed partial class SecureServer
 {
-    /// <summary>What a device needs for a step.</summary>
-    /// <param name="device">Who asks.</param>
-    /// <param name="step">For which; not the first, which needs nothing.</param>
-    /// <returns>Null: the step before is still open.</returns>
+    /// <summary>Builds the response that a device needs for a step.</summary>
+    /// <param name="device">The requesting device.</param>
+    /// <param name="step">Any step except the first, which needs no input.</param>
+    /// <returns>The response, or null if the previous step is still open.</returns>
     /// <exception cref="SecureFailedException">The device missed an earlier step, or the round failed.</exception>
     public byte[]? AnswerFor(long device, SecureStep step)
     {
@@ -56,7 +56,7 @@ public sealed partial class SecureServer
         return SecurePacket.Write(tensors);
     }
 
-    /// <summary>The neighbours that sealed their shares, and what they sealed for this device.</summary>
+    /// <summary>Lists the neighbours that sent shares, with their ciphertexts for this device.</summary>
     private byte[] SharesFor(int own)
     {
         var places = _roster!
@@ -85,7 +85,7 @@ public sealed partial class SecureServer
         );
     }
 
-    /// <summary>Of the neighbours that masked with this device, those whose update came and those whose didn't: each is in one list.</summary>
+    /// <summary>Partitions the neighbours that masked with this device into survivors and dropouts.</summary>
     private byte[] SurvivorsFor(int own)
     {
         var masked = _roster!

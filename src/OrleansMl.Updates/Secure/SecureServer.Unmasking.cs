@@ -5,10 +5,10 @@ namespace OrleansMl.Updates.Secure;
 public sealed partial class SecureServer
 {
     /// <summary>
-    /// What takes the masks out of the sum of all updates that came: the survivors' self masks, and the masks between them and those who
-    /// sealed shares but sent no update. Costs an agreement for each such pair: not for a grain's thread with hundreds of devices.
+    /// Reconstructs the masks to remove from the sum: the survivors' self masks, and their pairwise masks with devices that sent shares but no
+    /// update. Costs one key agreement per such pair, so keep it off grain threads for hundreds of devices.
     /// </summary>
-    /// <exception cref="SecureFailedException">Too few shares came, or false ones: the sum stays masked.</exception>
+    /// <exception cref="SecureFailedException">Too few valid shares arrived, so the sum stays masked.</exception>
     /// <exception cref="InvalidOperationException">The last step is open.</exception>
     public UnmaskPlan Unmask()
     {
@@ -86,8 +86,8 @@ public sealed partial class SecureServer
     }
 
     /// <summary>
-    /// Joins shares until the secret is the one that the device stood for at first. One device that sent a false share can't stop the round
-    /// while others are left over: each try takes another stretch of the holders.
+    /// Combines shares until the secret matches the device's commitment. Each attempt uses a different range of holders, so one forged share
+    /// cannot fail the round while spare shares exist.
     /// </summary>
     private byte[] Recover(long device, HeldShares held, Func<byte[], bool> isRight)
     {
@@ -115,13 +115,13 @@ public sealed partial class SecureServer
         );
     }
 
-    /// <summary>By place in the roster; null for those that sealed none and so masked with nobody.</summary>
+    /// <summary>Collects shares by roster index. Null for devices that sent no shares and so have no pairwise masks.</summary>
     private HeldShares?[] Shares()
     {
         var shares = new HeldShares?[_roster!.Devices.Length];
         foreach (var device in _messages[(int)SecureStep.Shares].Keys)
             shares[_roster.PlaceOf(device)] = new([], []);
-        // By device, so that a restored server joins the same shares.
+        // Order by device, so that a restored server combines the same shares.
         foreach (var (sender, message) in _messages[(int)SecureStep.Unmask].OrderBy(m => m.Key))
         {
             var own = _roster.PlaceOf(sender);
@@ -138,7 +138,7 @@ public sealed partial class SecureServer
         return shares;
     }
 
-    /// <summary>Whose shares are too few; null: nobody's.</summary>
+    /// <summary>Describes which device has too few shares, or returns null.</summary>
     private string? Shortage()
     {
         var counts = new Dictionary<long, int>();

@@ -3,10 +3,10 @@ using OrleansMl.Core.Federated.Secure;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// The server's side of secure aggregation for one group (Bonawitz et al. 2017; neighbours by Bell et al. 2020). Does no I/O and draws
-/// nothing: all that it knows follows from the messages and from which steps are closed, so <see cref="Restore"/> gives the same again on
-/// another silo. Store a message before it is applied, and a step's end before anything that depends on it is told: then the server can
-/// never ask for both kinds of share of one device. Not thread-safe.
+/// The server side of secure aggregation for one group (Bonawitz et al. 2017; neighbour graph from Bell et al. 2020). Uses no I/O or
+/// randomness: its state follows from the messages and closed steps, so <see cref="Restore"/> reproduces it on another silo. Persist each
+/// message before applying it, and each step's close before revealing anything derived from it, so that the server can never request both kinds
+/// of share for one device. Not thread-safe.
 /// </summary>
 public sealed partial class SecureServer : IDisposable
 {
@@ -21,14 +21,14 @@ public sealed partial class SecureServer : IDisposable
     ];
     private readonly List<ClosedStep> _closed = [];
 
-    // Agrees with every key that comes, so that one with which all agree on the same secret is refused at once.
+    // Runs a trial agreement with each incoming key to reject low-order points immediately.
     private readonly IAgreementKey _probe;
     private SecureRoster? _roster;
 
-    /// <summary>Begins with the first step open.</summary>
-    /// <param name="group">As the devices were told.</param>
-    /// <param name="agreement">Null: <see cref="X25519Agreement"/>.</param>
-    /// <param name="proofs">For the active mode: refuses false signatures where they come in. Null: the devices find them, and give up.</param>
+    /// <summary>Creates a server with the first step open.</summary>
+    /// <param name="group">The group parameters, as sent to the devices.</param>
+    /// <param name="agreement">The key agreement, or null for <see cref="X25519Agreement"/>.</param>
+    /// <param name="proofs">In active mode, rejects invalid signatures on arrival. If null, devices detect them and abort.</param>
     public SecureServer(
         SecureGroup group,
         IKeyAgreement? agreement = null,
@@ -44,19 +44,19 @@ public sealed partial class SecureServer : IDisposable
         _steps = [.. group.Steps];
     }
 
-    /// <summary>The step that takes messages; null: all are closed, or the round failed.</summary>
+    /// <summary>The step that accepts messages, or null if all are closed or the round failed.</summary>
     public SecureStep? Open =>
         _closed.Count == _steps.Length || Failure is not null ? null : _steps[_closed.Count];
 
-    /// <summary>Why the round can't go on; null: it can.</summary>
+    /// <summary>The reason the round cannot continue, or null.</summary>
     public string? Failure => _closed.Count > 0 ? _closed[^1].Failure : null;
 
-    /// <summary>A server as it was: from what was stored, in any order.</summary>
-    /// <param name="group">The same.</param>
-    /// <param name="messages">Step, device, content.</param>
+    /// <summary>Restores a server from stored messages, in any order.</summary>
+    /// <param name="group">The original group parameters.</param>
+    /// <param name="messages">The stored messages.</param>
     /// <param name="closed">How many steps were closed.</param>
-    /// <param name="agreement">As for a new one.</param>
-    /// <param name="proofs">As for a new one.</param>
+    /// <param name="agreement">The key agreement, as for the constructor.</param>
+    /// <param name="proofs">The signature verifier, as for the constructor.</param>
     public static SecureServer Restore(
         SecureGroup group,
         IEnumerable<(SecureStep Step, long Device, ReadOnlyMemory<byte> Content)> messages,
@@ -70,9 +70,9 @@ public sealed partial class SecureServer : IDisposable
         return server;
     }
 
-    /// <summary>Takes what was stored and isn't known here, as far as it goes: another silo may have led the group meanwhile.</summary>
-    /// <param name="messages">All that are stored, the known ones too, in any order.</param>
-    /// <param name="closed">How many steps were closed when they were read.</param>
+    /// <summary>Applies stored messages that this instance has not seen, since another silo may have coordinated the group in the meantime.</summary>
+    /// <param name="messages">All stored messages, including known ones, in any order.</param>
+    /// <param name="closed">The number of closed steps when the messages were read.</param>
     public void CatchUp(
         IEnumerable<(SecureStep Step, long Device, ReadOnlyMemory<byte> Content)> messages,
         int closed
@@ -92,16 +92,16 @@ public sealed partial class SecureServer : IDisposable
     /// <summary>How many devices took part in a step so far.</summary>
     public int Count(SecureStep step) => _messages[(int)step].Count;
 
-    /// <summary>What would become of a message; changes nothing.</summary>
-    /// <param name="step">Its step.</param>
-    /// <param name="device">Who sent it.</param>
-    /// <param name="content">As the device sent it; empty for <see cref="SecureStep.Update"/>, whose content the ledger keeps.</param>
+    /// <summary>Returns the outcome that a message would have, without applying it.</summary>
+    /// <param name="step">The message's step.</param>
+    /// <param name="device">The sender.</param>
+    /// <param name="content">The message as sent. Empty for <see cref="SecureStep.Update"/>, whose content is in the ledger.</param>
     /// <exception cref="InvalidDataException">The content isn't what the step expects; the message says why.</exception>
     public StepOutcome Judge(SecureStep step, long device, ReadOnlyMemory<byte> content) =>
         Judge(step, device, content, out _);
 
-    /// <summary>Takes a message: what <see cref="Judge(SecureStep, long, ReadOnlyMemory{byte})"/> accepts counts from now on.</summary>
-    /// <exception cref="InvalidDataException">As there.</exception>
+    /// <summary>Applies a message if <see cref="Judge(SecureStep, long, ReadOnlyMemory{byte})"/> accepts it.</summary>
+    /// <exception cref="InvalidDataException">The content is invalid for the step.</exception>
     public StepOutcome Apply(SecureStep step, long device, ReadOnlyMemory<byte> content)
     {
         var outcome = Judge(step, device, content, out var packet);
@@ -110,9 +110,9 @@ public sealed partial class SecureServer : IDisposable
         return outcome;
     }
 
-    /// <summary>Whether a step needs to wait no longer: nobody is missing, or its time is over.</summary>
-    /// <param name="step">Which.</param>
-    /// <param name="open">For how long it has been open.</param>
+    /// <summary>Checks whether a step can close, because all expected devices have responded or it has timed out.</summary>
+    /// <param name="step">The step to check.</param>
+    /// <param name="open">The time since the step opened.</param>
     public bool MayClose(SecureStep step, TimeSpan open)
     {
         if (step != Open)
@@ -124,7 +124,7 @@ public sealed partial class SecureServer : IDisposable
             || (step is SecureStep.Unmask && Shortage() is null);
     }
 
-    /// <summary>Ends the open step. Who hasn't sent by now is gone. A closed step gives its first end again.</summary>
+    /// <summary>Closes the open step, dropping devices that have not responded. Closing it again returns the original result.</summary>
     /// <exception cref="InvalidOperationException">An earlier step is open.</exception>
     public ClosedStep Close(SecureStep step)
     {

@@ -3,14 +3,14 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>What devices sign in the active mode. Bound to the group, so that a signature of one round says nothing in another.</summary>
+/// <summary>The statements that devices sign in active mode. They are bound to the group, so signatures cannot be replayed in another round.</summary>
 internal static class SecureStatements
 {
-    /// <summary>"These are my keys."</summary>
+    /// <summary>Builds the statement over a device's public keys.</summary>
     public static byte[] Keys(ReadOnlySpan<byte> context, ReadOnlySpan<byte> keys) =>
         [.. "oml secure keys 1"u8, .. context, .. keys];
 
-    /// <summary>"These are the devices whose updates came."</summary>
+    /// <summary>Builds the statement over the set of devices whose updates arrived.</summary>
     public static byte[] Survivors(ReadOnlySpan<byte> context, ReadOnlySpan<long> devices) =>
         [
             .. "oml secure survivors 1"u8,

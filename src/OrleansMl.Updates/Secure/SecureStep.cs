@@ -1,20 +1,20 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The steps of secure aggregation, in their order. A device may vanish before and after each.</summary>
+/// <summary>The steps of secure aggregation, in order. A device may drop out before or after any step.</summary>
 public enum SecureStep
 {
     /// <summary>Devices advertise their public keys.</summary>
     Keys,
 
-    /// <summary>Devices send their secrets in sealed shares for their neighbours.</summary>
+    /// <summary>Devices send encrypted shares of their secrets for their neighbours.</summary>
     Shares,
 
-    /// <summary>Devices send their masked updates, by way of the ledger.</summary>
+    /// <summary>Devices send their masked updates through the ledger.</summary>
     Update,
 
-    /// <summary>Active mode alone: devices sign the set of those whose updates came.</summary>
+    /// <summary>Active mode only: devices sign the set of devices whose updates arrived.</summary>
     Consistency,
 
-    /// <summary>Devices send the shares that take the masks away.</summary>
+    /// <summary>Devices send the shares needed to remove the masks.</summary>
     Unmask,
 }

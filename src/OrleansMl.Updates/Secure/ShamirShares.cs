@@ -3,26 +3,25 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// A secret of 32 bytes in shares of 32 bytes each, of which any <c>threshold</c> give it back and fewer tell nothing (Shamir 1979).
-/// The secret is sixteen elements of <see cref="BinaryField16"/>, each with a polynomial of its own; holder i, from 0, gets their values
-/// at i + 1.
+/// Splits a 32-byte secret into 32-byte shares, any <c>threshold</c> of which reconstruct it, while fewer reveal nothing (Shamir 1979). The
+/// secret is sixteen elements of <see cref="BinaryField16"/>, each with its own polynomial. Holder i (zero-based) gets their values at i + 1.
 /// </summary>
 public static class ShamirShares
 {
     /// <summary>Bytes of a secret, and of a share.</summary>
     public const int Bytes = 32;
 
-    /// <summary>The field has a place for so many.</summary>
+    /// <summary>The maximum number of holders that the field supports.</summary>
     public const int MostHolders = BinaryField16.Order;
 
-    /// <summary>Random bytes that a split takes.</summary>
+    /// <summary>Returns the number of random bytes that a split needs.</summary>
     public static int CoefficientBytes(int threshold) => (threshold - 1) * Bytes;
 
-    /// <summary>Splits.</summary>
-    /// <param name="secret">32 bytes.</param>
-    /// <param name="threshold">Shares that give it back: 1 to the number of holders.</param>
+    /// <summary>Splits a secret into shares.</summary>
+    /// <param name="secret">The 32-byte secret.</param>
+    /// <param name="threshold">The number of shares needed for reconstruction: 1 to the number of holders.</param>
     /// <param name="coefficients"><see cref="CoefficientBytes"/> of uniform random bytes, used for this secret alone.</param>
-    /// <param name="shares">32 bytes for each holder, in their order.</param>
+    /// <param name="shares">Receives 32 bytes per holder, in holder order.</param>
     public static void Split(
         ReadOnlySpan<byte> secret,
         int threshold,
@@ -53,10 +52,10 @@ public static class ShamirShares
         }
     }
 
-    /// <summary>Joins.</summary>
-    /// <param name="holders">Who gave the shares, from 0; each once, as many as the threshold. More are allowed and change nothing.</param>
-    /// <param name="shares">32 bytes of each, in the same order.</param>
-    /// <param name="secret">32 bytes. With fewer shares than the threshold, or a false one, they are noise: see that they are right.</param>
+    /// <summary>Reconstructs a secret from shares.</summary>
+    /// <param name="holders">The distinct, zero-based holder indexes, at least as many as the threshold. Extra shares do not change the result.</param>
+    /// <param name="shares">32 bytes per holder, in the same order.</param>
+    /// <param name="secret">Receives the 32-byte secret. Too few or forged shares yield garbage, so the caller must verify it.</param>
     public static void Join(ReadOnlySpan<int> holders, ReadOnlySpan<byte> shares, Span<byte> secret)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(
@@ -65,7 +64,7 @@ public static class ShamirShares
             nameof(shares)
         );
         ArgumentOutOfRangeException.ThrowIfNotEqual(secret.Length, Bytes, nameof(secret));
-        // Lagrange at 0: the product of x_j / (x_j − x_i) over the others. All of it is public, so tables of logarithms do.
+        // Lagrange coefficients at 0: the product of x_j / (x_j − x_i) over the other holders. All values are public, so log tables are safe.
         long all = 0;
         foreach (var holder in holders)
             all += BinaryField16.LogarithmOf(holder + 1);

@@ -5,16 +5,16 @@ using OrleansMl.Updates.Noise;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// Noise of a secure sum that its devices make together: the server, which must not see the sum without it, adds none. Each draws a part, and
-/// the parts' variances add up (Kairouz et al. 2021, arXiv 2102.06387, section 4).
+/// Distributed noise for secure aggregation. The server must not see the exact sum, so each device adds part of the noise and their variances
+/// add up (Kairouz et al. 2021, arXiv 2102.06387, section 4).
 /// </summary>
 public static class SharedNoise
 {
     /// <summary>
-    /// What a device adds to its update, as multiple of <see cref="PrivacySpec.Clip"/>; 0: nothing. Under masks the fewest updates with which a
-    /// round succeeds, less those of devices that conspire and so know their own parts, still have all of the noise that the job accounts for.
+    /// Returns the noise that each device adds, as a multiple of <see cref="PrivacySpec.Clip"/>, or 0 for none. With secure aggregation, the
+    /// minimum number of updates for a successful round still provides the full accounted noise, even excluding colluders, who know their own.
     /// </summary>
-    /// <param name="spec">A job whose noise is found.</param>
+    /// <param name="spec">A job spec whose noise multiplier is resolved.</param>
     public static double PartOf(FederatedSpec spec) => PartOf(spec, 0);
 
     /// <summary>Returns each device's noise, as a multiple of <see cref="PrivacySpec.Clip"/>, for a round whose cohort is known.</summary>
@@ -34,10 +34,10 @@ public static class SharedNoise
         return privacy.Noise / Math.Sqrt(Math.Max(1, spec.Cohort.Quorum - conspiring));
     }
 
-    /// <summary>The deviation, in levels, of the noise that a device adds.</summary>
-    /// <param name="privacy">Of its plan; null: none.</param>
-    /// <param name="quantizer">Of its plan.</param>
-    /// <param name="elements">Of an update, without its weight.</param>
+    /// <summary>Returns the standard deviation of a device's noise, in quantization levels.</summary>
+    /// <param name="privacy">The plan's privacy settings, or null.</param>
+    /// <param name="quantizer">The plan's quantizer.</param>
+    /// <param name="elements">The number of elements per update, excluding the weight.</param>
     public static double Levels(DevicePrivacy? privacy, RingQuantizer quantizer, long elements)
     {
         ArgumentNullException.ThrowIfNull(quantizer);
@@ -46,17 +46,17 @@ public static class SharedNoise
             : 0;
     }
 
-    /// <summary>The largest weight of an update: with privacy all count alike.</summary>
+    /// <summary>Returns an update's maximum weight. With differential privacy, every update has weight 1.</summary>
     public static long MaxWeight(DevicePlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return plan.Privacy is null ? plan.Work?.MaxExamples ?? 1 : 1;
     }
 
-    /// <summary>Refuses a job whose sums could leave the ring, noise included.</summary>
-    /// <param name="spec">With secure aggregation, its noise found.</param>
-    /// <param name="elements">Of an update, without its weight.</param>
-    /// <exception cref="InvalidInputException">They could; the message says what to change.</exception>
+    /// <summary>Rejects a job whose sums, including noise, could overflow the ring.</summary>
+    /// <param name="spec">A job spec with secure aggregation and a resolved noise multiplier.</param>
+    /// <param name="elements">The number of elements per update, excluding the weight.</param>
+    /// <exception cref="InvalidInputException">The sums could overflow; the message says what to change.</exception>
     public static void CheckRing(FederatedSpec spec, long elements)
     {
         ArgumentNullException.ThrowIfNull(spec);

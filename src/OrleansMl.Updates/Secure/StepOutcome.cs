@@ -1,15 +1,15 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>What became of a device's message.</summary>
+/// <summary>The outcome of a device's protocol message.</summary>
 public enum StepOutcome
 {
-    /// <summary>It counts.</summary>
+    /// <summary>The message was accepted.</summary>
     Accepted,
 
-    /// <summary>The same came before.</summary>
+    /// <summary>An identical message was already accepted.</summary>
     Repeated,
 
-    /// <summary>Another came before, and counts.</summary>
+    /// <summary>A different message was already accepted and remains in effect.</summary>
     OtherContent,
 
     /// <summary>The step is closed.</summary>

@@ -3,17 +3,17 @@ using NSec.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>X25519 by libsodium. Thread-safe.</summary>
+/// <summary>X25519 implemented with libsodium. Thread-safe.</summary>
 public sealed class X25519Agreement : IKeyAgreement
 {
-    /// <summary>The one there is: it has no state.</summary>
+    /// <summary>The stateless singleton.</summary>
     public static X25519Agreement Instance { get; } = new();
 
-    /// <summary>Whether its library is here: an app takes it along with the package OrleansMl.Devices.</summary>
+    /// <summary>Whether the library can be loaded. Apps get it with the OrleansMl.Devices package.</summary>
     public static bool IsAvailable { get; } = Try();
 
     /// <inheritdoc/>
-    // Compiled at its call alone, where a missing library is caught.
+    // JIT-compiled only when called, so that the caller can catch a missing library.
     [MethodImpl(MethodImplOptions.NoInlining)]
     public IAgreementKey Open(ReadOnlySpan<byte> privateKey) =>
         new X25519Key(
@@ -27,7 +27,7 @@ public sealed class X25519Agreement : IKeyAgreement
             using var key = Instance.Open(new byte[32]);
             return true;
         }
-        // No managed library, no native one for this system, or one that doesn't start.
+        // The managed or native library is missing, or failed to initialize.
         catch (Exception e)
             when (e
                     is FileNotFoundException

@@ -3,17 +3,16 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Worker.Training;
 
-/// <summary>What the silo says to the training thread, which waits here; the thread that hears the silo passes it on.</summary>
+/// <summary>Passes silo messages from the receiving thread to the waiting training thread.</summary>
 internal sealed class SiloReplies(WorkerObserver observer) : IDisposable
 {
-    // The silo's watch takes a worker that tells nothing for stuck.
+    // Signal activity at this interval, or the silo treats the worker as hung.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private readonly BlockingCollection<WorkerMessage> _heard = [];
 
-    /// <summary>A message came.</summary>
     public void Add(WorkerMessage message) => _heard.Add(message, CancellationToken.None);
 
-    /// <summary>Waits for the next message of a kind; others are for nobody any more.</summary>
+    /// <summary>Waits for the next message of a type, discarding others.</summary>
     public T Take<T>(CancellationToken stop)
         where T : WorkerMessage
     {

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Worker.Training;
 
-/// <summary>Events to learn from, asked of the silo one batch at a time.</summary>
+/// <summary>Fetches online training events from the silo, one batch at a time.</summary>
 internal sealed class WorkerEvents(WorkerChannel channel, SiloReplies answers) : ITrainingEvents
 {
     /// <inheritdoc/>

@@ -7,9 +7,8 @@ using OrleansMl.Platform;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>
-/// A worker's life: connect to the silo, train one job on the calling thread, deliver the outcome. Three threads of its
-/// own, none from the pool, keep it honest meanwhile: one hears the silo, one sends heartbeats and progress, and one
-/// ends the process when the silo falls silent, even with the training thread stuck in native code.
+/// Runs a worker: connects to the silo, trains one job on the calling thread and reports the outcome. Three dedicated threads receive silo
+/// messages, send heartbeats and progress, and exit the process if the silo goes silent, even while training is stuck in native code.
 /// </summary>
 internal sealed class WorkerHost(
     Func<ITrainingEngine> createEngine,
@@ -22,7 +21,7 @@ internal sealed class WorkerHost(
     private bool _finished;
     private long _lastPing;
 
-    /// <summary>Runs to the end; the process's exit code.</summary>
+    /// <summary>Runs the worker and returns the process exit code.</summary>
     public int Run(string socketPath)
     {
         // Each job has its own connection and threads, so no late message of one job can reach the next.
@@ -209,8 +208,7 @@ internal sealed class WorkerHost(
         while (!WaitForFinish(interval))
         {
             var now = time.GetTimestamp();
-            // The second condition: this process itself was stopped for that long. Pings that lay in the socket
-            // meanwhile prove nothing about the lease.
+            // The second condition means that this process was suspended. Pings buffered in the meantime do not prove that the lease is valid.
             if (
                 time.GetElapsedTime(Volatile.Read(ref _lastPing), now) > timeout
                 || time.GetElapsedTime(before, now) > timeout

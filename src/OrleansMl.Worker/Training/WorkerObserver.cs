@@ -6,9 +6,8 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>
-/// Gathers what the engine tells and sends it in batches. The training thread only appends to a list; it sends by itself
-/// when a checkpoint must follow the points before it, or when the batch is full, so that a silo that does not read
-/// slows training down instead of growing this process.
+/// Batches the engine's reports. The training thread normally just appends to a list. It sends directly to keep a checkpoint after its points,
+/// or when the batch is full, so a slow silo causes backpressure instead of memory growth.
 /// </summary>
 internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver, IDisposable
 {
@@ -38,7 +37,7 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
     /// <summary>Optimizer steps done.</summary>
     public long Step => Volatile.Read(ref _step);
 
-    /// <summary>Grows with everything that the engine tells.</summary>
+    /// <summary>A counter that increases with every engine report.</summary>
     public long Activity => Volatile.Read(ref _activity);
 
     /// <summary>Asks the engine to stop.</summary>
@@ -73,7 +72,7 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
             (_diagnostics, _progress) = (update, _latest);
     }
 
-    /// <summary>The engine waits for other slots: it isn't stuck.</summary>
+    /// <summary>Signals activity while the engine waits for other slots.</summary>
     public void Wait() => Interlocked.Increment(ref _activity);
 
     /// <inheritdoc/>
@@ -84,7 +83,7 @@ internal sealed class WorkerObserver(WorkerChannel channel) : ITrainingObserver,
         channel.Send(new WorkerCheckpoint { Path = path, Step = step });
     }
 
-    /// <summary>Sends what was gathered, in order.</summary>
+    /// <summary>Sends the buffered reports in order.</summary>
     public void Flush()
     {
         lock (_flushing)

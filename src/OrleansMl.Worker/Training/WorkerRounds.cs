@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Worker.Training;
 
-/// <summary>Rounds of a training on several slots, as the silo tells of them.</summary>
+/// <summary>Exchanges distributed training rounds through the silo.</summary>
 internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies answers) : ITrainingRounds
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ namespace OrleansMl.Architecture.Tests.Documentation;
 /// <summary>A generated file of the repository, held against what the code gives now.</summary>
 internal static class CommittedPage
 {
-    /// <summary>Set to 1, the tests of generated files write them anew in place of failing: what scripts/docs does.</summary>
+    /// <summary>Set to 1 to regenerate files instead of failing their tests, as scripts/docs does.</summary>
     private const string RegenerateVariable = "OML_REGENERATE";
 
     /// <summary>Whether this run writes the files.</summary>

@@ -4,10 +4,10 @@ using System.Text.Json;
 namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>
-/// Summing a round's updates beside numpy (Debian's python3-numpy), which adds them in place to 32-bit floats: the least that a
-/// server in Python does; and beside the way of Flower's <c>aggregate</c>: arrays are read from the bytes that came, all are weighted into
-/// new ones, and those are added. Our sums read the bytes where they are. Ours multiplies each by its coefficient too, and sums in 64-bit integers. Both have the updates in
-/// memory, and take the sum's own memory anew each time; each measurement is a process of its own, the sides in turn.
+/// Compares update summation with two baselines: NumPy (Debian's python3-numpy) adding in place to 32-bit floats, the minimum for a Python
+/// server; and the approach of Flower's <c>aggregate</c>, which deserializes the arrays, weights them into new ones and adds those. Ours reads
+/// the bytes in place, multiplies each update by its coefficient and sums in 64-bit integers. All have the updates in memory and allocate a new
+/// sum each time. Each measurement runs in its own process, alternating between implementations.
 /// </summary>
 internal static class AggregationBench
 {

@@ -92,7 +92,7 @@ internal static class FlowsBench
         await Task.Delay(watched, TimeProvider.System, cancellationToken);
         var asleep = await ShareAsync(silo, watched, cancellationToken);
         var grown = silo.ResidentBytes - bytes;
-        // Last: a silo is busy with thousands of pieces of work for a while after their end.
+        // Run last, because a silo stays busy for a while after thousands of tasks finish.
         for (var round = 0; round < options.Rounds; round++)
         {
             // Each has a document of its own, so that none is found.

@@ -7,7 +7,7 @@ using OrleansMl.Engines.Onnx;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>A child process that loads a model and lets it go again and again, and says how its memory grew; then what many of them take at once.</summary>
+/// <summary>A child process that repeatedly loads and unloads a model and reports its memory growth, then the memory of many loaded at once.</summary>
 internal static class LoadCycles
 {
     public const string Name = "load-cycles";

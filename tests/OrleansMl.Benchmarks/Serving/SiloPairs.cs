@@ -14,7 +14,7 @@ internal static class SiloPairs
     private const string Model = "small";
     private const string Name = "two silos / one: CPU of the silos a request";
 
-    // A silo compiles what it runs often anew in the background: after so many windows of the whole load it has done so.
+    // The number of full-load windows after which tiered JIT compilation has finished.
     private const int WarmUps = 3;
 
     /// <summary>Measures.</summary>

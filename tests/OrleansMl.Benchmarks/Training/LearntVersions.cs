@@ -10,7 +10,7 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Versions that went on from each other, as a dataset grew; what they answer is asked of their ONNX files.</summary>
+/// <summary>A chain of warm-started versions trained on a growing dataset, evaluated through their ONNX files.</summary>
 internal sealed class LearntVersions(GrowingFashion dataset) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-bench-");
@@ -18,7 +18,7 @@ internal sealed class LearntVersions(GrowingFashion dataset) : IDisposable
     /// <summary>The versions, with the processor time of each.</summary>
     public List<(TrainingOutcome Outcome, TimeSpan Spent)> All { get; } = [];
 
-    /// <summary>Trains on the dataset as it was in a version; every training but the first goes on from the last.</summary>
+    /// <summary>Trains on a dataset version. Every run after the first warm-starts from the previous one.</summary>
     public TrainingOutcome Train(string model, int version, string more)
     {
         using var observer = new BenchObserver();

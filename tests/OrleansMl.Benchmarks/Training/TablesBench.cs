@@ -108,7 +108,7 @@ internal static class TablesBench
             Rounds = scores.Count,
         };
 
-    /// <summary>Imports both parts as one data set that says which row is whose, trains and reads the score of the test rows.</summary>
+    /// <summary>Imports both splits as one dataset that records each row's split, trains, and returns the test score.</summary>
     private static async Task<(string Metric, double Score)> ScoreAsync(
         string folder,
         string name,

@@ -7,7 +7,10 @@ using OrleansMl.Cli;
 
 namespace OrleansMl.Cases.Tests.Documentation;
 
-/// <summary>A silo with keys and with all that the pages' commands name: models, a data set, topics, a key. Pages run on it as they stand, in a folder where <c>examples</c> is.</summary>
+/// <summary>
+/// A silo with API keys and every resource that the docs' commands reference: models, a dataset, topics and a key. Pages run against it
+/// verbatim, in a directory that contains <c>examples</c>.
+/// </summary>
 public sealed partial class DocumentedWorld : IAsyncLifetime
 {
     private const string Key = "the-administrators-key-of-the-pages";
@@ -251,7 +254,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
             removed.Done();
     }
 
-    /// <summary>Pictures of noise in the files of Fashion-MNIST.</summary>
+    /// <summary>Writes random images in the Fashion-MNIST file format.</summary>
     private async Task<string[]> WriteImagesAsync()
     {
         const int Side = 28;

@@ -57,7 +57,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
 
         Assert.Contains("no new files", await DoAsync("flow", "run", "flow"));
 
-        // The right file was kept back with the wrong one, and is not lost with it.
+        // The valid file was blocked along with the invalid one, and must not be lost with it.
         File.Delete(PathOf("inbox/grams.csv"));
         Assert.Matches(
             "champion: succeeded.*it beats parcels-late@1.*carrier = Kite.*step 3 of 3.*0 requests",

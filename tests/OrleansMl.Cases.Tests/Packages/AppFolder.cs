@@ -4,7 +4,7 @@ using OrleansMl.Cases.Tests.Documentation;
 
 namespace OrleansMl.Cases.Tests.Packages;
 
-/// <summary>The libraries' packages, made anew, and apps that have them from there alone. Packages of others come from where the tree's own build left them.</summary>
+/// <summary>Freshly packed library packages, and apps that restore them only from there. Third-party packages come from the repository build's cache.</summary>
 internal sealed partial class AppFolder : IDisposable
 {
     private static readonly string[] Libraries =

@@ -184,7 +184,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         (await silo.Oml("predict", "file-codes", "--file", unusable)).Ended(1);
         (await silo.Oml("predict", "file-codes", "--file", unusable, "--json")).Ended(1);
 
-        // The same over HTTP; a file that lacks an input is refused as a whole.
+        // The same over HTTP. A file that lacks an input is rejected entirely.
         using var content = new StringContent("weight\n5\n");
         var refused = await silo.Http.PostAsync(
             "api/v1/models/file-codes/predict/file",

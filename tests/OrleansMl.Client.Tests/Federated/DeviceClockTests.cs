@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Client.Tests.Federated;
 
-/// <summary>A device's own clock has no say in when it comes back.</summary>
+/// <summary>A device's clock skew must not affect its retry time.</summary>
 public sealed class DeviceClockTests
 {
     [Theory]

@@ -66,7 +66,7 @@ internal sealed class FakeRounds : IAsyncDisposable
     /// <summary>Another model of the job beside <see cref="Weights"/>; null: there is one. The plan has to say so.</summary>
     public float[]? Other { get; set; }
 
-    /// <summary>Why the next updates are refused; null: they count.</summary>
+    /// <summary>The rejection to return for subsequent updates, or null to accept them.</summary>
     public (int Status, string Reason)? Refusal { get; set; }
 
     public static async Task<FakeRounds> StartAsync()

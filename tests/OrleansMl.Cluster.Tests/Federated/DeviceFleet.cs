@@ -30,7 +30,7 @@ internal sealed class DeviceFleet : IAsyncDisposable
     /// <summary>Updates that count, by what the devices were told.</summary>
     public IReadOnlyCollection<(int Round, long Device)> Acknowledged => [.. _acknowledged.Keys];
 
-    /// <summary>Calls that failed though the client tried again, and updates that were refused.</summary>
+    /// <summary>Calls that failed despite client retries, and rejected updates.</summary>
     public ConcurrentQueue<string> Troubles { get; } = new();
 
     /// <summary>Registers them.</summary>

@@ -3,7 +3,7 @@ namespace OrleansMl.Cluster.Tests.Federated;
 /// <summary>What happens to a cluster while devices train. Called from many threads.</summary>
 internal interface IDisturbance
 {
-    /// <summary>A device has a round's weights and is about to train; it goes on when this ends.</summary>
+    /// <summary>Called when a device has a round's weights. The device starts training when this completes.</summary>
     Task TrainingAsync(int round, int device, CancellationToken cancellationToken);
 
     /// <summary>So many of a round's updates were acknowledged.</summary>

@@ -8,7 +8,7 @@ internal sealed class LostDatabase(ClusterScript script, int round) : IDisturban
     /// <summary>Updates that come before.</summary>
     public const int Before = FederatedRun.Devices / 2;
 
-    /// <summary>What a round may take: less than the database is away, so that its deadline must move.</summary>
+    /// <summary>The round deadline. Shorter than the database outage, so that it must be extended.</summary>
     public const int DeadlineSeconds = 45;
 
     // Longer than any call, lease or retry waits.

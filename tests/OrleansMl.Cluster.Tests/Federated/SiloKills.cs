@@ -57,7 +57,7 @@ internal sealed class SiloKills : IDisturbance
             // Rounds may be faster than a signal.
             if (_kills[i].Round < round)
                 await _kills[i].Done.Task.WaitAsync(cancellationToken);
-            // One silo at a time is away.
+            // Only one silo is down at a time.
             if (i > 0)
                 await _kills[i - 1].Back.Task.WaitAsync(cancellationToken);
         }
@@ -70,7 +70,7 @@ internal sealed class SiloKills : IDisturbance
                 kill.Due.TrySetResult();
     }
 
-    /// <summary>Kills them, and starts each again, while the run goes on.</summary>
+    /// <summary>Kills and restarts the silos during the run.</summary>
     public async Task RunAsync(FederatedRun run, ITestOutputHelper output)
     {
         foreach (var kill in _kills)

@@ -11,7 +11,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Cluster.Tests.Flows;
 
-/// <summary>Flows while silos are killed: each cause has its run, once. <c>scripts/soak flows</c> goes on for an hour, by the clock.</summary>
+/// <summary>Each trigger starts exactly one flow run while silos are killed. <c>scripts/soak flows</c> runs for an hour of wall-clock time.</summary>
 [Trait("category", "cluster")]
 public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper output)
 {
@@ -151,7 +151,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
             Assert.True(decided.Comparison.Slices[0].IsBetter, decided.Reason);
             Assert.DoesNotContain(decided.Comparison.Slices, slice => slice.IsWorse);
         }
-        // No step was done twice: each version has learnt other data.
+        // No step ran twice: each version was trained on different data.
         HashSet<DatasetVersionId?> learnt = [];
         for (var version = 1; version <= history.LatestVersion; version++)
             Assert.True(

@@ -3,7 +3,7 @@ using OrleansMl.Client;
 
 namespace OrleansMl.Cluster.Tests.Operations;
 
-/// <summary>A caller that asks the same thing again and again while the cluster is disturbed, and remembers what went wrong after the client's own retries.</summary>
+/// <summary>Repeats a request while the cluster is disrupted, and records failures that outlast the client's retries.</summary>
 internal sealed class CallStream : IAsyncDisposable
 {
     // A pause between calls, so that the caller leaves the processors to those that it watches.

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace OrleansMl.Cluster.Tests.Operations;
 
-/// <summary>What silos cost that nobody calls: one that goes on by itself after a disturbance takes from those that work.</summary>
+/// <summary>Measures the CPU use of idle silos. One that keeps spinning after a disruption takes CPU from the others.</summary>
 internal static class IdleSilos
 {
     private const double MostPercent = 2;
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(30);
 
-    // For some minutes the runtime compiles anew what was hot. What spins goes on.
+    // The JIT recompiles hot code for a few minutes, whereas a spin loop never settles.
     private const int Windows = 12;
 
     /// <summary>Measures each silo that runs until all are idle, and writes the figures down.</summary>

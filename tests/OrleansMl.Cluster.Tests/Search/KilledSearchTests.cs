@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Cluster.Tests.Search;
 
-/// <summary>A search whose silos die one after the other thinks of the same trials, and does none of them twice.</summary>
+/// <summary>A search whose silos are killed in turn samples the same trials and runs none twice.</summary>
 public sealed class KilledSearchTests(ClusterFixture cluster, ITestOutputHelper output)
 {
     private const int Trials = 9;
@@ -93,7 +93,7 @@ public sealed class KilledSearchTests(ClusterFixture cluster, ITestOutputHelper 
         // A trial is begun again only where its silo was killed: at most as many at once as there are slots.
         Assert.InRange(attempts.Sum(), Trials, Trials + 6);
 
-        // Another search of the same thinks of the same, and finds it done.
+        // An identical search samples the same trials and reuses their results.
         var again = await client.Work.SubmitAsync(
             "search",
             Ask,

@@ -5,10 +5,10 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cluster.Tests.Training;
 
-/// <summary>A silo and its worker that are stopped past the run's lease and then go on, as if nothing had been.</summary>
+/// <summary>Suspends a silo and its worker until the run's lease expires, then resumes them.</summary>
 internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper output)
 {
-    /// <summary>Freezes the run's silo until another one has the run; what the old one still sends is refused.</summary>
+    /// <summary>Freezes the run's silo until another takes over. The old silo's late reports are rejected.</summary>
     /// <param name="run">The run.</param>
     /// <param name="after">Its last attempt that was lost before.</param>
     /// <returns>The attempt that was lost.</returns>

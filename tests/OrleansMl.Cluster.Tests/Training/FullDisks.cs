@@ -33,7 +33,7 @@ internal sealed class FullDisks : IAsyncDisposable
         return disks;
     }
 
-    /// <summary>Fills the disk of the run's silo: the run goes on elsewhere, and the silo goes on answering.</summary>
+    /// <summary>Fills the disk of the run's silo. The run resumes elsewhere and the silo keeps serving.</summary>
     /// <returns>The attempt that was handed over.</returns>
     public async Task<int> FillAsync(TrainingRunId run)
     {
@@ -66,7 +66,7 @@ internal sealed class FullDisks : IAsyncDisposable
                     slot.Problem is not null
                 )
         );
-        // It goes on answering.
+        // The silo keeps serving.
         var model = there.Model(
             ClusterFixture.Model,
             _cluster.UndisturbedVersion.ToString(CultureInfo.InvariantCulture)

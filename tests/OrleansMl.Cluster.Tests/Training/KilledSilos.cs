@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cluster.Tests.Training;
 
-/// <summary>Silos that are killed at work, one after the other, while callers go on.</summary>
+/// <summary>Kills busy silos in turn while clients keep sending requests.</summary>
 internal static class KilledSilos
 {
     /// <summary>Kills the silo that the run is on, so many times, each after some checkpoints; no caller notices.</summary>

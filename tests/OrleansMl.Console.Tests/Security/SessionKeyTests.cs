@@ -47,7 +47,7 @@ public sealed class SessionKeyTests
 
         Assert.Equal([1], Protector(silo).Unprotect(old));
         await using var later = await StartAsync(new Keys(Second));
-        // The ring of keys is read anew behind the first use after the change.
+        // The first use after the change reloads the key ring in the background.
         while (!CanRead(Protector(later), Protector(silo).Protect([2])))
             await Task.Yield();
         Assert.Equal([2], Protector(later).Unprotect(Protector(silo).Protect([2])));

@@ -23,7 +23,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.Locator(Curve)).ToBeVisibleAsync();
         await tab.BeLiveAsync();
         var first = await PointsAsync(tab.Page);
-        // Without loading the page anew.
+        // The page must update without reloading.
         await tab.Page.EvaluateAsync("window.sameDocument = true");
         await tab.Page.WaitForFunctionAsync(
             "first => [...document.querySelectorAll('polyline')].some(line => Number(line.dataset.points) > first + 3)",
@@ -64,7 +64,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
 
         await tab.Page.GotoAsync("about:blank");
 
-        // A view that goes on by itself keeps its place, and a thread for ever.
+        // A view that kept running would hold its slot and a thread forever.
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(
             TestContext.Current.CancellationToken
         );

@@ -4,7 +4,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Tests.Work;
 
-/// <summary>Does the first rows at once, and the rest once it was stopped and resumed: it goes on from its checkpoint.</summary>
+/// <summary>Processes the first rows immediately, and the rest from its checkpoint after being stopped and resumed.</summary>
 internal sealed class PatientWork : IWork<PatientWork.Ask, PatientWork.Reached>
 {
     public const string Kind = "patient";

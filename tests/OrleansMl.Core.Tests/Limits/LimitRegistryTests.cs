@@ -234,7 +234,7 @@ public sealed class LimitRegistryTests
         Assert.Equal(LimitCause.Exhausted, refused.Cause);
         Assert.Equal("requestsPerDay", refused.Quota);
         Assert.Equal(12 * 3600, refused.RetryAfter.TotalSeconds, 60.0);
-        // A flood of refused calls asks the cluster once a second at most.
+        // A flood of rejected requests queries the cluster at most once a second.
         var asked = world.Asked;
         for (var i = 0; i < 100; i++)
             await CallAsync(a, policy);

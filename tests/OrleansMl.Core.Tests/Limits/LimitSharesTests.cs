@@ -23,7 +23,7 @@ public sealed class LimitSharesTests
 
         public double At(long now) => now < Until ? Share : 0;
 
-        /// <summary>Asks; where the answer is lost, the silo goes on by what it had.</summary>
+        /// <summary>Renews the lease. If the response is lost, the silo keeps its previous one.</summary>
         public void Ask(LimitShares shares, double demand, long now, bool answerIsLost)
         {
             var held = now < Until;

@@ -100,7 +100,7 @@ internal sealed class LimitWorld : ILimitSource, IDisposable
             : Task.FromResult(lease);
     }
 
-    /// <summary>Lets the clock go on, and every silo renew each second.</summary>
+    /// <summary>Advances the clock, with every silo renewing once a second.</summary>
     public async Task PassAsync(TimeSpan time, Func<Task>? each = null)
     {
         var step = TimeSpan.FromSeconds(0.1);

@@ -42,7 +42,7 @@ public sealed class ModelSuccessionTests
     [Fact]
     public void A_name_that_was_only_held_goes_on_to_the_next_version_that_its_callers_can_take()
     {
-        // Whole numbers became fractions: what callers send is still taken.
+        // Widening an integer input to floating point still accepts existing requests.
         var fits = Signature(Input("age", "FP64"), Input("city", "BYTES"));
 
         var held = Decide(new() { ["champion"] = 1 }, fits, follows: true);

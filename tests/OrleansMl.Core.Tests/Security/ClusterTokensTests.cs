@@ -77,7 +77,7 @@ public sealed class ClusterTokensTests
     {
         var token = Issue(secret);
 
-        // It has just started: a restart is to refuse nobody.
+        // Just after startup: a restart must not reject callers.
         _tokens.Verify(token, "oml");
         _time.Advance(TimeSpan.FromSeconds(61));
         Assert.Throws<UnavailableException>(() => _tokens.Verify(token, "oml"));

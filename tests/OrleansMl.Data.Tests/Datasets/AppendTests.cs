@@ -26,7 +26,7 @@ public sealed class AppendTests : IDisposable
 
         Assert.All(second.Shards, s => Assert.Equal(2, s.SinceVersion));
         Assert.Equal(200, second.Shards.Sum(s => s.Rows));
-        // The same random sequence goes on over positions: the splits are those of one import.
+        // The random sequence continues across the append, so the splits match those of a single import.
         Assert.Equal(
             _import.Rows(whole)[300..].Select(r => r[^1]),
             _import.Rows(second).Select(r => r[^1])

@@ -5,7 +5,7 @@ using ParquetSharp;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
-/// <summary>Whatever the bytes are, an import succeeds or refuses them; it never fails in another way.</summary>
+/// <summary>For arbitrary bytes, an import either succeeds or rejects the input. It never fails in another way.</summary>
 public sealed class DamagedFileTests
 {
     private static readonly Gen<(int At, byte Value)[]> Damage = Gen.Select(

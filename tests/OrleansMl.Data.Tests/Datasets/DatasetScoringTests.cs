@@ -187,7 +187,7 @@ public sealed class DatasetScoringTests : IDisposable
             }
         );
 
-        // Rows 0, 37, 74, … have no x; the model itself refuses row 2.
+        // Rows 0, 37, 74, … have no x; the model itself rejects row 2.
         var notes = report.Chunks.Select(chunk => chunk.Notes).Aggregate(RowNotes.Join)!;
         Assert.Equal((29, 971), (notes.UnansweredRows, report.Chunks.Sum(chunk => chunk.Rows)));
         Assert.Equal(

@@ -184,7 +184,7 @@ public sealed class DataValidationTests : IDisposable
     [Fact]
     public async Task Of_a_table_that_grows_only_what_moves_by_nature_may_move()
     {
-        // A later month: its dates and numbers of orders go on.
+        // A later month, whose dates and order numbers continue the sequence.
         string Rows(int first, double price) =>
             "number,day,price\n"
             + string.Concat(

@@ -6,12 +6,12 @@ internal enum ModelVerdictKind
     /// <summary>It gives the same.</summary>
     Same,
 
-    /// <summary>The runtime itself refuses it.</summary>
+    /// <summary>The runtime itself rejects the model.</summary>
     Refused,
 
     /// <summary>It has a type that the protocol has no name for.</summary>
     Unnamed,
 
-    /// <summary>It is refused or gives something else here alone.</summary>
+    /// <summary>Only this engine rejects the model or returns different outputs.</summary>
     Wrong,
 }

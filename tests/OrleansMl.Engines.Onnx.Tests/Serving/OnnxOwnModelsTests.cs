@@ -150,7 +150,7 @@ public sealed class OnnxOwnModelsTests
     private static SessionOptions Quiet() =>
         new() { LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL };
 
-    // What the runtime gives without anything of ours but the tensors' bytes; null: it refuses.
+    // Runs the tensors directly in ONNX Runtime. Returns null if it rejects them.
     private static List<InferenceTensor>? Run(string path, List<InferenceTensor> inputs)
     {
         using var quiet = Quiet();

@@ -27,7 +27,7 @@ internal static class TensorFiles
         [16] = ("BF16", 2),
     };
 
-    /// <summary>The tensors of a data set, <c>input_0.pb</c>, <c>input_1.pb</c>, …, under the model's names.</summary>
+    /// <summary>Reads a dataset's tensors (<c>input_0.pb</c>, <c>input_1.pb</c>, …) and gives them the model's names.</summary>
     public static List<InferenceTensor> Read(
         string folder,
         string kind,

@@ -28,7 +28,7 @@ internal static class TestModels
             )
         );
 
-    /// <summary>t BYTES N×1 → the numbers that the texts write, FP32; any other text is refused.</summary>
+    /// <summary>t BYTES N×1 → the strings parsed as FP32. Non-numeric strings are rejected.</summary>
     public static byte[] NumbersInTexts() =>
         Model(
             Graph(

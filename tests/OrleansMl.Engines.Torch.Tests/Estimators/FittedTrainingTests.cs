@@ -82,7 +82,7 @@ public sealed class FittedTrainingTests : IDisposable
     [Fact]
     public void Each_row_is_judged_by_a_model_that_had_not_learnt_it()
     {
-        // What can't be learnt: without parts, trees would know every row by heart.
+        // Random labels: without folds, the trees would memorize every row.
         var random = new Random(3);
         var flags = Enumerable.Range(0, 400).Select(_ => random.Next(2) == 0).ToArray();
         var data = new MemoryDataset(300, 100)

@@ -5,9 +5,9 @@ using OrleansMl.Engines.Torch.Tests.Native;
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
 /// <summary>
-/// The losses of two seeded trainings, step by step, against files in <c>golden/</c>. A change that moves them changes
-/// what every run learns: if that is meant, write the files anew with
-/// <c>dotnet run --project tests/OrleansMl.Engines.Torch.Tests -- --explicit only --filter-method "*Write_the_golden_files"</c>.
+/// Compares the per-step losses of two seeded runs with files in <c>golden/</c>. A change to them affects every training run. If it is
+/// intended, regenerate the files with <c>dotnet run --project tests/OrleansMl.Engines.Torch.Tests -- --explicit only --filter-method
+/// "*Write_the_golden_files"</c>.
 /// </summary>
 public sealed class GoldenLossTests : IDisposable
 {

@@ -6,7 +6,7 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
-/// <summary>What is learnt without labels.</summary>
+/// <summary>Self-supervised representation learning.</summary>
 public sealed class RepresentationTests : IDisposable
 {
     private readonly TrainingBench _bench = new();

@@ -258,7 +258,7 @@ public sealed class ContinuedTrainingTests : IDisposable
             TrainingBench.Sha256(whole.WeightsPath),
             TrainingBench.Sha256(resumed.WeightsPath)
         );
-        // A checkpoint belongs to the version that its run went on from.
+        // A checkpoint is tied to the version that its run warm-started from.
         Assert.Throws<InvalidInputException>(() =>
             _bench.Train(
                 people,

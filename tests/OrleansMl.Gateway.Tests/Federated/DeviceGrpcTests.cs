@@ -113,7 +113,7 @@ public sealed class DeviceGrpcTests(GatewayCluster cluster)
         }
         catch (RpcException)
         {
-            // The server refused before all was sent; the answer says why.
+            // The server rejected the upload early. The response has the reason.
         }
         return await upload;
     }

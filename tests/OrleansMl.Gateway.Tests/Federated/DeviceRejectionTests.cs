@@ -9,7 +9,7 @@ using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>What is wrong is refused with its reason, and changes nothing.</summary>
+/// <summary>Invalid requests are rejected with a reason and have no effect.</summary>
 public sealed class DeviceRejectionTests(GatewayCluster cluster)
 {
     private static readonly byte[] Update = "0123456789"u8.ToArray();
@@ -201,7 +201,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
             await TestGateway.StartAsync(
                 cluster,
                 time: time,
-                // As behind a proxy on this machine. Strangers get one request; devices are none.
+                // As behind a local proxy. Anonymous callers get one request; devices are not anonymous.
                 limit: limits =>
                     (limits.LimitLoopback, limits.AnonymousRequestsPerSecond) = (true, 0.1)
             )

@@ -38,7 +38,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             ? null
             : new AuthenticationHeaderValue("Bearer", key);
 
-    /// <summary>A new key with these limits, as JSON; the gateway's client goes on with it.</summary>
+    /// <summary>Creates a key with the given JSON limits and switches the gateway's client to it.</summary>
     private static async Task<ApiKeyAnswer> KeyAsync(TestGateway gateway, string limits)
     {
         As(gateway, Bootstrap);

@@ -8,7 +8,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>A piece of work that begins at once, beside its grain, and keeps nothing.</summary>
+/// <summary>A task grain that starts its work immediately in the background and persists nothing.</summary>
 [Reentrant]
 internal sealed class WorldWorkGrain(IEnumerable<WorkKind> kinds, IServiceProvider services)
     : Grain,

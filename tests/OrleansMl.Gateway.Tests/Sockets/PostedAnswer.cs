@@ -1,6 +1,6 @@
 namespace OrleansMl.Gateway.Tests.Sockets;
 
-/// <summary>Work whose waiter goes on within it.</summary>
+/// <summary>A work item that runs its waiter's continuation inline.</summary>
 internal sealed class PostedAnswer : IThreadPoolWorkItem
 {
     private readonly TaskCompletionSource _done = new();

@@ -340,7 +340,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
         )
         {
             Interlocked.Increment(ref _calls);
-            // The last first: a model may refuse a batch for any of them.
+            // Check in reverse, since a model may reject a batch because of any event.
             foreach (var e in events.Reverse())
             {
                 if (Fault(e.Message.Id) is { } fault)

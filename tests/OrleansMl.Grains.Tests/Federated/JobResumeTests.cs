@@ -7,7 +7,7 @@ using OrleansMl.Grains.Tests.Training;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Jobs whose devices are away, and jobs that ended before they were through.</summary>
+/// <summary>Jobs whose devices are offline, and jobs that ended prematurely.</summary>
 public sealed class JobResumeTests
 {
     // Of the test's clock, which runs on while updates are on their way.
@@ -51,7 +51,7 @@ public sealed class JobResumeTests
             }
         );
 
-        // More than ten, with which jobs once failed for good.
+        // More than the ten rounds after which jobs used to fail permanently.
         var waiting = await world.WaitAsync("phones", now => now.Round >= 13);
 
         Assert.Equal((FederatedJobPhase.Running, 0), (waiting.Phase, waiting.FailedRounds));

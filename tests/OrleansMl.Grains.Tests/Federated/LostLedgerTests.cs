@@ -4,7 +4,7 @@ using OrleansMl.Grains.Tests.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>An open round whose database is away past its deadline.</summary>
+/// <summary>An open round whose database is unavailable past its deadline.</summary>
 public sealed class LostLedgerTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
@@ -79,7 +79,7 @@ public sealed class LostLedgerTests
         return round;
     }
 
-    /// <summary>Holds the next call up for as long as the database is away.</summary>
+    /// <summary>Blocks the next call for the duration of the database outage.</summary>
     private static async Task LoseAsync(JobWorld world, Action<Func<Task>?> hold, bool fails)
     {
         var away = new TaskCompletionSource<bool>();
@@ -98,7 +98,7 @@ public sealed class LostLedgerTests
             back.SetResult();
     }
 
-    /// <summary>The round has time at least until then, and the devices that were held up make it whole.</summary>
+    /// <summary>Waits for the deadline to be extended to at least the given time, then completes the round with the delayed devices.</summary>
     private static async Task FinishAsync(JobWorld world, RoundPlan round, DateTimeOffset least)
     {
         var open = await world.WaitAsync(

@@ -9,7 +9,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>A device of a secure round, led from step to step by a test. Repeats its calls while a silo or the database is away.</summary>
+/// <summary>A secure aggregation device that a test drives step by step. Retries while a silo or the database is unavailable.</summary>
 /// <param name="steps">The way of its messages.</param>
 /// <param name="intake">The way of its update.</param>
 /// <param name="round">In which it takes part.</param>

@@ -222,7 +222,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
         }
     }
 
-    /// <summary>As <see cref="SendAsync"/>, again and again while the answer is that it may be repeated: what a device does.</summary>
+    /// <summary>Calls <see cref="SendAsync"/> and retries on retryable errors, as a device does.</summary>
     public async Task<UpdateAnswer> InsistAsync(long device, byte[] update, int silo)
     {
         while (true)

@@ -24,7 +24,7 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
     /// <summary>Returns the error to report for a round instead of its result, if any. A job repeats its request while a report is delayed.</summary>
     public Func<int, (string Error, bool MayRetry)?> FailureOf { get; set; } = static _ => null;
 
-    /// <summary>Silent while set: asks are neither answered nor refused, as by a silo that died.</summary>
+    /// <summary>While set, requests get no response, as from a dead silo.</summary>
     public bool Silent { get; set; }
 
     /// <summary>Jobs that were given up.</summary>

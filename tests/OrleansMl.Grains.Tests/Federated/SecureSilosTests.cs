@@ -92,7 +92,7 @@ public sealed class SecureSilosTests
         Assert.Equal(expected, Read(world, leaf));
     }
 
-    /// <summary>What the job does every second while a round is open: a leaf that died with its silo goes on.</summary>
+    /// <summary>Mimics the job's once-a-second check during a round, which resumes a leaf lost with its silo.</summary>
     private static async Task LookAfterLeafAsync(
         RoundsWorld world,
         CancellationToken cancellationToken

@@ -4,7 +4,7 @@ using OrleansMl.Grains.Tests.Operations;
 
 namespace OrleansMl.Grains.Tests.Flows;
 
-/// <summary>The time of a machine that is suspended: its clock goes on, its timers don't. For one who waits again and again.</summary>
+/// <summary>Simulates a suspended machine, whose clock advances while its timers do not. Meant for a caller that waits repeatedly.</summary>
 internal sealed class SleepingTime : TimeProvider
 {
     private readonly FakeTimeProvider _awake = new();

@@ -143,7 +143,7 @@ public sealed class LimitGrainTests
         Assert.Equal(1, failed);
 
         cluster.Faults.Down = false;
-        // The activation that could not write is leaving, and refuses with the old error what reaches it meanwhile.
+        // The activation whose write failed rejects calls with that error until it has deactivated.
         for (var i = 0; failed > 0 && i < 100; i++)
         {
             failed = 0;

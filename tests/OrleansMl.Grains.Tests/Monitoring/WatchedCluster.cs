@@ -129,7 +129,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
         Invalidate();
     }
 
-    /// <summary>Lets every silo ask anew for the model.</summary>
+    /// <summary>Invalidates the model's route on every silo.</summary>
     public void Invalidate()
     {
         foreach (var silo in Cluster.Inner.Silos)

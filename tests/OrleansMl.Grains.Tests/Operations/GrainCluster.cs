@@ -273,7 +273,7 @@ internal sealed class GrainCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the run is in one of the phases; watching goes on across activations.</summary>
+    /// <summary>Waits until the run reaches one of the phases, across reactivations.</summary>
     public async Task<TrainingRunSnapshot> WaitAsync(string run, params TrainingRunPhase[] phases)
     {
         while (true)

@@ -9,7 +9,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Operations;
 
-/// <summary>Grain storage as the real ones: JSON by the contracts' options, refused by etag, shared by all silos of a test, failing by plan.</summary>
+/// <summary>In-memory grain storage with contract JSON and ETag checks, like the real providers. Shared by a test's silos, with planned fault injection.</summary>
 internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
 {
     private readonly ConcurrentDictionary<string, (byte[] Json, int Version)> _rows = new();

@@ -8,7 +8,7 @@ internal sealed class GrainCallContext(IInvokable request, GrainId? source, Grai
     : IIncomingGrainCallContext,
         IOutgoingGrainCallContext
 {
-    /// <summary>What the request context held when the call went on; null: it did not.</summary>
+    /// <summary>The request context when the call was forwarded, or null if it was not.</summary>
     public Dictionary<string, object>? Invoked { get; private set; }
 
     public IInvokable Request => request;

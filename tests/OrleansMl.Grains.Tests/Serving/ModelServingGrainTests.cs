@@ -133,7 +133,7 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
                 StringComparison.Ordinal
             );
         }
-        // No caller sees what a shadow refuses.
+        // A shadow's rejections are invisible to callers.
         await SetAsync(new() { Shadow = new ShadowPolicy { Version = "2" } });
     }
 

@@ -105,7 +105,7 @@ public sealed class PredictorGrainTests
         await local.GetSignatureAsync(new ModelVersionId("churn", 1), GrainCluster.Cancel);
         List<Task<InferenceResponse>> waiting = [];
         OverloadedException? refused = null;
-        // One runs, one waits; the third, or the second if the thread has not taken the first yet, is refused.
+        // One runs and one waits. The third is rejected, or the second if the thread has not yet taken the first.
         for (var i = 0; i < 3 && refused is null; i++)
         {
             try

@@ -97,7 +97,7 @@ public sealed class TrainingPoolGrainTests
         await cluster.ReportAsync();
         await cluster.Calls.QuietAsync();
 
-        // The lease stands: the attempt goes on, and no second one began.
+        // The lease is intact: the attempt continues and no second one started.
         Assert.Equal(1, cluster.Supervisor().Starts);
         Assert.Equal(
             ["r2"],

@@ -421,7 +421,7 @@ public sealed class TrainingRunGrainTests
             Assert.Equal(done.Version, kept.Version);
             var holds = await HoldsAsync(cluster);
             Assert.Contains(holds, hold => hold.Holder == $"model/m{n}@1");
-            // A run that can't let go of its data set does so when it wakes the next time.
+            // A run that fails to release its dataset retries on its next activation.
             while (holds.Any(hold => hold.Holder == $"run/{id}"))
             {
                 await cluster.DeactivateAsync(cluster.Run(id));

@@ -79,7 +79,7 @@ internal sealed class RawDevice : IDisposable
     /// <summary>Begins to send an update, and ends the connection after so many bytes of it.</summary>
     /// <param name="update">The whole.</param>
     /// <param name="bytes">What of it is sent.</param>
-    /// <param name="asPart">Whether it may go on later where it broke off; the connection then ends when all that was sent is on the gateway's disk.</param>
+    /// <param name="asPart">Whether the upload is resumable. If so, the connection closes once all sent bytes are on the gateway's disk.</param>
     /// <param name="answered">Whether the connection breaks when the answer begins.</param>
     public async Task BreakOffAsync(byte[] update, int bytes, bool asPart, bool answered = false)
     {
@@ -109,7 +109,7 @@ internal sealed class RawDevice : IDisposable
     /// <summary>Sends an update whole.</summary>
     public Task<HttpResponseMessage> SendAsync(byte[] update) => SendAsync(update, from: null);
 
-    /// <summary>Goes on with an update where the gateway says, until it is answered.</summary>
+    /// <summary>Resumes an upload from the gateway's offset until it gets a response.</summary>
     public async Task<HttpResponseMessage> GoOnAsync(byte[] update)
     {
         while (true)

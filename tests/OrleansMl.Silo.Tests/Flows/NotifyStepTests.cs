@@ -11,7 +11,10 @@ using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Silo.Tests.Flows;
 
-/// <summary>Notices and their receiver. Follows "HTTP Semantics" (https://www.rfc-editor.org/rfc/rfc9110#name-status-codes): 503 asks to come again, 400 refuses for good.</summary>
+/// <summary>
+/// Webhook notifications and their receiver. Follows "HTTP Semantics" (https://www.rfc-editor.org/rfc/rfc9110#name-status-codes): 503 is
+/// retryable, 400 is a permanent rejection.
+/// </summary>
 public sealed class NotifyStepTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -22,7 +22,7 @@ public sealed class FreedMemoryTests
         var kept = FreeAllButOne(mebibytes: 48);
         var before = ResidentMebibytes();
 
-        // The service begins, and works, on another thread: the clock goes on until it was seen.
+        // The service runs on another thread, so keep advancing the clock until its effect is visible.
         for (var i = 0; i < 600 && ResidentMebibytes() > before - 32; i++)
         {
             time.Advance(TimeSpan.FromMinutes(1));

@@ -5,8 +5,8 @@ using k8s;
 namespace OrleansMl.Silo.Tests.Operations;
 
 /// <summary>
-/// The objects of cluster-config's folders for Kubernetes, read by the types that its official .NET client makes from the published
-/// API. Unknown and doubled fields are refused. Objects of cert-manager and kustomize, which this API doesn't have, are dictionaries.
+/// Parses cluster-config's Kubernetes manifests with the official .NET client's generated types, rejecting unknown and duplicate fields.
+/// cert-manager and kustomize objects, which that API lacks, are read as dictionaries.
 /// </summary>
 internal static class KubernetesFiles
 {

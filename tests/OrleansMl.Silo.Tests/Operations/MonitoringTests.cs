@@ -102,7 +102,7 @@ public sealed partial class MonitoringTests
         );
         var page = await MetricsPage.ReadAsync(silo.Http, TestContext.Current.CancellationToken);
 
-        // The frameworks' own have no say here.
+        // Ignore the frameworks' metrics.
         var ours = page.Text.Split('\n').Where(line => Ours().IsMatch(line));
         await RunPromtoolAsync(["check", "metrics"], string.Join('\n', ours) + "\n");
     }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>Clients over real sockets that drip, cut, lie about lengths or read nothing: each is let go, and nothing of theirs stays.</summary>
+/// <summary>Real socket clients that send slowly, disconnect, lie about lengths or never read. Each must be dropped without leaking resources.</summary>
 public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<HostileSilo>
 {
     private const string Json = "Content-Type: application/json\r\n";
@@ -373,7 +373,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
             Encoding.UTF8.GetBytes(json)
         );
 
-    // Reads while it sends: a server that refuses early ends the connection with the answer.
+    // Reads while sending, because a server that rejects early closes the connection after its response.
     private async Task<string> ExchangeAsync(string model, string headers, byte[] body)
     {
         using var client = await RawClient.ConnectAsync(Silo.Http, Token);

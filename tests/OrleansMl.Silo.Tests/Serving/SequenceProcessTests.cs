@@ -35,7 +35,7 @@ public sealed class SequenceProcessTests : IDisposable
         // Its answer might not have arrived: it is asked for again.
         Assert.Equal(3, await SumAsync(again, 2, """{"sequence_id":7}""", "b"));
         Assert.Equal(7, await SumAsync(again, 4, """{"sequence_id":7}""", "c"));
-        // The end clears the row, and the next beginning writes it anew, all in one activation.
+        // Ending clears the row and the next start rewrites it, all in one activation.
         for (var i = 0; i < 3; i++)
         {
             Assert.Equal(

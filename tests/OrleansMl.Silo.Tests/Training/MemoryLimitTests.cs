@@ -55,7 +55,7 @@ public sealed class MemoryLimitTests : IDisposable
             Assert.Equal(0, await silo.StopAsync());
         }
 
-        // As the error says: with more, the same run goes on.
+        // As the error suggests, the same run resumes with more memory.
         using var wide = await SiloProcess.StartAsync(_directory);
         using var again = new OrleansMlClient(wide.Url.ToString());
         await again.Runs.ResumeAsync(run, cancellationToken: token);

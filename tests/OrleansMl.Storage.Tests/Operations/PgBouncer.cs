@@ -43,7 +43,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             """,
             TestContext.Current.CancellationToken
         );
-        // It refuses to run as root.
+        // PgBouncer will not run as root.
         string[] user = Environment.UserName == "root" ? ["-u", "nobody"] : [];
         var process = Process.Start(
             new ProcessStartInfo(Program, [.. user, file])

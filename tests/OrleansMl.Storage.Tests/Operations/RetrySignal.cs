@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
-/// <summary>Completes when the log says that the database is away: someone waits for it.</summary>
+/// <summary>Completes when the log shows a retry for an unavailable database.</summary>
 public sealed class RetrySignal : ILoggerProvider, ILogger
 {
     private const int Retrying = 4001;

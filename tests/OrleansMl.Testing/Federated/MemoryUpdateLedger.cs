@@ -21,7 +21,7 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     /// <summary>Whose rounds are counted; null: nobody's.</summary>
     public MemoryDeviceRegistry? Devices { get; set; }
 
-    /// <summary>What looking for sealed leaves waits for, or fails with, as while a real one's database is away.</summary>
+    /// <summary>Delays or fails lookups of sealed leaves, to simulate a database outage.</summary>
     public Func<Task>? Patience { get; set; }
 
     /// <summary>Runs before an update is written: a test that must come between holds it up here.</summary>

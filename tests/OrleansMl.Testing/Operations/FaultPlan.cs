@@ -36,7 +36,7 @@ public sealed class FaultPlan
 
     public void Disarm() => Arm(0, false);
 
-    /// <summary>Fails one effect of each of several things that go on at once, beside what <see cref="Arm"/> says.</summary>
+    /// <summary>Fails one effect in each of several concurrent operations, separately from <see cref="Arm"/>.</summary>
     /// <param name="effects">Which effect fails of those whose name contains the key, from 1. No key may be part of another.</param>
     /// <param name="after">Whether they fail after they took place.</param>
     public void ArmEach(IReadOnlyDictionary<string, int> effects, bool after)

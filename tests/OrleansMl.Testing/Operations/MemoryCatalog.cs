@@ -11,7 +11,7 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
 {
     private readonly ConcurrentDictionary<(string Kind, string Key), CatalogEntry> _rows = new();
 
-    /// <summary>What each call waits for, or fails with, as while a real one's database is away.</summary>
+    /// <summary>Delays or fails each call, to simulate a database outage.</summary>
     public Func<Task>? Patience { get; set; }
 
     public CatalogEntry? Find(string kind, string key) => _rows.GetValueOrDefault((kind, key));

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>What a pipeline takes: declared, or what the first model that uses it takes.</summary>
+/// <summary>Resolves a pipeline's inputs, each either declared or inferred from the first model that uses it.</summary>
 internal sealed class CallerInputs(
     PipelineContent document,
     IReadOnlyList<PipelineStep> steps,

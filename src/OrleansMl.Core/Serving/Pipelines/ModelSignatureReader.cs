@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>What the steps' models take and give, checked for what a pipeline needs of them.</summary>
+/// <summary>Reads the signatures of the steps' models and checks that a pipeline can use them.</summary>
 internal sealed class ModelSignatureReader(
     IReadOnlyDictionary<ModelStepReference, ModelSignature?> signatures,
     DocumentReading reading
@@ -22,7 +22,7 @@ internal sealed class ModelSignatureReader(
 
     private IEnumerable<ModelSignature> Found => _read.Values.OfType<ModelSignature>();
 
-    /// <summary>The model of a step or stage; null when an error was reported.</summary>
+    /// <summary>Returns the model signature of a step or stage, or null if an error was reported.</summary>
     public ModelSignature? Read(ModelCall call)
     {
         if (_read.TryGetValue(call.Path, out var known))

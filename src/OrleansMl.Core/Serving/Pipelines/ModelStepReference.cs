@@ -3,11 +3,10 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Core.Serving.Pipelines;
 
 /// <summary>The model of a step: <c>name</c>, or <c>name@reference</c> with a version's number, an alias or <c>latest</c>.</summary>
-/// <param name="Model">The model's name.</param>
-/// <param name="Reference">Empty: as a call without a reference, by the model's traffic or alias.</param>
+/// <param name="Reference">Empty to resolve by the model's traffic policy or alias, like a request without a reference.</param>
 public readonly record struct ModelStepReference(string Model, string Reference)
 {
-    /// <summary>Reads the text; null when it is neither form.</summary>
+    /// <summary>Parses a reference; returns null if it is malformed.</summary>
     public static ModelStepReference? Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

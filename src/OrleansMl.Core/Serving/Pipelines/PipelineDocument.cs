@@ -5,7 +5,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>A pipeline as written, in YAML or JSON: sound in form, not yet checked against the models that it names.</summary>
+/// <summary>A well-formed YAML or JSON pipeline, not yet checked against the models it references.</summary>
 public sealed class PipelineDocument : IUsesResources
 {
     private PipelineDocument(PipelineContent content, DocumentReading reading)
@@ -18,14 +18,14 @@ public sealed class PipelineDocument : IUsesResources
         ];
     }
 
-    /// <summary>The models that its steps name.</summary>
+    /// <summary>The models that the steps reference.</summary>
     public IReadOnlyList<ModelStepReference> Models { get; }
 
     internal PipelineContent Content { get; }
 
     internal DocumentReading Reading { get; }
 
-    /// <summary>Reads a document; false with every error, in the document's order, when something is wrong.</summary>
+    /// <summary>Parses a document. On failure, returns false with all errors in document order.</summary>
     public static bool TryParse(
         string text,
         [NotNullWhen(true)] out PipelineDocument? document,

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>What callers give under a name.</summary>
+/// <summary>A declared pipeline input.</summary>
 internal sealed record PipelineInput
 {
     [Key("The input's datatype.")]

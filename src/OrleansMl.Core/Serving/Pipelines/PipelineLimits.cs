@@ -2,22 +2,22 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>How large a pipeline may be; what is larger is refused when it is saved.</summary>
+/// <summary>Size limits enforced when a pipeline is saved.</summary>
 public static class PipelineLimits
 {
-    /// <summary>Bytes of a document. It rides in the version's record.</summary>
+    /// <summary>The maximum size of the document, which is stored inline in the version record.</summary>
     public const int MaxDocumentBytes = 64 << 10;
 
-    /// <summary>Steps, the stages of cascades counted each.</summary>
+    /// <summary>The maximum number of steps, counting each cascade stage.</summary>
     public const int MaxSteps = 64;
 
-    /// <summary>Steps of the longest chain in which each needs the one before.</summary>
+    /// <summary>The maximum length of a dependency chain.</summary>
     public const int MaxDepth = 32;
 
-    /// <summary>Members of an ensemble, stages of a cascade, alternatives of a merge.</summary>
+    /// <summary>The maximum number of ensemble members, cascade stages or merge alternatives.</summary>
     public const int MaxMembers = 32;
 
-    /// <summary>Values of a constant, columns of a selection, labels.</summary>
+    /// <summary>The maximum number of constant values, selected columns or labels.</summary>
     public const int MaxValues = 10_000;
 
     internal static DocumentLimits Document { get; } =

@@ -24,16 +24,14 @@ public sealed class PipelinePlan
         RowSets = rowSets;
     }
 
-    /// <summary>As written.</summary>
     public PipelineDocument Document { get; }
 
-    /// <summary>What it takes and gives, as any model.</summary>
     public ModelSignature Signature { get; }
 
-    /// <summary>Each after those that it needs.</summary>
+    /// <summary>The nodes in topological order.</summary>
     internal IReadOnlyList<PlannedNode> Nodes { get; }
 
-    /// <summary>In the signature's order.</summary>
+    /// <summary>The outputs in signature order.</summary>
     internal IReadOnlyList<PlannedValue> Outputs { get; }
 
     internal int Slots { get; }

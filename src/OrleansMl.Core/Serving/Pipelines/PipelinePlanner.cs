@@ -4,14 +4,12 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>Checks a pipeline as a whole against the models that it names, and makes its plan. All that is wrong is found at once, as far as it does not follow from something else.</summary>
+/// <summary>Validates a pipeline against the models it references and builds its plan. Reports all errors in one pass, except those caused by another error.</summary>
 public static class PipelinePlanner
 {
-    /// <summary>Plans; false with every error when something is wrong.</summary>
-    /// <param name="document">The pipeline.</param>
-    /// <param name="signatures">What the models take and give; null where there is no such model.</param>
-    /// <param name="plan">The plan.</param>
-    /// <param name="errors">What is wrong, in the document's order.</param>
+    /// <summary>Builds the plan, or returns false with all errors.</summary>
+    /// <param name="signatures">The model signatures; null for a model that does not exist.</param>
+    /// <param name="errors">The errors in document order.</param>
     public static bool TryPlan(
         PipelineDocument document,
         IReadOnlyDictionary<ModelStepReference, ModelSignature?> signatures,
@@ -153,7 +151,7 @@ public static class PipelinePlanner
             );
     }
 
-    /// <summary>Models are asked for the outputs that something uses, and for no others.</summary>
+    /// <summary>Removes unused model outputs so that they are not requested.</summary>
     private static IReadOnlyList<PlannedNode> Prune(
         PlanBuilder builder,
         List<(string Name, PlannedValue Value)> outputs

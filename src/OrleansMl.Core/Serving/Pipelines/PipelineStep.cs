@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>A step as it is written; which members count depends on its type.</summary>
+/// <summary>A step definition. Its type determines which members apply.</summary>
 internal sealed record PipelineStep : ModelCall
 {
     [Key("The step's type.")]
@@ -133,7 +133,7 @@ internal sealed record PipelineStep : ModelCall
     [Range(-1e30, 1e30)]
     public IReadOnlyList<double> Values { get; init; } = [];
 
-    /// <summary>The places in it that run a model.</summary>
+    /// <summary>The step's model calls.</summary>
     public IEnumerable<ModelCall> Calls =>
         Type switch
         {

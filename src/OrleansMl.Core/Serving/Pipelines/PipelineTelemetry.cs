@@ -2,10 +2,8 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>Pipelines' metrics.</summary>
 public static class PipelineTelemetry
 {
-    /// <summary>Name of the meter.</summary>
     public const string Name = "OrleansMl.Pipelines";
 
     private static readonly Meter Meter = new(Name);

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>What a value of a pipeline holds a row.</summary>
+/// <summary>The per-row type of a pipeline value.</summary>
 /// <param name="Datatype">Open Inference Protocol name.</param>
-/// <param name="Inner">Dimensions past the rows; −1 is variable.</param>
+/// <param name="Inner">The dimensions after the batch dimension; −1 is variable.</param>
 internal sealed record PipelineValueType(string Datatype, IReadOnlyList<long> Inner)
 {
-    /// <summary>Elements a row; null where a dimension is variable.</summary>
+    /// <summary>The elements per row; null if a dimension is variable.</summary>
     public long? Elements =>
         Inner.Any(d => d < 0) ? null : Inner.Aggregate(1L, (product, d) => product * d);
 
@@ -25,7 +25,7 @@ internal sealed record PipelineValueType(string Datatype, IReadOnlyList<long> In
             AllowsMissing = allowsMissing,
         };
 
-    /// <summary>Whether a value of this type can stand where the other is expected: the same datatype, and the same shape or as many elements a row.</summary>
+    /// <summary>Checks compatibility with the expected type: the same datatype, and the same shape or element count per row.</summary>
     public bool Fits(PipelineValueType expected)
     {
         if (Datatype != expected.Datatype)

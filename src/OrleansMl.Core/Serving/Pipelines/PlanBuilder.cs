@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>The values, nodes and row sets of a plan while it is made.</summary>
+/// <summary>Collects the values, nodes and row sets of a plan.</summary>
 internal sealed class PlanBuilder
 {
     private readonly Dictionary<(string Step, string Tensor), PlannedValue> _values = [];
@@ -16,7 +16,7 @@ internal sealed class PlanBuilder
 
     public int Decisions => _decisionNodes.Count;
 
-    /// <summary>Nodes of the longest chain.</summary>
+    /// <summary>The number of nodes in the longest dependency chain.</summary>
     public int Depth => _depths.Count == 0 ? 0 : _depths.Max();
 
     public PlannedValue? Find(ValueReference reference) =>
@@ -37,7 +37,7 @@ internal sealed class PlanBuilder
         return decision;
     }
 
-    /// <summary>Adds a node and the values that it gives.</summary>
+    /// <summary>Adds a node and its output values.</summary>
     public IReadOnlyList<PlannedValue> Add(
         string step,
         PlannedNode node,
@@ -53,7 +53,7 @@ internal sealed class PlanBuilder
         return values;
     }
 
-    /// <summary>The nodes that the outputs need, by number.</summary>
+    /// <summary>Marks, by index, the nodes that the outputs depend on.</summary>
     public bool[] Needed(IEnumerable<PlannedValue> outputs)
     {
         var needed = new bool[_nodes.Count];

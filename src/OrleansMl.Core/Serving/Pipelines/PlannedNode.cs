@@ -4,45 +4,41 @@ using OrleansMl.Core.Serving.Pipelines.Operations;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>A piece of work of a pipeline; just one of decision, model, operation and merge is set.</summary>
+/// <summary>A node of a pipeline plan. Exactly one of decision, model, operation and merge is set.</summary>
 internal sealed record PlannedNode
 {
     /// <summary>The step, for messages.</summary>
     public required string Step { get; init; }
 
-    /// <summary>The rows that it works on.</summary>
+    /// <summary>The rows that the node processes.</summary>
     public required RowSet Rows { get; init; }
 
-    /// <summary>Values that it takes.</summary>
     public required IReadOnlyList<PlannedValue> Inputs { get; init; }
 
-    /// <summary>Nodes that come before it.</summary>
+    /// <summary>The indices of the nodes that must run first.</summary>
     public required IReadOnlyList<int> After { get; init; }
 
-    /// <summary>Where its outputs go.</summary>
     public IReadOnlyList<int> OutputSlots { get; init; } = [];
 
-    /// <summary>A decision's number.</summary>
+    /// <summary>The decision index; −1 if the node is not a decision.</summary>
     public int Decision { get; init; } = -1;
 
-    /// <summary>What it decides by.</summary>
     public Condition? Condition { get; init; }
 
-    /// <summary>The model that it calls.</summary>
     public ModelStepReference? Model { get; init; }
 
     /// <summary>The model's inputs, in the order of <see cref="Inputs"/>.</summary>
     public IReadOnlyList<TensorSignature> ModelInputs { get; init; } = [];
 
-    /// <summary>The model's outputs that something uses, a slot each.</summary>
+    /// <summary>The model outputs in use, one per slot.</summary>
     public IReadOnlyList<string> ModelOutputs { get; init; } = [];
 
-    /// <summary>What it does without a model.</summary>
+    /// <summary>The computation of a node that has no model.</summary>
     public RowOperation? Operation { get; init; }
 
-    /// <summary>Each row from the first input that has it.</summary>
+    /// <summary>Whether the node takes each row from the first input that contains it.</summary>
     public bool Merges { get; init; }
 
-    /// <summary>Gives the number, from 1, of the last of these sets that each row is in: a cascade's stage.</summary>
+    /// <summary>The row sets of a cascade's stages. The node outputs the one-based index of the last set that contains each row.</summary>
     public IReadOnlyList<RowSet> Stages { get; init; } = [];
 }

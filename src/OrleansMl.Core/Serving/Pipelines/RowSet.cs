@@ -1,19 +1,19 @@
 namespace OrleansMl.Core.Serving.Pipelines;
 
 /// <summary>
-/// Rows of a request that have something in common, known by the decisions that let them through: decision × 2, plus 1 for the
-/// rows for which it does not hold. No decisions: every row.
+/// A subset of a request's rows, identified by the branches taken. A branch is encoded as decision × 2, plus 1 if the condition is false. No
+/// decisions means all rows.
 /// </summary>
 internal sealed class RowSet(int index, IReadOnlyList<int> decisions)
 {
-    /// <summary>Its number in the plan.</summary>
+    /// <summary>The set's index in the plan.</summary>
     public int Index => index;
 
-    /// <summary>In ascending order.</summary>
+    /// <summary>The encoded branches in ascending order.</summary>
     public IReadOnlyList<int> Decisions => decisions;
 
     public bool IsAll => decisions.Count == 0;
 
-    /// <summary>Whether every row of the other is one of these.</summary>
+    /// <summary>Checks whether this set contains every row of the other.</summary>
     public bool Covers(RowSet other) => decisions.All(other.Decisions.Contains);
 }

@@ -20,14 +20,14 @@ internal sealed class RowSets
         return known;
     }
 
-    /// <summary>The rows that all have; null when there can be none.</summary>
+    /// <summary>Returns the intersection, or null if it is always empty.</summary>
     public RowSet? Meet(IEnumerable<RowSet> sets)
     {
         var met = Of(sets.SelectMany(set => set.Decisions));
         return met.Decisions.Any(d => met.Decisions.Contains(d ^ 1)) ? null : met;
     }
 
-    /// <summary>The rows that any has, where that is a row set too; null when it can't be told that rows are left out.</summary>
+    /// <summary>Returns the union, or null if it cannot be expressed as a row set.</summary>
     public RowSet? Join(IReadOnlyList<RowSet> sets)
     {
         var joined = sets[^1];
@@ -46,7 +46,7 @@ internal sealed class RowSets
             return a;
         if (b.Covers(a))
             return b;
-        // Two sets that differ in one decision's outcome are together the rows before that decision.
+        // The union of two sets that differ only in one decision's outcome is the set before that decision.
         foreach (var decision in a.Decisions)
         {
             var rest = a.Decisions.Where(d => d != decision);

@@ -3,7 +3,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>The operation of a step without a model, or why its inputs don't fit.</summary>
+/// <summary>Creates the operation for a step that has no model, or explains why its inputs are incompatible.</summary>
 internal static class StepOperations
 {
     public static (RowOperation? Operation, string Problem) Of(
@@ -93,7 +93,7 @@ internal static class StepOperations
         var largest = datatype switch
         {
             "INT32" => int.MaxValue,
-            // Past 2^53 a number can't be told from its neighbour.
+            // A double cannot distinguish adjacent integers above 2^53.
             "INT64" => 1L << 53,
             "FP32" => float.MaxValue,
             _ => double.MaxValue,

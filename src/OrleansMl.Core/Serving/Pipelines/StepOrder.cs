@@ -4,7 +4,7 @@ using OrleansMl.Core.Serving.Pipelines.Conditions;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>Puts steps after those that they need.</summary>
+/// <summary>Sorts steps topologically.</summary>
 internal sealed class StepOrder(
     IReadOnlyDictionary<string, PipelineStep> steps,
     DocumentReading reading
@@ -14,7 +14,7 @@ internal sealed class StepOrder(
     private readonly HashSet<string> _done = [];
     private readonly List<string> _open = [];
 
-    /// <summary>The steps, each after those that it needs; null when some need each other.</summary>
+    /// <summary>Returns the steps in dependency order, or null if there is a cycle.</summary>
     public IReadOnlyList<PipelineStep>? Sort() =>
         steps.Keys.All(Visit) && !reading.Failed ? _ordered : null;
 

@@ -6,7 +6,7 @@ using OrleansMl.Core.Serving.Pipelines.Operations;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>Plans one step after the other; a step that is wrong is reported and gives nothing.</summary>
+/// <summary>Plans steps one at a time. An invalid step is reported and produces no values.</summary>
 internal sealed class StepPlanner(
     PlanBuilder builder,
     ModelSignatureReader models,
@@ -17,7 +17,7 @@ internal sealed class StepPlanner(
     private readonly Dictionary<string, (int Decision, RowSet Before)> _decisions = [];
     private readonly HashSet<string> _wrong = [];
 
-    /// <summary>Plans a step; those that it needs were planned before.</summary>
+    /// <summary>Plans a step whose dependencies are already planned.</summary>
     public void Plan(PipelineStep step)
     {
         var planned = step.Type switch
@@ -31,7 +31,7 @@ internal sealed class StepPlanner(
             _wrong.Add(step.Name);
     }
 
-    /// <summary>The value that a reference means; null after an error, which is reported unless it follows from another.</summary>
+    /// <summary>Resolves a value reference. Returns null on error, and reports it unless an earlier error caused it.</summary>
     public PlannedValue? Find(string text, string path, string key)
     {
         if (ValueReference.Parse(text) is not { } reference)
@@ -233,7 +233,7 @@ internal sealed class StepPlanner(
         return true;
     }
 
-    /// <summary>The rows that take a step: those that its inputs have, less those that its condition keeps out.</summary>
+    /// <summary>Returns the rows that a step processes: those common to its inputs, filtered by its condition.</summary>
     private RowSet? Rows(PipelineStep step, IReadOnlyList<PlannedValue> inputs)
     {
         List<RowSet> sets = [builder.RowSets.All, .. inputs.Select(input => input.Rows)];

@@ -1,38 +1,37 @@
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>What a pipeline's step does.</summary>
 internal enum StepType
 {
     /// <summary>Runs a model.</summary>
     Model,
 
-    /// <summary>Runs models from the cheapest on until one is sure.</summary>
+    /// <summary>Runs models, cheapest first, until one is confident.</summary>
     Cascade,
 
     /// <summary>The weighted mean of its members.</summary>
     Average,
 
-    /// <summary>What most of its members say, by weight.</summary>
+    /// <summary>The weighted majority vote of its members.</summary>
     Vote,
 
-    /// <summary>Puts the rows of several values together.</summary>
+    /// <summary>Merges the rows of several values.</summary>
     Merge,
 
-    /// <summary>Numbers as shares of 1.</summary>
+    /// <summary>Normalizes scores to probabilities.</summary>
     Softmax,
 
     /// <summary>The column with the largest number.</summary>
     Argmax,
 
-    /// <summary>Whether a number is large enough.</summary>
+    /// <summary>Compares a number with a threshold.</summary>
     Threshold,
 
-    /// <summary>A number multiplied and added to.</summary>
+    /// <summary>Multiplies by a factor and adds an offset.</summary>
     Scale,
 
-    /// <summary>Some of the columns.</summary>
+    /// <summary>Selects columns.</summary>
     Select,
 
-    /// <summary>The same for every row.</summary>
+    /// <summary>Outputs the same value for every row.</summary>
     Constant,
 }

@@ -5,10 +5,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>Takes rows out of tensors and puts tensors' rows together. The first dimension counts the rows.</summary>
+/// <summary>Gathers and merges tensor rows along the first dimension.</summary>
 public static class TensorRows
 {
-    /// <summary>Some of a tensor's rows, by their positions in it.</summary>
+    /// <summary>Gathers the rows at the given positions.</summary>
     public static InferenceTensor Take(InferenceTensor tensor, ReadOnlySpan<int> positions)
     {
         var starts = Starts(tensor);
@@ -27,7 +27,7 @@ public static class TensorRows
         return tensor with { Shape = [positions.Length, .. tensor.Shape.Skip(1)], Data = data };
     }
 
-    /// <summary>A tensor of as many rows as there are sources: each row is that of its source, at its position there.</summary>
+    /// <summary>Builds a tensor by taking each row from the given source at the given position.</summary>
     /// <exception cref="InvalidInputException">The sources differ in datatype or shape.</exception>
     public static InferenceTensor Merge(
         IReadOnlyList<InferenceTensor> sources,
@@ -62,7 +62,7 @@ public static class TensorRows
         return first with { Shape = [source.Length, .. first.Shape.Skip(1)], Data = data };
     }
 
-    /// <summary>Where each row begins, in bytes; one past the last row gives the end.</summary>
+    /// <summary>Returns a function from row index to byte offset. The index after the last row maps to the end.</summary>
     public static Func<int, int> Starts(InferenceTensor tensor)
     {
         var elements = 1;

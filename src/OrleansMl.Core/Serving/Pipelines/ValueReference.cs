@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Serving.Pipelines;
 
-/// <summary>A value that a step gives, <c>step.output</c>, or that the caller gives, <c>inputs.name</c>.</summary>
+/// <summary>A reference to a step output (<c>step.output</c>) or a request input (<c>inputs.name</c>).</summary>
 internal readonly record struct ValueReference(string Step, string Tensor)
 {
-    /// <summary>What stands for the caller in place of a step's name.</summary>
+    /// <summary>The step name that denotes the request's inputs.</summary>
     public const string Caller = "inputs";
 
     public bool IsInput => Step == Caller;
 
-    /// <summary>Steps' names have no dots, so the first one parts the two, whatever the tensor's name holds.</summary>
+    /// <summary>Splits at the first dot: tensor names may contain dots, step names may not.</summary>
     public static ValueReference? Parse(string text)
     {
         var dot = text.IndexOf('.', StringComparison.Ordinal);

@@ -9,7 +9,6 @@ namespace OrleansMl.Core.Serving.Prediction;
 public interface IInputFeatures
 {
     /// <summary>Returns what callers may send: the inputs, the keys of the views, and the optional time column.</summary>
-    /// <param name="version">The version.</param>
     /// <param name="withTime">Whether the time column is included.</param>
     ValueTask<ModelSignature> OfCallersAsync(
         ModelVersionId version,
@@ -26,7 +25,6 @@ public interface IInputFeatures
     );
 
     /// <summary>Adds the features that a request leaves out; values that the caller sent stay.</summary>
-    /// <param name="version">The version.</param>
     /// <param name="request">The request.</param>
     /// <param name="isJoined">Whether the rows come from <see cref="OfRowsAsync"/>, so that their missing values must stay missing.</param>
     /// <returns>The request with every input, the snapshot that features were read from, how they were joined, and the cells that were imputed; each null if there is none.</returns>

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Prediction;
 
-/// <summary>Runs versions wherever in the cluster they are: in this process where the silo serves, else on one that does. Thread-safe.</summary>
+/// <summary>Runs model versions in process if this silo serves, otherwise on a serving silo. Thread-safe.</summary>
 public interface IVersionPredictor
 {
     /// <summary>Runs a version, as <see cref="ILocalPredictor.PredictAsync"/>.</summary>
@@ -13,6 +13,6 @@ public interface IVersionPredictor
         CancellationToken cancellationToken
     );
 
-    /// <summary>Loads the version if need be.</summary>
+    /// <summary>Loads the version if necessary.</summary>
     ValueTask LoadAsync(ModelVersionId version, CancellationToken cancellationToken);
 }

@@ -2,11 +2,9 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Prediction;
 
-/// <summary>Which model is called, and by whom; wherever the call came in.</summary>
-/// <param name="Model">The model's name.</param>
-/// <param name="Reference">A version's number, an alias, <c>latest</c>, or empty: the model's traffic decides, else the alias <c>champion</c>, else the newest.</param>
-/// <param name="Key">What keeps a caller on one version of a split; null: none.</param>
-/// <param name="Caller">Who asks.</param>
+/// <summary>The target model and the caller of an inference request, independent of its entry point.</summary>
+/// <param name="Reference">A version number, an alias or <c>latest</c>. If empty, resolves by the traffic policy, then the <c>champion</c> alias, then the newest version.</param>
+/// <param name="Key">The optional key that keeps a caller on one version of a traffic split.</param>
 public readonly record struct InferenceCall(
     string Model,
     string Reference,

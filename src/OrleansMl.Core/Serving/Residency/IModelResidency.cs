@@ -4,30 +4,30 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Serving.Residency;
 
 /// <summary>
-/// Which silos have which versions in memory, and the operator's word on it, for the whole cluster. Without such a word a version
-/// is loaded by the first call and let go when others need its memory. Thread-safe.
+/// Reports which versions are loaded on which silos, and lets operators load or unload them cluster-wide. By default a version loads on its
+/// first request and is evicted under memory pressure. Thread-safe.
 /// </summary>
 public interface IModelResidency
 {
-    /// <summary>Loads a version on every serving silo and allows it again where it was unloaded; returns when it answers on all of them.</summary>
+    /// <summary>Loads a version on every serving silo, re-enabling it if it was unloaded. Completes when all silos can serve it.</summary>
     /// <exception cref="Contracts.NotFoundException">No such version.</exception>
-    /// <exception cref="Contracts.UnavailableException">A silo could not load it or did not answer, which the message names; or no silo serves.</exception>
+    /// <exception cref="Contracts.UnavailableException">A silo, named in the message, failed to load it or did not respond; or there is no serving silo.</exception>
     Task<IReadOnlyList<ModelResidence>> LoadAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     );
 
     /// <summary>
-    /// Lets a version go on every silo and has it refused (503) from now on, by silos that come later too, until it is loaded by
-    /// <see cref="LoadAsync"/>. Calls in flight end first. Durable when this returns.
+    /// Unloads a version from every silo after in-flight requests finish. All silos, including those that join later, reject it (503) until
+    /// <see cref="LoadAsync"/>. The change is durable on return.
     /// </summary>
     /// <exception cref="Contracts.NotFoundException">No such version.</exception>
-    /// <exception cref="Contracts.UnavailableException">A silo did not answer, which the message names; it may still have the version: ask again.</exception>
+    /// <exception cref="Contracts.UnavailableException">A silo, named in the message, did not respond and may still hold the version. Retry the call.</exception>
     Task UnloadAsync(ModelVersionId version, CancellationToken cancellationToken);
 
-    /// <summary>Whether calls of a version are taken: false from <see cref="UnloadAsync"/> to <see cref="LoadAsync"/>.</summary>
+    /// <summary>Checks whether a version accepts requests: false between <see cref="UnloadAsync"/> and <see cref="LoadAsync"/>.</summary>
     ValueTask<bool> IsAllowedAsync(ModelVersionId version, CancellationToken cancellationToken);
 
-    /// <summary>Every version that a serving silo has, loads, or failed to load; sorted by version and silo. A silo that does not answer is left out.</summary>
+    /// <summary>Lists the loaded, loading and failed versions on serving silos, sorted by version and silo. Omits unresponsive silos.</summary>
     Task<IReadOnlyList<ModelResidence>> IndexAsync(CancellationToken cancellationToken);
 }

@@ -3,15 +3,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Residency;
 
-/// <summary>The silos with the role <c>serve</c>, one by one: for what must be done on each of them. Thread-safe.</summary>
+/// <summary>Addresses silos with the role <c>serve</c> individually, for operations that must run on each. Thread-safe.</summary>
 public interface IServingSilos
 {
-    /// <summary>Names of those that are up, sorted.</summary>
+    /// <summary>The sorted names of the active serving silos.</summary>
     IReadOnlyList<string> Names { get; }
 
-    /// <summary>Runs a version on one silo, loaded first if need be, as <see cref="ILocalPredictor.PredictAsync"/> there does.</summary>
+    /// <summary>Calls <see cref="ILocalPredictor.PredictAsync"/> on one silo, loading the version if necessary.</summary>
     /// <exception cref="Contracts.UnavailableException">The silo can't load the version.</exception>
-    /// <exception cref="SiloUnreachableException">It is not up, or gave no answer.</exception>
+    /// <exception cref="SiloUnreachableException">The silo is down or did not respond.</exception>
     Task<InferenceResponse> PredictAsync(
         string silo,
         ModelVersionId version,
@@ -21,7 +21,7 @@ public interface IServingSilos
 
     /// <summary>Loads a version on one silo.</summary>
     /// <exception cref="Contracts.UnavailableException">The silo can't load the version.</exception>
-    /// <exception cref="SiloUnreachableException">It is not up, or gave no answer.</exception>
+    /// <exception cref="SiloUnreachableException">The silo is down or did not respond.</exception>
     Task<ModelResidence> LoadAsync(
         string silo,
         ModelVersionId version,

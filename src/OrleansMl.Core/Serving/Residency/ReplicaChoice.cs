@@ -4,15 +4,13 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Core.Serving.Residency;
 
 /// <summary>
-/// Which silo answers a call that comes in where nothing is served. Silos that have the version warm, the least busy first; one more
-/// loads it when all of those are busy; and when none has it, all callers agree on one, so that it is loaded once.
+/// Picks a serving silo for a request received by a non-serving one. Prefers the least busy warm silo and adds a replica when all are busy. If
+/// none is warm, all callers pick the same silo, so the version loads once.
 /// </summary>
 public static class ReplicaChoice
 {
-    /// <summary>Chooses.</summary>
-    /// <param name="version">What is called.</param>
     /// <param name="silos">Silos that serve; at least one.</param>
-    /// <param name="busyAt">Calls under way at a silo from which on it counts as busy.</param>
+    /// <param name="busyAt">The number of in-flight requests at which a silo counts as busy.</param>
     /// <returns>The index of the silo.</returns>
     public static int Choose(
         ModelVersionId version,
@@ -43,13 +41,13 @@ public static class ReplicaChoice
         return warm < 0 || (cold >= 0 && silos[warm].Calls >= busyAt) ? cold : warm;
     }
 
-    // The same in every process, and spread evenly: rendezvous hashing.
+    // Rendezvous hashing: uniform, and identical in every process.
     private static ulong Rank(ModelVersionId version, string silo)
     {
         var hash = 14695981039346656037UL;
         foreach (var value in Encoding.UTF8.GetBytes($"{version} {silo}"))
             hash = (hash ^ value) * 1099511628211UL;
-        // The last bytes alone would hardly reach the high bits.
+        // Without this mixing, the last bytes would barely affect the high bits.
         hash ^= hash >> 33;
         hash *= 0xff51afd7ed558ccdUL;
         return hash ^ (hash >> 33);

@@ -4,16 +4,15 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Routing;
 
-/// <summary>Where routes come from: the models' grains.</summary>
+/// <summary>Supplies routing data from the model grains.</summary>
 public interface IModelSource
 {
-    /// <summary>The model, or null when there is none of this name.</summary>
+    /// <summary>Returns the model, or null if it does not exist.</summary>
     Task<ModelSnapshot?> FindAsync(string model, CancellationToken cancellationToken);
 
-    /// <summary>How the model is served.</summary>
     Task<ServingPolicySnapshot> GetPolicyAsync(string model, CancellationToken cancellationToken);
 
-    /// <summary>How the model's traffic stands; null where its policy has no traffic section.</summary>
+    /// <summary>Returns the current traffic routing, or null if the policy has no traffic section.</summary>
     Task<TrafficRouting?> GetTrafficAsync(string model, CancellationToken cancellationToken);
 
     /// <summary>A version's record, or null.</summary>

@@ -7,11 +7,11 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Sequences;
 
-/// <summary>What a sequence's state is before its first call.</summary>
+/// <summary>Builds a sequence's state before its first request.</summary>
 public static class InitialState
 {
-    /// <summary>The tensors, by the names of the inputs that take them.</summary>
-    /// <exception cref="InvalidInputException">The values are not as many as the shape has, or none of the datatype's.</exception>
+    /// <summary>Creates the initial state tensors, named after the inputs they feed.</summary>
+    /// <exception cref="InvalidInputException">The values do not match the shape or datatype.</exception>
     public static IReadOnlyList<InferenceTensor> Of(SequencePolicy policy, ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(policy);
@@ -24,7 +24,7 @@ public static class InitialState
         ];
     }
 
-    /// <summary>Bytes of a piece of state before the first call; <see cref="long.MaxValue"/> when they can't be counted.</summary>
+    /// <summary>Returns a state tensor's initial size in bytes, or <see cref="long.MaxValue"/> on overflow.</summary>
     internal static long BytesOf(SequenceStateSpec state, TensorSignature input)
     {
         var bytes = ElementBytes(input.Datatype);
@@ -55,7 +55,7 @@ public static class InitialState
     private static long[] ShapeOf(SequenceStateSpec state, TensorSignature input) =>
         [.. state.Shape ?? input.Shape.Select(dimension => dimension < 0 ? 1 : dimension)];
 
-    // An empty text is its length alone.
+    // An empty string is just its length prefix.
     private static long ElementBytes(string datatype) =>
         TensorDatatypes.SizeOf(datatype) is > 0 and var size ? size : sizeof(uint);
 
@@ -96,7 +96,7 @@ public static class InitialState
                 BinaryPrimitives.WriteHalfLittleEndian(to, (Half)value);
                 return Half.IsFinite((Half)value);
             case "BF16":
-                // The upper half of a float, to the nearest, ties to even; no finite value becomes one that isn't but the largest.
+                // Keep the float's upper half, rounding to nearest even. Only the largest finite values overflow to infinity.
                 var bits = BitConverter.SingleToUInt32Bits((float)value);
                 bits += 0x7FFF + ((bits >> 16) & 1);
                 BinaryPrimitives.WriteUInt16LittleEndian(to, (ushort)(bits >> 16));

@@ -5,27 +5,25 @@ using OrleansMl.Core.Serving.Prediction;
 namespace OrleansMl.Core.Serving.Sequences;
 
 /// <summary>
-/// Names a sequence in the cluster: model, version as the caller wrote it, caller, id. So one caller can neither continue nor find another's
-/// sequence, and sequences of versions that are named do not meet.
+/// The cluster-wide key of a sequence: model, version reference as written, caller and ID. Callers cannot continue or discover each other's
+/// sequences, and sequences of different references do not collide.
 /// </summary>
 public static class SequenceKey
 {
     private const int MostPlain = 64;
 
-    /// <summary>The key, of printable ASCII.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="sequence">The sequence's id.</param>
+    /// <summary>Builds the key, in printable ASCII.</summary>
     public static string Of(in InferenceCall call, string sequence) =>
         $"{call.Model}/{Part(call.Reference)}/{Part(call.Caller)}/{Part(sequence)}";
 
-    /// <summary>The model of a key.</summary>
+    /// <summary>Extracts the model name from a key.</summary>
     public static string ModelOf(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
         return key[..key.IndexOf('/', StringComparison.Ordinal)];
     }
 
-    /// <summary>A text as a part of a key: itself where it is short and plain, else its hash. No plain text begins as a hash does.</summary>
+    /// <summary>Encodes a key segment: verbatim if short and plain, otherwise hashed. Hashes have a prefix that no plain segment has.</summary>
     public static string Part(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

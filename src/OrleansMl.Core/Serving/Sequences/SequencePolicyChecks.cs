@@ -5,13 +5,13 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Sequences;
 
-/// <summary>Says what is wrong with the section <c>sequences</c>.</summary>
+/// <summary>Validates the <c>sequences</c> section.</summary>
 public static class SequencePolicyChecks
 {
     private const int MostStates = 64;
     private const int MostDimensions = 16;
 
-    /// <summary>What is wrong with it by itself, each with the key, what was expected and what came.</summary>
+    /// <summary>Validates the section on its own. Each problem names the key and the expected and actual values.</summary>
     public static IEnumerable<string> Problems(SequencePolicy? section)
     {
         if (section is null)
@@ -29,7 +29,7 @@ public static class SequencePolicyChecks
         return problems;
     }
 
-    /// <summary>What of it does not fit a version.</summary>
+    /// <summary>Validates the section against a version's signature.</summary>
     public static IEnumerable<string> Problems(SequencePolicy section, ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(section);

@@ -3,16 +3,15 @@ using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Statistics;
 
-/// <summary>Calls of the last five minutes, in minutes that are used again. Times are in the clock's ticks. Not thread-safe.</summary>
+/// <summary>Request statistics for the last five minutes, in a ring of one-minute buckets. Times are in clock ticks. Not thread-safe.</summary>
 internal sealed class RecentWindow(long ticksPerSecond)
 {
     private const int Minutes = 5;
     private const int Seconds = 60;
     private readonly Minute[] _minutes = new Minute[Minutes];
 
-    /// <summary>A call was answered.</summary>
     /// <param name="now">The clock's timestamp.</param>
-    /// <param name="total">What it took.</param>
+    /// <param name="total">The request's latency.</param>
     /// <param name="bucket">The latency bucket of that time.</param>
     public void Answered(long now, long total, int bucket)
     {
@@ -23,10 +22,9 @@ internal sealed class RecentWindow(long ticksPerSecond)
         minute.Times[bucket]++;
     }
 
-    /// <summary>A call failed.</summary>
     public void Failed(long now) => At(now).Failed++;
 
-    /// <summary>All of them together.</summary>
+    /// <summary>Aggregates the window.</summary>
     public RecentCalls Read(long now)
     {
         var oldest = NumberOf(now) - Minutes + 1;
@@ -49,7 +47,7 @@ internal sealed class RecentWindow(long ticksPerSecond)
         );
     }
 
-    // From 1 on, so that a minute that was never used is old.
+    // Offset so that an unused bucket (number 0) is always outside the window.
     private long NumberOf(long now) => now / (ticksPerSecond * Seconds) + Minutes;
 
     private ref Minute At(long now)

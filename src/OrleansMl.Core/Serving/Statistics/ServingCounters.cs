@@ -3,13 +3,13 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Serving.Statistics;
 
-/// <summary>The counters of this silo's versions. They outlive the versions' stay in memory, up to a number of versions; those used longest ago are forgotten first. Thread-safe.</summary>
+/// <summary>This silo's per-version counters. They survive model eviction; beyond a cap, the least recently used are dropped. Thread-safe.</summary>
 public sealed class ServingCounters(TimeProvider time)
 {
     private const int MaxVersions = 20_000;
     private readonly ConcurrentDictionary<ModelVersionId, VersionCounters> _versions = new();
 
-    /// <summary>A version's counters. Keep them rather than asking for each call.</summary>
+    /// <summary>Gets or creates a version's counters. Cache the result instead of calling this per request.</summary>
     public VersionCounters Of(ModelVersionId version)
     {
         if (_versions.TryGetValue(version, out var known))

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Statistics;
 
-/// <summary>Adds up what silos counted.</summary>
+/// <summary>Aggregates statistics across silos.</summary>
 public static class StatisticsSum
 {
-    /// <summary>One sum a version, sorted.</summary>
+    /// <summary>Returns one total per version, sorted.</summary>
     public static IReadOnlyList<VersionStatistics> Of(IEnumerable<VersionStatistics> parts) =>
         [
             .. parts

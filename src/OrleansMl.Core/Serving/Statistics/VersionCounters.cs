@@ -6,8 +6,8 @@ using OrleansMl.Core.Serving.Traffic;
 namespace OrleansMl.Core.Serving.Statistics;
 
 /// <summary>
-/// What a version did on this silo. Written on the hot path: a lock held for some additions, once a run and once a call. Times are in
-/// the clock's ticks. Thread-safe.
+/// A version's serving counters on this silo. Updated on the hot path under a brief lock, once per batch and once per request. Times are in
+/// clock ticks. Thread-safe.
 /// </summary>
 public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
 {
@@ -29,19 +29,16 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     private long[]? _uncollectedLatencies;
     private long _uncollectedFailures;
 
-    /// <summary>Which version.</summary>
     public ModelVersionId Version { get; } = version;
 
-    /// <summary>When it was last used; the clock's timestamp, 0: never.</summary>
+    /// <summary>The clock timestamp of the last use; 0 if never used.</summary>
     internal long UsedAt => Volatile.Read(ref _usedAt);
 
-    /// <summary>A run ended well: one batch of one or more calls.</summary>
-    /// <param name="calls">Calls in it.</param>
-    /// <param name="rows">Their rows.</param>
+    /// <summary>Records a successful batch of one or more requests.</summary>
     /// <param name="closing">Why the batch was closed.</param>
-    /// <param name="input">Putting inputs together.</param>
-    /// <param name="infer">The model's run.</param>
-    /// <param name="output">Giving each call its rows.</param>
+    /// <param name="input">The time spent assembling inputs.</param>
+    /// <param name="infer">The time spent running the model.</param>
+    /// <param name="output">The time spent splitting outputs among the requests.</param>
     public void Ran(int calls, int rows, BatchClosing closing, long input, long infer, long output)
     {
         var at = BatchSizes.ClassOf(rows);
@@ -65,9 +62,9 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
-    /// <summary>A call was answered.</summary>
-    /// <param name="queued">How long it waited.</param>
-    /// <param name="total">From its arrival to its answer.</param>
+    /// <summary>Records a successful request.</summary>
+    /// <param name="queued">The time spent queued.</param>
+    /// <param name="total">The time from arrival to response.</param>
     public void Answered(long queued, long total)
     {
         lock (_gate)
@@ -77,8 +74,8 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
-    /// <summary>A call was not answered.</summary>
-    /// <param name="total">From its arrival to its refusal.</param>
+    /// <summary>Records a failed request.</summary>
+    /// <param name="total">The time from arrival to failure.</param>
     public void Failed(long total)
     {
         lock (_gate)
@@ -90,9 +87,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
-    /// <summary>The cache had the answer.</summary>
-    /// <param name="rows">Rows answered.</param>
-    /// <param name="total">The look, which is all that the call took.</param>
+    /// <param name="total">The lookup time, which is the request's whole latency.</param>
     public void CacheHit(int rows, long total)
     {
         lock (_gate)
@@ -103,8 +98,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
-    /// <summary>The cache had no answer.</summary>
-    /// <param name="spent">Looking, and putting the answer there.</param>
+    /// <param name="spent">The time spent on the lookup and on storing the response.</param>
     public void CacheMiss(long spent)
     {
         lock (_gate)
@@ -118,7 +112,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
             return (int)closing < _closed.Length ? _closed[(int)closing] : 0;
     }
 
-    /// <summary>Runs, by the largest size of their class.</summary>
+    /// <summary>Returns the batch count per size bucket, keyed by the bucket's upper bound.</summary>
     public IReadOnlyList<(int Size, long Runs)> Sizes()
     {
         lock (_gate)
@@ -149,7 +143,6 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         }
     }
 
-    /// <summary>All sums now.</summary>
     public VersionStatistics Read()
     {
         lock (_gate)

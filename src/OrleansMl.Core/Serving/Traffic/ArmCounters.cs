@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What one version's governed calls came to in this process since it was last taken. Thread-safe.</summary>
+/// <summary>In-process counters of a version's requests under a traffic policy since the last collection. Thread-safe.</summary>
 internal sealed class ArmCounters(int version)
 {
     private readonly Lock _gate = new();
@@ -32,7 +32,7 @@ internal sealed class ArmCounters(int version)
         }
     }
 
-    /// <summary>What was counted, from now on counted anew; null: nothing.</summary>
+    /// <summary>Returns and resets the counters; null if there were no requests.</summary>
     public ArmTally? Take()
     {
         lock (_gate)

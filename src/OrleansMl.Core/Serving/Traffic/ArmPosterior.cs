@@ -3,8 +3,9 @@ using OrleansMl.Contracts.Serving.Traffic;
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>
-/// What is believed of a version's mean outcome. Binary outcomes: Beta(α + successes, β + failures). Numbers: the normal-inverse-gamma
-/// posterior (Murphy, "Conjugate Bayesian analysis of the Gaussian distribution", 2007, section 3), of which the mean's marginal is a Student t.
+/// The posterior of a version's mean outcome. Binary outcomes use Beta(α + successes, β + failures). Numeric outcomes use the
+/// normal-inverse-gamma posterior (Murphy, "Conjugate Bayesian analysis of the Gaussian distribution", 2007, section 3), whose marginal for the
+/// mean is a Student t.
 /// </summary>
 public sealed class ArmPosterior
 {
@@ -17,10 +18,10 @@ public sealed class ArmPosterior
     private ArmPosterior(bool isBinary, double first, double second, double mean, double weight) =>
         (_isBinary, _first, _second, _mean, _weight) = (isBinary, first, second, mean, weight);
 
-    /// <summary>The mean outcome to expect.</summary>
+    /// <summary>The posterior mean.</summary>
     public double Mean => _isBinary ? _first / (_first + _second) : _mean;
 
-    /// <summary>The prior after the outcomes.</summary>
+    /// <summary>Updates the prior with the observed outcomes.</summary>
     public static ArmPosterior Of(BanditPolicy prior, OutcomeKind kind, OutcomeTally outcomes)
     {
         ArgumentNullException.ThrowIfNull(prior);

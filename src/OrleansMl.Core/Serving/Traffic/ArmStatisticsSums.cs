@@ -2,10 +2,9 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Sums of tallies.</summary>
 public static class ArmStatisticsSums
 {
-    /// <summary>Both together; they are of one version.</summary>
+    /// <summary>Adds two sets of counters for the same version.</summary>
     public static ArmTally Add(ArmTally a, ArmTally b)
     {
         ArgumentNullException.ThrowIfNull(a);
@@ -23,7 +22,7 @@ public static class ArmStatisticsSums
         };
     }
 
-    /// <summary>A list with tallies added, by version.</summary>
+    /// <summary>Merges counters by version.</summary>
     public static IReadOnlyList<ArmTally> Merge(
         IReadOnlyList<ArmTally> into,
         IReadOnlyList<ArmTally> tallies
@@ -35,7 +34,7 @@ public static class ArmStatisticsSums
                 .OrderBy(tally => tally.Version),
         ];
 
-    /// <summary>A list with comparisons added, by pair.</summary>
+    /// <summary>Merges shadow statistics by version pair.</summary>
     public static IReadOnlyList<ShadowTally> Merge(
         IReadOnlyList<ShadowTally> into,
         IReadOnlyList<ShadowTally> tallies
@@ -48,7 +47,7 @@ public static class ArmStatisticsSums
                 .ThenBy(tally => tally.Shadow),
         ];
 
-    /// <summary>Both together; they are of one pair.</summary>
+    /// <summary>Adds shadow statistics for the same version pair.</summary>
     public static ShadowTally Add(ShadowTally a, ShadowTally b)
     {
         ArgumentNullException.ThrowIfNull(a);

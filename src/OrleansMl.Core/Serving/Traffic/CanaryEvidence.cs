@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What a canary is judged by.</summary>
-/// <param name="Stable">The old version's calls in this step; where it had too few, in the last step in which it had enough.</param>
+/// <summary>The observations used to evaluate a canary.</summary>
+/// <param name="Stable">The stable version's requests in this step or, if too few, in the last step that had enough.</param>
 /// <param name="Candidate">The new version's calls in this step.</param>
 /// <param name="StableOutcomes">Outcomes of the old version in the experiment.</param>
 /// <param name="CandidateOutcomes">Outcomes of the new version in the experiment.</param>
-/// <param name="Aliased">The version that has the canary's alias now; 0: none.</param>
+/// <param name="Aliased">The version that the canary's alias points to; 0 if none.</param>
 public sealed record CanaryEvidence(
     ArmTally Stable,
     ArmTally Candidate,

@@ -1,23 +1,23 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What a canary does next.</summary>
+/// <summary>A canary's next action.</summary>
 public enum CanaryMove
 {
-    /// <summary>Nothing yet.</summary>
+    /// <summary>Stay at the current step.</summary>
     Hold = 0,
 
-    /// <summary>The next step.</summary>
+    /// <summary>Advance to the next step.</summary>
     Advance = 1,
 
-    /// <summary>The alias moves to it.</summary>
+    /// <summary>Move the alias to the candidate.</summary>
     Promote = 2,
 
-    /// <summary>All calls go back.</summary>
+    /// <summary>Return all traffic to the stable version.</summary>
     RollBack = 3,
 
-    /// <summary>It keeps the alias, and is watched no longer.</summary>
+    /// <summary>Leave the alias on the candidate and stop monitoring.</summary>
     Settle = 4,
 
-    /// <summary>Somebody else moved the alias: it is over, and the alias stays where it is.</summary>
+    /// <summary>End the canary because the alias was moved externally, and leave the alias alone.</summary>
     GiveWay = 5,
 }

@@ -2,16 +2,18 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Judges a canary. A crossed bound ends it at once; what is not crossed lets it go on once the step has lasted long enough and has enough calls.</summary>
+/// <summary>
+/// Evaluates a canary. Breaching a threshold ends it immediately; otherwise it advances once the step has reached its minimum duration and
+/// request count.
+/// </summary>
 public static class CanaryRules
 {
-    // Before the least number of calls only an error rate that is surely too high counts, so that a version which fails every call is
-    // not kept for long: as many failures would come from one within the bound less often than this.
+    // Significance level for rolling back on error rate before the minimum request count, so that a version that fails every request is
+    // removed quickly.
     private const double EarlyChance = 0.0005;
 
-    /// <summary>Whether a canary says which version answers: while it is under way and its alias is where the phase has it. An alias that is elsewhere was moved by somebody else, whose word is the last.</summary>
-    /// <param name="status">The canary.</param>
-    /// <param name="aliased">The version that has its alias now; 0: none.</param>
+    /// <summary>Checks whether the canary controls routing: it is active and its alias points where the phase expects. An external alias change takes precedence.</summary>
+    /// <param name="aliased">The version that the canary's alias points to; 0 if none.</param>
     public static bool SharesCalls(CanaryStatus status, int aliased)
     {
         ArgumentNullException.ThrowIfNull(status);
@@ -19,14 +21,13 @@ public static class CanaryRules
         {
             CanaryPhase.Running => aliased == status.Stable,
             CanaryPhase.Watching => aliased == status.Candidate,
-            // The alias is on its way.
+            // The alias is being moved.
             CanaryPhase.Promoting or CanaryPhase.RollingBack => aliased == status.Stable
                 || aliased == status.Candidate,
             _ => false,
         };
     }
 
-    /// <summary>What happens next.</summary>
     public static CanaryVerdict Evaluate(
         CanaryPolicy policy,
         CanaryStatus status,
@@ -67,7 +68,7 @@ public static class CanaryRules
             return new(CanaryMove.Hold, "");
         var seen =
             $"step {status.Step + 1} of {policy.Steps.Count} lasted {lasted:0} s with {candidate.Requests} requests, of which {candidate.Errors} failed";
-        // No more calls are waited for, so that few count as many would.
+        // The wait for more requests is over, so take the small sample at face value.
         if (Rate(candidate) > policy.MaxErrorRate)
             return new(
                 CanaryMove.RollBack,

@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What a canary does next, and why.</summary>
-/// <param name="Move">What.</param>
-/// <param name="Reason">Why, with the figures.</param>
+/// <summary>A canary's next action and its reason.</summary>
+/// <param name="Reason">The explanation, including the metrics.</param>
 public readonly record struct CanaryVerdict(CanaryMove Move, string Reason);

@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>An outcome as it is kept.</summary>
-/// <param name="Id">Its id, unique in its model.</param>
+/// <summary>A stored prediction outcome.</summary>
+/// <param name="Id">An ID unique within the model.</param>
 /// <param name="Version">The version that predicted.</param>
-/// <param name="Experiment">The experiment that it counts for.</param>
-/// <param name="Value">The outcome.</param>
-/// <param name="PredictedAt">When the prediction was made; where that isn't known, when the outcome came.</param>
+/// <param name="Experiment">The experiment that the outcome is attributed to.</param>
+/// <param name="PredictedAt">The prediction time or, if unknown, the time the outcome arrived.</param>
 public sealed record FeedbackEntry(
     string Id,
     int Version,

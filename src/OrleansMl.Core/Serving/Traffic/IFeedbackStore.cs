@@ -2,24 +2,24 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Outcomes of predictions and their sums, durable. Implemented by Storage; one contract suite runs against every implementation.</summary>
+/// <summary>Durably stores prediction outcomes and their totals. Implemented by Storage; one contract suite runs against every implementation.</summary>
 public interface IFeedbackStore
 {
-    /// <summary>Writes outcomes of which the ids are new to the model and adds them to their versions' sums, all in one transaction.</summary>
-    /// <returns>How many were new.</returns>
+    /// <summary>Stores outcomes whose IDs are new to the model and adds them to the per-version totals, in one transaction.</summary>
+    /// <returns>The number of new outcomes.</returns>
     Task<int> RecordAsync(
         string model,
         IReadOnlyList<FeedbackEntry> outcomes,
         CancellationToken cancellationToken
     );
 
-    /// <summary>The sums of an experiment, by version.</summary>
+    /// <summary>Reads an experiment's totals by version.</summary>
     Task<IReadOnlyList<OutcomeTally>> ReadAsync(
         string model,
         long experiment,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Forgets the ids of outcomes of older predictions; their sums stay.</summary>
+    /// <summary>Deletes the outcome IDs of older predictions but keeps the totals.</summary>
     Task ForgetAsync(string model, DateTimeOffset before, CancellationToken cancellationToken);
 }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Where traffic takes its chances from. Thread-safe.</summary>
+/// <summary>The source of randomness for traffic routing. Thread-safe.</summary>
 public interface ITrafficRandom
 {
-    /// <summary>64 evenly distributed bits.</summary>
+    /// <summary>Returns 64 uniformly random bits.</summary>
     ulong NextBits();
 }

@@ -12,7 +12,7 @@ public static class KeyHash
         return Mix(hash);
     }
 
-    /// <summary>SplitMix64's finalizer: every bit of the input turns half the bits of the output.</summary>
+    /// <summary>Applies the SplitMix64 finalizer: each input bit flips about half the output bits.</summary>
     public static ulong Mix(ulong bits)
     {
         bits = (bits ^ (bits >> 30)) * 0xBF58476D1CE4E5B9UL;
@@ -20,6 +20,6 @@ public static class KeyHash
         return bits ^ (bits >> 31);
     }
 
-    /// <summary>A number above 0 and below 1 from 64 bits.</summary>
+    /// <summary>Maps 64 bits to the open interval (0, 1).</summary>
     public static double Unit(ulong bits) => ((bits >> 11) + 0.5) * (1.0 / (1UL << 53));
 }

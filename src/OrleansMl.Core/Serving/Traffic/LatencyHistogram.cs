@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Times in buckets, four for each doubling, from 1 µs to some 70 s: small, mergeable, and its percentiles are within 10 %.</summary>
+/// <summary>A compact, mergeable histogram with four buckets per doubling, from 1 µs to about 70 s. Percentiles are accurate to 10%.</summary>
 public static class LatencyHistogram
 {
-    /// <summary>How many buckets there are.</summary>
     public const int Buckets = 105;
 
     private const int PerDoubling = 4;
@@ -12,9 +11,9 @@ public static class LatencyHistogram
     public static int Bucket(double seconds) =>
         seconds <= 1e-6 ? 0 : Math.Min(Buckets - 1, (int)(Math.Log2(seconds * 1e6) * PerDoubling));
 
-    /// <summary>The time below which a part of the calls lies, in seconds, at its bucket's geometric middle; null without any.</summary>
+    /// <summary>Returns a latency quantile in seconds, at its bucket's geometric midpoint; null if there are no samples.</summary>
     /// <param name="counts">Counts by bucket; may be empty.</param>
-    /// <param name="part">0 to 1.</param>
+    /// <param name="part">The quantile, from 0 to 1.</param>
     public static double? Percentile(IReadOnlyList<long> counts, double part)
     {
         ArgumentNullException.ThrowIfNull(counts);

@@ -8,12 +8,12 @@ using OrleansMl.Core.Tensors;
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>How two answers to one request compare. A row agrees when every label is the same and every row of scores without a label has its highest at the same place.</summary>
-/// <param name="Mismatched">Whether names, types or shapes differ; the rest is 0 then.</param>
-/// <param name="Rows">Rows with classes.</param>
-/// <param name="AgreeingRows">Of these, rows of one class.</param>
+/// <param name="Mismatched">Whether names, types or shapes differ. If so, the other fields are 0.</param>
+/// <param name="Rows">The number of rows with a predicted class.</param>
+/// <param name="AgreeingRows">The number of rows whose predicted classes agree.</param>
 /// <param name="Numbers">Numbers compared.</param>
 /// <param name="Distance">The sum of their absolute differences.</param>
-/// <param name="LargestDistance">The largest of them.</param>
+/// <param name="LargestDistance">The largest absolute difference.</param>
 public readonly record struct OutputComparison(
     bool Mismatched,
     long Rows,
@@ -50,7 +50,7 @@ public readonly record struct OutputComparison(
                 for (var i = 0; i < left.Length; i++)
                 {
                     var apart = Math.Abs(left[i] - right[i]);
-                    // Both not a number, or the same infinity: no difference. One of them: as far apart as can be said.
+                    // Two NaNs or equal infinities do not differ; a single NaN is the maximum distance.
                     if (double.IsNaN(apart))
                         apart = left[i].Equals(right[i]) ? 0 : double.MaxValue;
                     distance += apart;
@@ -113,7 +113,7 @@ public readonly record struct OutputComparison(
         }
     }
 
-    /// <summary>A tally with this comparison and both times added.</summary>
+    /// <summary>Adds this comparison and both latencies to the statistics.</summary>
     public ShadowTally AddTo(ShadowTally tally, double seconds, double shadowSeconds)
     {
         ArgumentNullException.ThrowIfNull(tally);

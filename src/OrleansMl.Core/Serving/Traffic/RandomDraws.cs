@@ -3,7 +3,7 @@ namespace OrleansMl.Core.Serving.Traffic;
 /// <summary>Draws from the distributions that bandits need.</summary>
 public static class RandomDraws
 {
-    /// <summary>Above 0 and below 1.</summary>
+    /// <summary>Draws uniformly from the open interval (0, 1).</summary>
     public static double NextUnit(this ITrafficRandom random)
     {
         ArgumentNullException.ThrowIfNull(random);
@@ -15,7 +15,6 @@ public static class RandomDraws
         Math.Sqrt(-2 * Math.Log(random.NextUnit())) * Math.Cos(2 * Math.PI * random.NextUnit());
 
     /// <summary>Gamma with scale 1, by Marsaglia and Tsang, "A simple method for generating gamma variables" (2000).</summary>
-    /// <param name="random">The source.</param>
     /// <param name="shape">Above 0.</param>
     public static double NextGamma(this ITrafficRandom random, double shape)
     {
@@ -35,7 +34,7 @@ public static class RandomDraws
         }
     }
 
-    /// <summary>Beta, as the share of one gamma in two.</summary>
+    /// <summary>Draws from a beta distribution as X / (X + Y) of two gamma variates.</summary>
     public static double NextBeta(this ITrafficRandom random, double alpha, double beta)
     {
         var x = random.NextGamma(alpha);

@@ -7,11 +7,9 @@ namespace OrleansMl.Core.Serving.Traffic;
 /// when the values are large compared with their spread.
 /// </summary>
 /// <param name="Count">The number of values.</param>
-/// <param name="Sum">Their sum.</param>
 /// <param name="SquaredDeviations">The sum of their squared deviations from their mean.</param>
 public readonly record struct SampleSummary(long Count, double Sum, double SquaredDeviations)
 {
-    /// <summary>The mean.</summary>
     public double Mean => Sum / Count;
 
     /// <summary>The unbiased variance; needs at least two values.</summary>

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>An answered call on its way to a shadow. It holds the tensors' memory.</summary>
+/// <summary>A served request queued for a shadow version. Holds a reference to the tensors' memory.</summary>
 internal sealed record ShadowCall(
     TrafficStage Stage,
     int Version,

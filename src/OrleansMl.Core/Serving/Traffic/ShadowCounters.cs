@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What one pair's comparisons came to in this process since it was last taken. Thread-safe.</summary>
+/// <summary>In-process comparison counters for one live/shadow pair since the last collection. Thread-safe.</summary>
 internal sealed class ShadowCounters(int version, int shadow)
 {
     private readonly Lock _gate = new();

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Answered calls that wait for a shadow, up to a number and a size. Thread-safe.</summary>
+/// <summary>Served requests waiting for a shadow version, bounded by count and size. Thread-safe.</summary>
 public sealed class ShadowQueue(IOptions<TrafficOptions> options)
 {
     private readonly Channel<ShadowCall> _calls = Channel.CreateBounded<ShadowCall>(
@@ -16,7 +16,7 @@ public sealed class ShadowQueue(IOptions<TrafficOptions> options)
 
     internal ChannelReader<ShadowCall> Reader => _calls.Reader;
 
-    /// <summary>Takes a call in, at once; false when there is no room.</summary>
+    /// <summary>Enqueues a request without blocking; returns false if the queue is full.</summary>
     internal bool TryAdd(ShadowCall call)
     {
         if (Interlocked.Add(ref _bytes, call.Bytes) <= options.Value.ShadowQueueBytes)
@@ -31,7 +31,7 @@ public sealed class ShadowQueue(IOptions<TrafficOptions> options)
         return false;
     }
 
-    /// <summary>Gives a call's room and memory back.</summary>
+    /// <summary>Releases a request's queue capacity and memory.</summary>
     internal void Done(ShadowCall call)
     {
         Interlocked.Add(ref _bytes, -call.Bytes);

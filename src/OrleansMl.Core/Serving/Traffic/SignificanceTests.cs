@@ -4,7 +4,7 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Whether two versions differ by more than chance.</summary>
+/// <summary>Tests whether the difference between two versions is statistically significant.</summary>
 public static class SignificanceTests
 {
     /// <summary>
@@ -95,8 +95,8 @@ public static class SignificanceTests
     /// asymptotically so with estimated variances. Johari, Koomen, Pekelis and Walsh, "Peeking at A/B tests", KDD 2017, equation 6.
     /// </summary>
     /// <param name="difference">d.</param>
-    /// <param name="variance">V, 0 and more.</param>
-    /// <param name="mixture">τ², above 0: the square of the difference to look for.</param>
+    /// <param name="variance">V, non-negative.</param>
+    /// <param name="mixture">τ², positive: the squared effect size to detect.</param>
     public static double AlwaysValidPValue(double difference, double variance, double mixture)
     {
         if (!(variance > 0) || !(mixture > 0))
@@ -108,10 +108,10 @@ public static class SignificanceTests
         return Math.Min(1, Math.Exp(-logarithm));
     }
 
-    /// <summary>How likely so many successes or more are: I(p; k, n − k + 1), formula 8.17.5 of the NIST Digital Library of Mathematical Functions.</summary>
+    /// <summary>Computes P(X ≥ k) = I(p; k, n − k + 1), formula 8.17.5 of the NIST Digital Library of Mathematical Functions.</summary>
     /// <param name="successes">k, 0 to <paramref name="count"/>.</param>
     /// <param name="count">n.</param>
-    /// <param name="probability">p, of each, 0 to 1.</param>
+    /// <param name="probability">p, the success probability per trial.</param>
     public static double BinomialTail(long successes, long count, double probability) =>
         successes == 0
             ? 1
@@ -131,7 +131,7 @@ public static class SignificanceTests
     )
     {
         var difference = candidate.Mean - baseline.Mean;
-        // A difference of a tenth of the observations' standard deviation is looked for: a small effect in most fields.
+        // Target an effect of 0.1 standard deviations, which is small in most fields.
         var always = AlwaysValidPValue(difference, variance, 0.01 * spread);
         return new MetricComparison
         {
@@ -151,7 +151,7 @@ public static class SignificanceTests
         };
     }
 
-    // Without any spread nothing can be tested: no evidence rather than infinite evidence.
+    // Zero variance counts as no evidence rather than infinite evidence.
     private static double Ratio(double difference, double variance) =>
         variance > 0 ? difference / Math.Sqrt(variance) : 0;
 }

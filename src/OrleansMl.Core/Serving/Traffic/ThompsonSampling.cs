@@ -1,17 +1,16 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>
-/// Thompson sampling (Thompson, "On the likelihood that one unknown probability exceeds another", Biometrika 1933): draws a mean outcome from
-/// each posterior and takes the version with the highest, but gives each version its least share first.
+/// Thompson sampling (Thompson, "On the likelihood that one unknown probability exceeds another", Biometrika 1933): samples each posterior and
+/// picks the version with the highest mean, after reserving each version's minimum fraction of traffic.
 /// </summary>
 public sealed class ThompsonSampling : IArmChooser
 {
     private readonly (int Version, ArmPosterior Posterior)[] _arms;
     private readonly double _minShare;
 
-    /// <summary>Makes a chooser.</summary>
-    /// <param name="arms">One and more.</param>
-    /// <param name="minShare">Each arm's least part of the calls.</param>
+    /// <param name="arms">At least one arm.</param>
+    /// <param name="minShare">Each arm's minimum fraction of requests.</param>
     public ThompsonSampling(
         IEnumerable<(int Version, ArmPosterior Posterior)> arms,
         double minShare
@@ -42,7 +41,7 @@ public sealed class ThompsonSampling : IArmChooser
         return _arms[Best(random)].Version;
     }
 
-    /// <summary>Each version's probability to have the highest mean outcome, by so many draws.</summary>
+    /// <summary>Estimates by Monte Carlo sampling each version's probability of having the highest mean outcome.</summary>
     public IReadOnlyDictionary<int, double> BestProbabilities(ITrafficRandom random, int draws)
     {
         var wins = new int[_arms.Length];

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>This process's counts of governed calls, until they are reported. Thread-safe.</summary>
+/// <summary>This process's unreported counts of requests under a traffic policy. Thread-safe.</summary>
 public sealed class TrafficCounters
 {
     private readonly ConcurrentDictionary<(TrafficStage, int Version), ArmCounters> _arms = new();
@@ -20,7 +20,7 @@ public sealed class TrafficCounters
             static key => new ShadowCounters(key.Version, key.Shadow)
         );
 
-    /// <summary>Everything counted since the last time, stage by stage.</summary>
+    /// <summary>Returns and resets the counts, grouped by stage.</summary>
     public IReadOnlyList<TrafficCounts> Take()
     {
         var arms = _arms.Select(pair => (Stage: pair.Key.Item1, Tally: pair.Value.Take())).ToList();

@@ -2,8 +2,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>What a process counted of a stage since it was last taken.</summary>
-/// <param name="Stage">The stage.</param>
+/// <summary>One process's counts for a stage since the last collection.</summary>
 /// <param name="Arms">Calls by version.</param>
 /// <param name="Shadows">Comparisons by pair.</param>
 public sealed record TrafficCounts(

@@ -1,7 +1,10 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014) on a shared counter: any number of threads draw without a lock, each its own numbers.</summary>
-/// <param name="seed">The same seed gives one thread the same numbers.</param>
+/// <summary>
+/// SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014) on a shared counter, so that threads draw
+/// separate values without locking.
+/// </summary>
+/// <param name="seed">Makes the sequence reproducible on a single thread.</param>
 public sealed class TrafficRandom(ulong seed) : ITrafficRandom
 {
     private const ulong Golden = 0x9E3779B97F4A7C15;

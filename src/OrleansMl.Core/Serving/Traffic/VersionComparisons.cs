@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Compares two versions by all that is known of both.</summary>
+/// <summary>Compares two versions on all metrics available for both.</summary>
 public static class VersionComparisons
 {
-    /// <summary>Error rate, latency and outcome, each where both have two observations and more.</summary>
+    /// <summary>Compares error rate, latency and outcome, each only if both versions have at least two observations.</summary>
     public static IReadOnlyList<MetricComparison> Compare(
         ArmTally baseline,
         ArmTally candidate,

@@ -1,18 +1,17 @@
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>
-/// Chooses by weight. A call with a key goes by weighted rendezvous hashing: each share scores −w / ln u, with u a number from 0 to 1 that
-/// depends on key and share alone, and the highest score wins (Schindelhauer and Schomaker, "Weighted distributed hash tables", 2005, the
-/// logarithmic method). Every process so chooses alike, and a changed weight moves only the calls that it gains or loses. A call without a
-/// key is drawn.
+/// Chooses a version by weight. Keyed requests use weighted rendezvous hashing: each arm scores −w / ln u, where u in (0, 1) depends only on
+/// the key and the arm, and the highest score wins (Schindelhauer and Schomaker, "Weighted distributed hash tables", 2005, the logarithmic
+/// method). All processes therefore agree, and changing a weight moves only the requests that the arm gains or loses. Requests without a key
+/// are assigned randomly.
 /// </summary>
 public sealed class WeightedSplit : IArmChooser
 {
     private readonly (ulong Hash, double Weight, int Version)[] _shares;
     private readonly double _sum;
 
-    /// <summary>Makes a split.</summary>
-    /// <param name="shares">Names, which keys are bound to, with weights of 0 and more, one at least above 0, and versions.</param>
+    /// <param name="shares">The arms. Keys stick to an arm's name. Weights are non-negative, and at least one is positive.</param>
     public WeightedSplit(IEnumerable<(string Name, double Weight, int Version)> shares)
     {
         _shares =

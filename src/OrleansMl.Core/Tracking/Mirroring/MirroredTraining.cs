@@ -13,7 +13,6 @@ public static partial class MirroredTraining
     public static IReadOnlyList<string> CurveSeries { get; } = ["step", "train", "validation"];
 
     /// <summary>Returns the run's copy.</summary>
-    /// <param name="run">The run.</param>
     /// <param name="points">Its points of <see cref="CurveSeries"/>.</param>
     /// <param name="search">The search that submitted it, if any.</param>
     public static MirroredRun Of(

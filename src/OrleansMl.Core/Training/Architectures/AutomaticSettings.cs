@@ -13,21 +13,21 @@ using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Decides, by the dataset's rows and columns, the keys that a configuration leaves open.</summary>
+/// <summary>Chooses unset configuration values from the dataset's size and columns.</summary>
 internal static class AutomaticSettings
 {
-    /// <summary>Most multiplications of a pass over the rows with which a linear model is still solved; a solution takes some hundred passes.</summary>
+    /// <summary>The maximum multiplications per data pass for fitting a linear model with the solver, which needs on the order of a hundred passes.</summary>
     private const long MostSolvedWork = 250_000_000;
 
-    /// <summary>What a row costs beside its inputs; so rows × outputs, which are kept in memory, are bounded too.</summary>
+    /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>
     private const long LeastWidth = 8;
 
-    /// <summary>Earlier rows that are learnt again beside new ones: as many, between these.</summary>
+    /// <summary>By default, as many old rows are replayed as there are new ones, within these bounds.</summary>
     private const int LeastReplay = 5_000;
 
     private const int MostReplay = 100_000;
 
-    /// <summary>Keys that only steps have: who writes one wants steps.</summary>
+    /// <summary>Keys that apply only to gradient descent. Setting one selects it.</summary>
     public static readonly string[] StepKeys =
     [
         "trainer.optimizer",
@@ -42,7 +42,7 @@ internal static class AutomaticSettings
         "workers",
     ];
 
-    /// <summary>The configuration with all of them, and what was chosen.</summary>
+    /// <summary>Returns the completed configuration and the values chosen.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -122,7 +122,7 @@ internal static class AutomaticSettings
         return (decided, [.. replay, .. chosen]);
     }
 
-    /// <summary>Whether nothing but weighted sums stands between the inputs and the outputs, and the losses are those that Newton's method is for.</summary>
+    /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>
     public static bool IsLinear(TrainingConfig config) =>
         config.Combiner.Hidden.Count == 0
         && config
@@ -225,7 +225,7 @@ internal static class AutomaticSettings
         }
         if (!config.HasKey("trainer.optimizer.learning_rate"))
         {
-            // The mean of several slots' steps may go further than one slot's.
+            // Averaging updates across slots permits a higher learning rate.
             var rate = learningRate * Math.Min(2, Math.Sqrt(config.Workers?.Count ?? 1));
             rate = Math.Round(rate, 5);
             trainer = trainer with { Optimizer = trainer.Optimizer with { LearningRate = rate } };
@@ -234,7 +234,7 @@ internal static class AutomaticSettings
         return (config with { Trainer = trainer }, chosen);
     }
 
-    /// <summary>The inputs of a linear model: a category is as many of them as it has values, unless somebody said otherwise.</summary>
+    /// <summary>One-hot encodes a linear model's categorical inputs, unless an encoder is configured.</summary>
     private static (List<InputFeatureConfig> Inputs, List<ChosenKey> Chosen) SpreadCategories(
         TrainingConfig config
     )
@@ -290,7 +290,7 @@ internal static class AutomaticSettings
         return (config with { Trainer = trainer }, chosen);
     }
 
-    /// <summary>Each event is learnt from as it comes.</summary>
+    /// <summary>Chooses defaults for online learning, which trains on each event as it arrives.</summary>
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Online(TrainingConfig config)
     {
         List<ChosenKey> chosen = [];
@@ -317,7 +317,7 @@ internal static class AutomaticSettings
         return (config with { Trainer = trainer }, chosen);
     }
 
-    /// <summary>A model that only learns what is new has little to learn: the training is short and careful.</summary>
+    /// <summary>Chooses short, conservative training for a model that is fine-tuned on new rows only.</summary>
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Continue(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -353,7 +353,7 @@ internal static class AutomaticSettings
         return (config with { Trainer = trainer }, chosen);
     }
 
-    /// <summary>Earlier rows are learnt again beside new ones, unless something else keeps what they taught.</summary>
+    /// <summary>Replays old rows with the new ones, unless another setting prevents forgetting.</summary>
     public static (TrainingConfig Config, List<ChosenKey> Chosen) Replay(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -373,7 +373,7 @@ internal static class AutomaticSettings
             * ((double)RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))
         );
 
-    /// <summary>Whether the input is a category of which nobody said how it becomes features.</summary>
+    /// <summary>Checks whether the input is categorical and has no configured encoder.</summary>
     private static bool IsOpen(TrainingConfig config, int input) =>
         config.Inputs[input].Type is FeatureType.Category
         && !config.HasKey($"input_features[{input}].encoder");

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Training rows that are false and true, of a column of booleans or of 0 and 1.</summary>
+/// <summary>The negative and positive training row counts of a boolean or 0/1 column.</summary>
 internal sealed record BinaryCounts(long False, long True)
 {
-    /// <summary>The counts; null when any row of any split is neither, reported.</summary>
+    /// <summary>Returns the counts, or reports an error and returns null if any split has a non-binary value.</summary>
     public static BinaryCounts? Of(PlannedColumn column)
     {
         var stranger = column

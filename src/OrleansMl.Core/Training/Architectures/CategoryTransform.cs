@@ -2,8 +2,8 @@ namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>BYTES N×1 (text) or INT64 N×1 → index N: position in Values + 1, 0 for unknown or missing (an empty text; long.MinValue). Boolean and date columns are text, spelled by <see cref="Datasets.CategoryText"/>.</summary>
 /// <param name="FromInteger">Whether raw values are INT64; Values are then their invariant text.</param>
-/// <param name="Values">The vocabulary; an empty text in it is the missing value.</param>
-/// <param name="AllowsMissing">Whether who predicts may leave the value out: the dataset has rows without it.</param>
+/// <param name="Values">The vocabulary; an empty string represents the missing value.</param>
+/// <param name="AllowsMissing">Whether requests may omit the value because the dataset has missing values.</param>
 public sealed record CategoryTransform(
     bool FromInteger,
     IReadOnlyList<string> Values,

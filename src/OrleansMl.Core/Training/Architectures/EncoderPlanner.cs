@@ -9,7 +9,7 @@ internal static class EncoderPlanner
     private const int MinimumEmbedding = 2;
     private const int MaximumEmbedding = 64;
 
-    /// <summary>What a transform gives, encoded.</summary>
+    /// <summary>Plans the encoder layers for a transform's output.</summary>
     public static (IReadOnlyList<Layer> Layers, int Width) Plan(
         EncoderConfig encoder,
         InputTransform transform,
@@ -31,7 +31,7 @@ internal static class EncoderPlanner
         return (stack.Layers, stack.Width);
     }
 
-    /// <summary>The encoder of an earlier network's input, for a transform that goes on from that input's.</summary>
+    /// <summary>Adapts the base model's encoder to a transform derived from that input's transform.</summary>
     public static (IReadOnlyList<Layer> Layers, int Width) Like(
         InputPlan then,
         InputTransform transform
@@ -61,7 +61,7 @@ internal static class EncoderPlanner
         };
     }
 
-    /// <summary>Over one number, a flag or a vector.</summary>
+    /// <summary>Plans the encoder for a number, boolean or vector.</summary>
     private static LayerStack Dense(
         EncoderConfig encoder,
         int width,
@@ -75,7 +75,7 @@ internal static class EncoderPlanner
         return stack;
     }
 
-    /// <summary>Over an index; the first row of the table is for unknown values.</summary>
+    /// <summary>Plans the encoder for a category index. Index 0 is reserved for unknown values.</summary>
     private static (IReadOnlyList<Layer> Layers, int Width) Category(
         EncoderConfig encoder,
         CategoryTransform category
@@ -101,7 +101,6 @@ internal static class EncoderPlanner
             MaximumEmbedding
         );
 
-    /// <summary>Over an image.</summary>
     private static LayerStack Image(
         EncoderConfig encoder,
         ImageTransform image,
@@ -132,7 +131,7 @@ internal static class EncoderPlanner
     private static void AddCnn(LayerStack stack, ImageEncoder cnn)
     {
         var activation = new ActivationLayer(cnn.Activation);
-        // The maximum commutes with an activation that never falls: pooling first gives the same and activates a quarter.
+        // Max pooling commutes with non-decreasing activations, so pooling first gives the same result with a quarter of the activations.
         var poolFirst =
             cnn.Activation is ActivationKind.Relu or ActivationKind.Tanh or ActivationKind.Sigmoid;
         for (var i = 0; i < cnn.Channels.Count; i++)

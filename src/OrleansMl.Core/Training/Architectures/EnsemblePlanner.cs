@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Plans the models of an ensemble, each as a training of its own.</summary>
+/// <summary>Plans each ensemble member as a separate training.</summary>
 internal static class EnsemblePlanner
 {
     /// <summary>The plan, or null when errors were reported.</summary>
@@ -35,7 +35,7 @@ internal static class EnsemblePlanner
                 return null;
             }
             members.Add(new MemberPlan(config.Members[i].Weight, plan!));
-            // How a member takes the inputs follows from what it is.
+            // A member's input encoding follows from its model type.
             chosen.AddRange(
                 plan!
                     .Chosen.Where(key =>

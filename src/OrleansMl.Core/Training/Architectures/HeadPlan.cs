@@ -8,55 +8,60 @@ using OrleansMl.Core.Training.Metrics;
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// One output feature. The exported graph gives, for Category: <c>{Name}</c> BYTES N (or INT64 N when the labels are whole
-/// numbers) and <c>{Name}_probabilities</c> FP32 N×C; for Binary: <c>{Name}</c> BOOL N and <c>{Name}_probability</c> FP32 N; for
-/// Number: <c>{Name}</c> FP32 N, or FP64 N with a <see cref="TargetOffset"/>; for Representation: <c>{Name}</c> FP32 N×W, what the combiner gives.
+/// One output feature. The exported graph's outputs are, for Category: <c>{Name}</c> BYTES N (INT64 N for integer labels) and
+/// <c>{Name}_probabilities</c> FP32 N×C; for Binary: <c>{Name}</c> BOOL N and <c>{Name}_probability</c> FP32 N; for Number: <c>{Name}</c> FP32
+/// N, or FP64 N with a <see cref="TargetOffset"/>; for Representation: <c>{Name}</c> FP32 N×W, the combiner's output.
 /// </summary>
 public sealed record HeadPlan
 {
     /// <summary>The feature's name: the ONNX output, and the prefix of its parameters.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The dataset's column. Category: text, whole numbers, dates or booleans (classes in their source's words, else <c>false</c> and <c>true</c>); Binary: booleans, or whole numbers 0 and 1; Number: numbers; Representation: none, it is the name.</summary>
+    /// <summary>
+    /// The target column. Category: strings, integers, dates or booleans (spelled as in the source, else <c>false</c> and <c>true</c>). Binary:
+    /// booleans, or 0 and 1. Number: numbers. A Representation has no column, so this is its name.
+    /// </summary>
     public required string Column { get; init; }
 
     /// <summary>The column as its dataset describes it; null where it is not known.</summary>
     public DatasetColumn? Source { get; init; }
 
-    /// <summary>Binary: the tag that it is about, of a column that lists some; null: the column is true or false itself.</summary>
+    /// <summary>Binary: the tag predicted for a multi-label column; null if the column itself is binary.</summary>
     public TagPlan? Tag { get; init; }
 
     /// <summary>Category, Binary, Number or Representation.</summary>
     public required FeatureType Type { get; init; }
 
-    /// <summary>From the combiner's width to logits (Category: C, Binary: 1) or a value (Number: 1). Representation: to what pictures are compared by, in training alone.</summary>
+    /// <summary>
+    /// The layers from the combiner to logits (Category: C, Binary: 1) or a value (Number: 1). For Representation, the projection head, used
+    /// only in training.
+    /// </summary>
     public required IReadOnlyList<Layer> Layers { get; init; }
 
-    /// <summary>Which loss.</summary>
     public required LossKind Loss { get; init; }
 
     /// <summary>Category: the labels by class index, as text. Binary: empty.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
-    /// <summary>Whether the classes have an order, from the least to the most: the answer is then the middle of what is likely, off by the fewest classes.</summary>
+    /// <summary>Whether the classes are ordinal, in ascending order. The prediction is then the median class, which minimizes the expected class distance.</summary>
     public bool IsOrdered { get; init; }
 
-    /// <summary>Whether the labels are whole numbers: the served label is INT64 then.</summary>
+    /// <summary>Whether the labels are integers, which are served as INT64.</summary>
     public bool IntegerClasses { get; init; }
 
-    /// <summary>A weight a class (Category), or {negative, positive} (Binary); empty: all 1.</summary>
+    /// <summary>One weight per class (Category), or {negative, positive} (Binary); empty if all are 1.</summary>
     public IReadOnlyList<float> ClassWeights { get; init; } = [];
 
-    /// <summary>Share of the target spread over all classes, 0 to below 1.</summary>
+    /// <summary>The fraction of the target spread over all classes, in [0, 1).</summary>
     public float LabelSmoothing { get; init; }
 
     /// <summary>Huber's threshold.</summary>
     public float HuberDelta { get; init; } = 1;
 
-    /// <summary>Quantile: the share of the values that is to lie below the answer; null: another loss.</summary>
+    /// <summary>The target quantile of the quantile loss; null for other losses.</summary>
     public float? Share { get; init; }
 
-    /// <summary>Contrastive: what similarities are divided by; null: another loss.</summary>
+    /// <summary>The divisor of similarities in the contrastive loss; null for other losses.</summary>
     public float? Temperature { get; init; }
 
     /// <summary>Number: the network learns (y − TargetShift) / TargetScale; the graph undoes it.</summary>
@@ -71,7 +76,7 @@ public sealed record HeadPlan
     /// </summary>
     public double? TargetOffset { get; init; }
 
-    /// <summary>Weight of its loss in the sum.</summary>
+    /// <summary>The head's weight in the total loss.</summary>
     public float Weight { get; init; } = 1;
 
     /// <summary>The index of the positive class of a category with two classes; otherwise null.</summary>
@@ -87,7 +92,7 @@ public sealed record HeadPlan
     public IReadOnlyList<string> Labels() =>
         Type is FeatureType.Binary ? ["false", "true"] : Classes;
 
-    /// <summary>The class that a row's probabilities come to.</summary>
+    /// <summary>Returns the predicted class for a row's probabilities.</summary>
     public int ClassOf(ReadOnlySpan<float> probabilities)
     {
         if (Threshold is { PositiveIndex: var positive, Value: var threshold })

@@ -16,11 +16,9 @@ internal static class HeadPlanner
     private const int ProjectionWidth = 64;
 
     /// <summary>The plan, or null when errors were reported.</summary>
-    /// <param name="output">The feature.</param>
-    /// <param name="path">Where it stands.</param>
-    /// <param name="width">Features that the combiner gives.</param>
-    /// <param name="columns">The dataset's.</param>
-    /// <param name="then">The same output of the network that the training goes on from, or null.</param>
+    /// <param name="path">The feature's path in the configuration.</param>
+    /// <param name="width">The combiner's output width.</param>
+    /// <param name="then">The corresponding head of the base model, or null.</param>
     /// <param name="fixedClasses">The classes of an imported graph's scores, in their order; null: the dataset decides.</param>
     public static HeadPlan? Plan(
         OutputFeatureConfig output,
@@ -65,7 +63,7 @@ internal static class HeadPlanner
         return planned is null ? null : ThresholdPlanner.Plan(planned, output, column, then);
     }
 
-    /// <summary>Pictures are compared by a projection: what comparing them needs not is lost there, and not before.</summary>
+    /// <summary>Plans a projection head for contrastive training, so that information the loss ignores is discarded there and not in the representation.</summary>
     private static HeadPlan Representation(OutputFeatureConfig output, int width) =>
         new()
         {
@@ -124,8 +122,8 @@ internal static class HeadPlanner
     }
 
     /// <summary>
-    /// Every label that any split has, in order of number or text. One that only validation or test rows have can't be
-    /// learned, but those rows can then be counted as the errors that they are. What an earlier network knew, it goes on knowing.
+    /// Returns the labels of all splits, sorted numerically or as strings, retaining the base model's classes. Labels absent from the training
+    /// split cannot be learned, but including them lets their rows count as errors.
     /// </summary>
     private static List<string> Classes(PlannedColumn column, HeadPlan? then)
     {
@@ -144,7 +142,7 @@ internal static class HeadPlanner
         ];
     }
 
-    /// <summary>Puts labels into the order that was given; whole numbers have one of their own.</summary>
+    /// <summary>Sorts labels in the configured order. Integers default to numeric order.</summary>
     private static bool TryOrder(
         List<string> classes,
         OutputFeatureConfig output,
@@ -223,7 +221,7 @@ internal static class HeadPlanner
         };
     }
 
-    /// <summary>What the classes weigh; none: all alike.</summary>
+    /// <summary>Returns the class weights; empty if uniform.</summary>
     public static List<float> ClassWeights(
         LossConfig loss,
         IReadOnlyList<string> classes,

@@ -2,12 +2,10 @@ using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>UINT8 N×H×W×C → float N×C×H×W: (x / 255 − mean) / deviation, a channel at a time.</summary>
-/// <param name="Height">Pixels.</param>
-/// <param name="Width">Pixels.</param>
+/// <summary>UINT8 N×H×W×C → float N×C×H×W: (x / 255 − mean) / deviation, per channel.</summary>
 /// <param name="Channels">1 or 3.</param>
-/// <param name="Mean">A value a channel.</param>
-/// <param name="Deviation">A value a channel, above 0.</param>
+/// <param name="Mean">One value per channel.</param>
+/// <param name="Deviation">One positive value per channel.</param>
 public sealed record ImageTransform(
     int Height,
     int Width,

@@ -11,24 +11,22 @@ namespace OrleansMl.Core.Training.Architectures;
 /// <summary>Resolves one input feature.</summary>
 internal static class InputPlanner
 {
-    /// <summary>Whole numbers up to it are all different in 32-bit floats.</summary>
+    /// <summary>Integers up to this bound are exact in FP32.</summary>
     private const double SinglePrecision = 1 << 24;
 
-    /// <summary>And in 64-bit ones.</summary>
+    /// <summary>Integers up to this bound are exact in FP64.</summary>
     private const double DoublePrecision = 1L << 53;
 
-    /// <summary>A column whose values are larger than so many deviations has too few 32-bit floats between them.</summary>
+    /// <summary>FP32 is too coarse for a column whose magnitude exceeds this many standard deviations.</summary>
     private const double LargestRatio = 4096;
 
-    /// <summary>Below it, 32-bit floats lose digits.</summary>
+    /// <summary>The magnitude below which FP32 loses precision.</summary>
     private const double SmallestNumber = 1e-30;
 
     /// <summary>The plan, or null when errors were reported.</summary>
-    /// <param name="input">The feature.</param>
-    /// <param name="path">Where it stands.</param>
-    /// <param name="columns">The dataset's.</param>
+    /// <param name="path">The feature's path in the configuration.</param>
     /// <param name="knowsMissing">Whether a missing category is a value of its own.</param>
-    /// <param name="then">The same input of the network that the training goes on from, or null.</param>
+    /// <param name="then">The corresponding input of the base model, or null.</param>
     /// <param name="encoder">The input's frozen encoder, or null.</param>
     public static InputPlan? Plan(
         InputFeatureConfig input,
@@ -105,7 +103,7 @@ internal static class InputPlanner
             fill,
             datatype == "INT64" ? Math.Round(scaling.Shift) : scaling.Shift,
             scaling.Scale,
-            // The mean is what is filled in when nothing is said: alone it tells of no missing value.
+            // Mean imputation is the default, so it does not imply that values may be missing.
             AllowsMissing: isConstant || column.MayLack
         )
         {
@@ -114,8 +112,8 @@ internal static class InputPlanner
     }
 
     /// <summary>
-    /// Single precision, as callers send numbers, unless it would make different values of the column equal: whole numbers
-    /// past 2²⁴, values that differ by little of their size, or tiny ones. Past 2⁵³ whole numbers need all 64 bits.
+    /// Chooses FP32, which callers usually send, unless it would merge distinct values: integers above 2²⁴, values with small relative
+    /// differences, or tiny values. Integers above 2⁵³ need INT64.
     /// </summary>
     private static string DatatypeOf(PlannedColumn column)
     {
@@ -176,8 +174,8 @@ internal static class InputPlanner
                 "min_count",
                 $"no value of '{column.Name}' occurs in at least {vocabulary.MinCount:N0} training rows, so every value would be treated as unknown."
             );
-        // That a value is missing may tell as much as a value. Networks keep the form that they always had, in which it
-        // shares the place of unknown ones: their weights are resumed and federated.
+        // Missingness can be informative. Networks still map it to the unknown index, because their weight shapes must stay compatible for
+        // resuming and federation.
         if (knowsMissing && column.Train.Missing > 0)
             values.Add("");
         return new CategoryTransform(

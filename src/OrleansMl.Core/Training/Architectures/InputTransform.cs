@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>How a raw feature becomes what its encoder takes; part of the exported graph, so that a served model gets raw features.</summary>
+/// <summary>Converts a raw feature to its encoder's input. It is part of the exported graph, so served models accept raw features.</summary>
 [JsonDerivedType(typeof(BinaryTransform), "binary")]
 [JsonDerivedType(typeof(CategoryTransform), "category")]
 [JsonDerivedType(typeof(DateTransform), "date")]

@@ -4,10 +4,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>
-/// Layers one after the other, with the shape that each gives for one example. What would be too large is reported once
-/// and not built on.
-/// </summary>
+/// <summary>Builds a sequence of layers and tracks the per-example shape. An oversized layer is reported once and not built upon.</summary>
 internal sealed class LayerStack
 {
     private readonly List<Layer> _layers = [];
@@ -41,7 +38,7 @@ internal sealed class LayerStack
 
     public int Columns { get; private set; }
 
-    /// <summary>Numbers for one example.</summary>
+    /// <summary>The number of elements per example.</summary>
     public int Width => (int)Math.Min((long)Channels * Rows * Columns, int.MaxValue);
 
     public void Add(Layer layer) => _layers.Add(layer);
@@ -110,7 +107,7 @@ internal sealed class LayerStack
         }
     }
 
-    /// <summary>Adds the dense layers of an earlier network; the first takes what is here.</summary>
+    /// <summary>Copies the base model's dense layers, adapting the first to the current width.</summary>
     public void AddLike(IReadOnlyList<Layer> layers)
     {
         foreach (var layer in layers)

@@ -4,10 +4,10 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>A network from raw features to predictions: encoders side by side, joined in order, the combiner, then the heads.</summary>
+/// <summary>A network from raw features to predictions: parallel encoders, concatenated in order, then the combiner, then the heads.</summary>
 /// <param name="Inputs">One or more.</param>
 /// <param name="Combiner">From the sum of the inputs' widths to CombinerWidth; may be empty (linear and logistic models).</param>
-/// <param name="CombinerWidth">Features that the heads get.</param>
+/// <param name="CombinerWidth">The input width of the heads.</param>
 /// <param name="Heads">One or more.</param>
 public sealed record ModelPlan(
     IReadOnlyList<InputPlan> Inputs,
@@ -16,7 +16,7 @@ public sealed record ModelPlan(
     IReadOnlyList<HeadPlan> Heads
 )
 {
-    /// <summary>How the trees are learnt that stand in place of layers; null: it is a network.</summary>
+    /// <summary>The settings of a tree model; null for a network.</summary>
     public TreesConfig? Trees { get; init; }
 
     /// <summary>The imported graph that takes the place of the encoders and the combiner; null for a configured model.</summary>

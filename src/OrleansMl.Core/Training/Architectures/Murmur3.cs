@@ -3,10 +3,9 @@ using System.Numerics;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>MurmurHash3 for 32 bits with the seed 0, by Austin Appleby; ONNX Runtime's operator of the name gives the same.</summary>
+/// <summary>Austin Appleby's 32-bit MurmurHash3 with seed 0. Matches ONNX Runtime's operator of the same name.</summary>
 internal static class Murmur3
 {
-    /// <summary>The hash of some bytes.</summary>
     public static uint Hash(ReadOnlySpan<byte> data)
     {
         var hash = 0u;

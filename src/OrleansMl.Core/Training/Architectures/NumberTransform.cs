@@ -2,9 +2,9 @@ namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>Datatype N×1, NaN (long.MinValue) where missing → float N×1: missing becomes Fill, then (x − Shift) / Scale, in single precision for FP32, else in double.</summary>
 /// <param name="Fill">Raw value in place of a missing one.</param>
-/// <param name="Shift">Subtracted; a whole number when raw values are INT64.</param>
-/// <param name="Scale">Divided by, above 0; infinite for a column that never varied, which so has no say.</param>
-/// <param name="AllowsMissing">Whether who predicts may leave the number out: the dataset has rows without it, or the configuration gives a constant fill.</param>
+/// <param name="Shift">The value to subtract; an integer when raw values are INT64.</param>
+/// <param name="Scale">The positive divisor; infinite for a constant column, which then has no effect.</param>
+/// <param name="AllowsMissing">Whether requests may omit the value, because the dataset has missing values or a constant fill is configured.</param>
 public sealed record NumberTransform(
     double Fill,
     double Shift,
@@ -12,13 +12,13 @@ public sealed record NumberTransform(
     bool AllowsMissing = false
 ) : InputTransform
 {
-    /// <summary>FP32, or where that can't tell the column's values apart FP64 or INT64.</summary>
+    /// <summary>FP32, or FP64 or INT64 if FP32 cannot distinguish the column's values.</summary>
     public string Datatype { get; init; } = "FP32";
 
-    /// <summary>Whether callers send single precision: the network learns from what these 32 bits give, not from more.</summary>
+    /// <summary>Whether callers send FP32. Training then rounds values to FP32 too.</summary>
     public bool IsSingle => Datatype == "FP32";
 
-    /// <summary>A raw number as the network gets it.</summary>
+    /// <summary>Imputes and scales a raw number.</summary>
     /// <param name="value">NaN: missing.</param>
     public float Apply(double value)
     {
@@ -28,6 +28,6 @@ public sealed record NumberTransform(
             : (float)((raw - Shift) / Scale);
     }
 
-    /// <summary>A raw whole number as the network gets it.</summary>
+    /// <summary>Scales a raw integer.</summary>
     public float Apply(long value) => (float)((value - (long)Shift) / Scale);
 }

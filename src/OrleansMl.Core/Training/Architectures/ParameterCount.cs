@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>How many numbers a network learns.</summary>
 public static class ParameterCount
 {
     /// <summary>Trainable parameters: weights and biases, not the running statistics of batch normalization.</summary>

@@ -35,7 +35,7 @@ public static class ParameterNames
     /// <summary>Kernel: the projected training rows.</summary>
     public const string Centers = "centers";
 
-    /// <summary>What stands before the names of an optimizer's arrays that a version keeps beside its weights; whoever reads weights passes over them.</summary>
+    /// <summary>Prefix of the optimizer state stored with a version's weights. Weight readers skip these arrays.</summary>
     public const string OptimizerPrefix = "optimizer.";
 
     /// <summary>Prefix of an input's encoder layers.</summary>

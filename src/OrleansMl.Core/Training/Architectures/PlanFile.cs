@@ -3,21 +3,17 @@ using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>
-/// The plan of a network in its model file, where ONNX has room for texts by key: whoever has the file and the weights can train
-/// the network further, whatever became of the dataset that it was planned for.
-/// </summary>
+/// <summary>Stores a network's plan in its ONNX metadata, so that the file and weights suffice for further training without the original dataset.</summary>
 public static class PlanFile
 {
-    /// <summary>The text's key among the file's metadata.</summary>
+    /// <summary>The ONNX metadata key.</summary>
     public const string Key = "orleansml.plan";
 
-    /// <summary>The plan as text.</summary>
     public static string Write(ModelPlan plan) =>
         JsonSerializer.Serialize(plan, PlanJsonContext.Default.ModelPlan);
 
-    /// <summary>Reads the plan in an ONNX file; null where there is none, or one of a later release.</summary>
-    /// <exception cref="InvalidDataException">That is no ONNX file.</exception>
+    /// <summary>Reads the plan from an ONNX file; null if it is absent or was written by a later release.</summary>
+    /// <exception cref="InvalidDataException">The stream is not an ONNX file.</exception>
     public static ModelPlan? Find(Stream onnx)
     {
         if (OnnxMetadata.Find(onnx, Key) is not { } text)

@@ -5,12 +5,11 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>What whoever asked for a training should know before trusting its result.</summary>
+/// <summary>Collects caveats that the user should know before trusting a training result.</summary>
 internal static class PlanNotes
 {
     private const int MostNamed = 5;
 
-    /// <summary>A sentence each.</summary>
     public static IReadOnlyList<string> Of(TrainingConfig config, PlannedColumns columns)
     {
         var notes = new List<string>();

@@ -5,13 +5,13 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>What a plan's exported model takes and gives: the one place that names its tensors.</summary>
+/// <summary>Defines the signature of a plan's exported model. This is the only place that names its tensors.</summary>
 public static class PlanSignature
 {
-    /// <summary>Most values of a category that a signature lists.</summary>
+    /// <summary>The maximum number of category values listed in a signature.</summary>
     public const int MaxListedValues = 1_000;
 
-    /// <summary>Most characters that they have together.</summary>
+    /// <summary>The maximum total length of the listed values.</summary>
     public const int MaxListedCharacters = 32_768;
 
     /// <summary>The signature of the exported model; the first dimension of every tensor is the batch.</summary>

@@ -10,7 +10,7 @@ internal sealed record PlannedColumn(
     IReadOnlyList<ColumnStatistics> Splits
 )
 {
-    /// <summary>The feature that names it: <c>input_features[2]</c>.</summary>
+    /// <summary>The path of the feature that uses the column, such as <c>input_features[2]</c>.</summary>
     public required string Path { get; init; }
 
     public required PlanReading Reading { get; init; }
@@ -21,16 +21,16 @@ internal sealed record PlannedColumn(
 
     public long Missing => Splits.Sum(s => s.Missing);
 
-    /// <summary>Whether callers may leave it out: rows lack it, or it is a feature, of which nobody may know anything for a new key.</summary>
+    /// <summary>Whether requests may omit the value: the column has missing values, or comes from the feature store, which may have none for a new key.</summary>
     public bool MayLack => Missing > 0 || Column.Feature is not null;
 
-    /// <summary>The value as labels and vocabularies spell it: booleans in their source's words, everything else as it is.</summary>
+    /// <summary>Formats a value as in labels and vocabularies: booleans in their source spelling, everything else unchanged.</summary>
     public string Spell(string value) =>
         Kind is ColumnKind.Boolean && bool.TryParse(value, out var flag)
             ? CategoryText.Of(Column, flag)
             : value;
 
-    /// <summary>Reports what is wrong with one of the feature's keys; null, or false, is what comes of it.</summary>
+    /// <summary>Reports an error for one of the feature's keys and returns the default value.</summary>
     public T? Refuse<T>(string key, string message) => Reading.Refuse<T>(Path, key, message);
 
     /// <summary>Training rows by value.</summary>

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>A dataset's columns as the planner looks at them.</summary>
+/// <summary>The planner's view of a dataset's columns.</summary>
 internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading reading)
 {
     private const string TrainSplit = "train";
@@ -25,7 +25,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     /// <summary>A column that was found before, or null.</summary>
     public PlannedColumn? Peek(string column) => _found.GetValueOrDefault(column);
 
-    /// <summary>The column that a feature names, when it is there and holds what the feature's type needs; else null, reported.</summary>
+    /// <summary>Finds a feature's column. Reports an error and returns null if it is missing or has an incompatible type.</summary>
     public PlannedColumn? Find(string column, FeatureType type, string path)
     {
         var found = dataset.Schema.FirstOrDefault(c => c.Name == column);

@@ -7,15 +7,15 @@ using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Decides what is particular to a representation where a configuration leaves it open.</summary>
+/// <summary>Chooses defaults specific to representation learning.</summary>
 internal static class RepresentationKeys
 {
-    /// <summary>Of an image's shorter side, the part by which pictures are moved at most.</summary>
+    /// <summary>Augmentation shifts an image by at most its shorter side divided by this.</summary>
     private const int Moved = 7;
 
     private const int MostMoved = 64;
 
-    /// <summary>The configuration with these keys, and what was chosen.</summary>
+    /// <summary>Returns the completed configuration and the values chosen.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -24,7 +24,7 @@ internal static class RepresentationKeys
     {
         var chosen = new List<ChosenKey>();
         var inputs = config.Inputs.ToList();
-        // Dense layers behind the convolutions would lose much that others could use. A version that is gone on from has its own.
+        // Dense layers after the convolutions would discard information useful downstream. A base model keeps its own layers.
         for (var i = 0; i < inputs.Count && start is null; i++)
         {
             var key = $"input_features[{i}].encoder.hidden";

@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>(x − Shift) / Scale from a column's statistics; of a column that never varies the scale is infinite: it tells nothing.</summary>
+/// <summary>(x − Shift) / Scale, fitted to a column's statistics. A constant column is uninformative and gets an infinite scale.</summary>
 internal readonly record struct Scaling(double Shift, double Scale)
 {
     public static Scaling Of(ColumnStatistics statistics, ScalingKind kind)
@@ -23,7 +23,7 @@ internal readonly record struct Scaling(double Shift, double Scale)
 
     public bool IsFinite => double.IsFinite(Shift) && !double.IsNaN(Scale);
 
-    /// <summary>The scale of what is predicted, or of pixels: 1 where nothing varies.</summary>
+    /// <summary>The scale for targets and pixels: 1 if the values are constant.</summary>
     public float FiniteScale =>
         (float)Scale is var single && float.IsFinite(single) && single > 0 ? single : 1;
 }

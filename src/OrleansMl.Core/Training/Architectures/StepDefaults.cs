@@ -3,42 +3,44 @@ using OrleansMl.Core.Training.Configuration;
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// How long and how fast a network is trained when nobody says. From some ten thousand rows on it is what
-/// <see cref="TrainerConfig"/> begins with; fewer rows are seen more often, a few at a time, until the validation rows tell
-/// that it is enough.
+/// Default training length and learning rate. Above roughly ten thousand rows, these are the <see cref="TrainerConfig"/> defaults. Smaller
+/// datasets get more epochs, smaller batches and early stopping.
 /// </summary>
 internal static class StepDefaults
 {
-    /// <summary>Steps of an epoch below which batches get smaller.</summary>
+    /// <summary>The batch size shrinks if an epoch would have fewer steps than this.</summary>
     private const int StepsPerEpoch = 100;
 
     private const int SmallestBatch = 8;
 
-    /// <summary>The same where a batch's rows are compared with each other.</summary>
+    /// <summary>The corresponding threshold for contrastive training.</summary>
     private const int ComparingPerEpoch = 8;
 
     /// <summary>Steps that a small network needs to learn a table.</summary>
     private const int Steps = 3_000;
 
-    /// <summary>Steps after which comparing rows teaches little more.</summary>
+    /// <summary>The number of steps after which contrastive training gains little.</summary>
     private const int ComparingSteps = 1_500;
 
     private const int MostEpochs = 200;
 
-    /// <summary>Validation rows that judge an epoch well enough to stop by.</summary>
+    /// <summary>The minimum number of validation rows for early stopping.</summary>
     private const int JudgingRows = 30;
 
-    /// <summary>Seconds between checkpoints where several slots train: if the one that leads is lost, all lose what came since. Large networks take their time to write.</summary>
+    /// <summary>
+    /// Returns the checkpoint interval for distributed training. Losing the leader loses all progress since the last checkpoint, but large
+    /// networks are slow to save.
+    /// </summary>
     public static double SharedCheckpointSeconds(ModelPlan model) =>
         Math.Clamp(ParameterNames.Of(model).Sum(array => array.Elements) / 100_000, 10, 60);
 
-    /// <summary>Passes over the rows of a training that goes on from a version.</summary>
+    /// <summary>The default number of epochs for fine-tuning.</summary>
     public const int ContinuedEpochs = 3;
 
-    /// <summary>Its learning rate.</summary>
+    /// <summary>The default learning rate for fine-tuning.</summary>
     public const double ContinuedRate = 0.0005;
 
-    /// <summary>The learning rate with which a model begins that learns from events one by one.</summary>
+    /// <summary>Returns the initial learning rate for online learning.</summary>
     public static double OnlineRate(bool linear) => linear ? 0.02 : 0.003;
 
     /// <summary>Passes over the rows of a private training.</summary>
@@ -53,9 +55,9 @@ internal static class StepDefaults
 
     private static readonly TrainerConfig ManyRows = new();
 
-    /// <summary>Examples a step: a power of two.</summary>
+    /// <summary>Returns the default batch size, a power of two.</summary>
     /// <param name="rows">Training rows.</param>
-    /// <param name="comparing">Whether a batch's rows are compared with each other: of few, little can be learnt.</param>
+    /// <param name="comparing">Whether training is contrastive, which needs larger batches.</param>
     public static int BatchSize(long rows, bool comparing = false)
     {
         var size = ManyRows.BatchSize;
@@ -66,7 +68,6 @@ internal static class StepDefaults
         return size;
     }
 
-    /// <summary>Passes over the rows.</summary>
     public static int Epochs(long rows, int batchSize, bool comparing = false) =>
         (int)
             Math.Clamp(
@@ -94,7 +95,7 @@ internal static class StepDefaults
             : LearningRate(rows);
     }
 
-    /// <summary>Ends long trainings when the validation rows are predicted no better; null: nothing to judge by, or no need.</summary>
+    /// <summary>Enables early stopping for long runs; null if the run is short or has too few validation rows.</summary>
     public static EarlyStoppingConfig? EarlyStopping(int epochs, long validationRows) =>
         epochs > ManyRows.Epochs && validationRows >= JudgingRows
             ? new EarlyStoppingConfig { Metric = "loss", Patience = Math.Max(5, epochs / 5) }

@@ -3,15 +3,13 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Resolves an output that lists tags to a yes or no for each of them.</summary>
+/// <summary>Expands a multi-label output into one binary head per tag.</summary>
 internal static class TagHeads
 {
     /// <summary>The plans; none when errors were reported.</summary>
-    /// <param name="output">The feature.</param>
-    /// <param name="path">Where it stands.</param>
-    /// <param name="width">Features that the combiner gives.</param>
-    /// <param name="columns">The dataset's.</param>
-    /// <param name="names">Those that are taken.</param>
+    /// <param name="path">The feature's path in the configuration.</param>
+    /// <param name="width">The combiner's output width.</param>
+    /// <param name="names">The names already in use.</param>
     /// <param name="earlier">The outputs of a warm start's version. A tag keeps its name there, because generated names depend on the tags' order.</param>
     public static IReadOnlyList<HeadPlan> Plan(
         OutputFeatureConfig output,
@@ -26,7 +24,7 @@ internal static class TagHeads
             return [];
         var ask = (TagPreprocessing)output.Preprocessing;
         var separator = ask.SeparatorFor(column.Train);
-        // What each row has, or none, tells no row from another.
+        // A tag present in all rows or in none is uninformative.
         var tags = TagTexts
             .Count(column.Train, separator)
             .Where(tag => tag.Rows >= ask.MinCount && tag.Rows < column.Train.Count)
@@ -60,7 +58,7 @@ internal static class TagHeads
                     [column.Train.Count - tag.Rows, tag.Rows],
                     column
                 ),
-                // All tags together count as one output does.
+                // Together, the tags have the weight of one output.
                 Weight = (float)output.Weight / tags.Count,
             }),
         ];

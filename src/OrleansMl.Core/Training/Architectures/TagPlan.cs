@@ -1,11 +1,8 @@
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>The tag of a column of lists that a yes-or-no output is about.</summary>
-/// <param name="Output">The output that was asked for: one for all tags of the column.</param>
-/// <param name="Separator">What stands between tags.</param>
-/// <param name="Value">The tag.</param>
+/// <summary>The tag of a multi-label column that a binary head predicts.</summary>
+/// <param name="Output">The name of the configured output, shared by all the column's tags.</param>
 public sealed record TagPlan(string Output, char Separator, string Value)
 {
-    /// <summary>Whether a row's text lists it.</summary>
     public bool IsIn(string text) => TagTexts.Has(text, Separator, Value);
 }

@@ -2,29 +2,28 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>Reads texts that list tags: <c>red; cotton</c>, or as programs write lists, <c>['red', 'cotton']</c>.</summary>
+/// <summary>Parses tag lists, such as <c>red; cotton</c> or <c>['red', 'cotton']</c>.</summary>
 public static class TagTexts
 {
-    /// <summary>What may stand between tags, where nobody says it.</summary>
+    /// <summary>The candidate separators when none is configured.</summary>
     private const string Separators = ";|,";
 
-    /// <summary>What may stand around a tag and is none of it.</summary>
+    /// <summary>The characters trimmed from a tag.</summary>
     private static readonly char[] Around = [' ', '\t', '\n', '\f', '\r', '[', ']', '\'', '"'];
 
-    /// <summary>Of the rows with a text, the share that has several tags in a column of lists.</summary>
+    /// <summary>The fraction of non-empty rows that must have several tags for a column to count as tag lists.</summary>
     private const double ListShare = 0.25;
 
-    /// <summary>Of fewer values each may be a class of its own.</summary>
+    /// <summary>With fewer distinct values, each can be its own class.</summary>
     private const int LeastValues = 6;
 
-    /// <summary>The tags of a text, each as often as it is there.</summary>
+    /// <summary>Splits a string into tags, keeping duplicates.</summary>
     public static IEnumerable<string> Read(string text, char separator)
     {
         ArgumentNullException.ThrowIfNull(text);
         return text.Split(separator).Select(tag => tag.Trim(Around)).Where(tag => tag != "");
     }
 
-    /// <summary>Whether a text has a tag.</summary>
     public static bool Has(string text, char separator, string tag)
     {
         var rest = text.AsSpan();
@@ -39,21 +38,21 @@ public static class TagTexts
         }
     }
 
-    /// <summary>What a tag is, as RE2 has it.</summary>
+    /// <summary>Returns an RE2 pattern that matches one tag.</summary>
     public static string Pattern(char separator)
     {
         var (between, around) = ($"\\x{{{(int)separator:x}}}", @"\s\[\]'""");
         return $"[^{between}{around}]([^{between}]*[^{between}{around}])?";
     }
 
-    /// <summary>What stands between the tags of most rows.</summary>
+    /// <summary>Returns the separator that occurs in the most rows.</summary>
     public static char SeparatorOf(ColumnStatistics column)
     {
         ArgumentNullException.ThrowIfNull(column);
         return Separators.MaxBy(separator => RowsWith(column, separator));
     }
 
-    /// <summary>Rows by tag, the most frequent first, as far as the column's values are known.</summary>
+    /// <summary>Counts rows per tag, most frequent first, over the values retained in the column statistics.</summary>
     public static IReadOnlyList<(string Tag, long Rows)> Count(
         ColumnStatistics column,
         char separator
@@ -73,7 +72,7 @@ public static class TagTexts
         ];
     }
 
-    /// <summary>Whether a column of texts lists tags: many rows have several, and the same ones come again in other lists.</summary>
+    /// <summary>Detects a tag-list column: many rows have several tags, and tags recur across lists.</summary>
     public static bool IsIn(ColumnStatistics column)
     {
         ArgumentNullException.ThrowIfNull(column);

@@ -120,7 +120,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
 
         for (var first = 0; first < words.Count; first++)
         {
-            // The graph takes a hash of 0 for the end of the text.
+            // The graph treats a hash of 0 as the end of the text.
             var hash = 0L;
             for (var i = first; i < Math.Min(first + Ngrams, words.Count) && words[i] != 0; i++)
             {

@@ -18,18 +18,16 @@ using OrleansMl.Core.Training.WarmStart;
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// Brings a configuration and a dataset together: checks that they fit, takes scales, vocabularies and classes from the
-/// training rows' statistics, and resolves the network layer by layer. Pure: the same two give the same plan.
+/// Validates a configuration against a dataset, derives scales, vocabularies and classes from the training statistics, and resolves the
+/// network's layers. The plan is a pure function of the two.
 /// </summary>
 public static class TrainingPlanner
 {
     /// <summary>Reads the YAML and plans.</summary>
-    /// <param name="yaml">The configuration.</param>
-    /// <param name="dataset">What to train on.</param>
     /// <param name="limits">Null: the defaults.</param>
-    /// <param name="dataDecides">Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</param>
-    /// <param name="start">The version that the configuration goes on from.</param>
-    /// <exception cref="InvalidInputException">The YAML is wrong or does not fit the dataset; the message lists every error with its place.</exception>
+    /// <param name="dataDecides">Whether to derive unset values from the dataset instead of using the defaults of release 0.1.0.</param>
+    /// <param name="start">The base version for fine-tuning.</param>
+    /// <exception cref="InvalidInputException">The YAML is invalid or does not fit the dataset; the message lists every error with its location.</exception>
     public static TrainingPlan Plan(
         string yaml,
         DatasetManifest dataset,
@@ -38,8 +36,7 @@ public static class TrainingPlanner
         ModelStart? start = null
     ) => Plan(TrainingConfigParser.Parse(yaml, limits), dataset, limits, dataDecides, start);
 
-    /// <summary>Plans.</summary>
-    /// <exception cref="InvalidInputException">The configuration does not fit the dataset; the message lists every error with its place.</exception>
+    /// <exception cref="InvalidInputException">The configuration does not fit the dataset; the message lists every error with its location.</exception>
     public static TrainingPlan Plan(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -51,7 +48,7 @@ public static class TrainingPlanner
             ? plan!
             : throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
-    /// <summary>Plans; false with every error when the configuration does not fit the dataset.</summary>
+    /// <summary>Builds the plan, or returns false with all errors if the configuration does not fit the dataset.</summary>
     public static bool TryPlan(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -152,7 +149,7 @@ public static class TrainingPlanner
                     .. ImageFileInputs.Notes(plan.Model).Except(plan.Notes),
                     .. PretrainedInputs.Notes(plan.Model).Except(plan.Notes),
                     .. KernelPlanner.Notes(config).Except(plan.Notes),
-                    // Members look at the columns themselves.
+                    // Ensemble members produce their own column notes.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),
                     .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
@@ -194,7 +191,7 @@ public static class TrainingPlanner
             )
             .ToList();
         var combiner = new LayerStack(inputs.Sum(i => (long)(i?.Width ?? 1)), "combiner", reading);
-        // What the configuration leaves open is as it was in the version that it goes on from.
+        // An unset combiner is inherited from the base version.
         if (start is not null && !config.HasKey("combiner"))
             combiner.AddLike(start.Plan.Combiner);
         else

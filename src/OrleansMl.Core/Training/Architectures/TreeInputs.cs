@@ -10,8 +10,8 @@ namespace OrleansMl.Core.Training.Architectures;
 /// </summary>
 internal static class TreeInputs
 {
-    /// <summary>The input without layers.</summary>
-    /// <param name="input">As a network gets it.</param>
+    /// <summary>Adapts an input plan for trees, which use no layers.</summary>
+    /// <param name="input">The input as planned for a network.</param>
     /// <param name="config">Its configuration.</param>
     /// <param name="then">The same input of a warm start's trees, or null.</param>
     public static InputPlan Of(InputPlan input, InputFeatureConfig config, InputPlan? then)

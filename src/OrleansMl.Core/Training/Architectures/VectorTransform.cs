@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Architectures;
 
-/// <summary>FP32 N×L → float N×L: (x − Shift) / Scale, an element at a time.</summary>
+/// <summary>FP32 N×L → float N×L: (x − Shift) / Scale, element-wise.</summary>
 /// <param name="Length">L.</param>
 /// <param name="Shift">L values.</param>
 /// <param name="Scale">L values above 0.</param>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>When progress is saved.</summary>
+/// <summary>Checkpoint frequency and retention.</summary>
 public sealed record CheckpointConfig
 {
     /// <summary>Steps between checkpoints.</summary>
@@ -10,7 +10,7 @@ public sealed record CheckpointConfig
     [Range(1, 1_000_000_000)]
     public long? EverySteps { get; init; }
 
-    /// <summary>Seconds between checkpoints; null: by steps alone.</summary>
+    /// <summary>Seconds between checkpoints; null to use only the step interval.</summary>
     [Key(
         "Seconds between checkpoints. If every_steps is also set, a checkpoint is saved when either interval is reached.",
         Unset = "60 (as low as 10 in distributed training of small networks); off if you set only every_steps"
@@ -22,7 +22,7 @@ public sealed record CheckpointConfig
         init;
     }
 
-    /// <summary>Newest ones kept.</summary>
+    /// <summary>The number of recent checkpoints to keep.</summary>
     [Key("Number of recent checkpoints to keep.")]
     [Range(1, 100)]
     public int Keep { get; init; } = 2;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>A key that the data decided.</summary>
-/// <param name="Path">Where it belongs: <c>trainer.epochs</c>, <c>input_features[2].encoder</c>.</param>
-/// <param name="Value">Its value, YAML on one line.</param>
+/// <summary>A configuration value chosen automatically from the data.</summary>
+/// <param name="Path">The key's path, such as <c>trainer.epochs</c> or <c>input_features[2].encoder</c>.</param>
+/// <param name="Value">The value as single-line YAML.</param>
 public sealed record ChosenKey(string Path, string Value);

@@ -9,6 +9,6 @@ public enum ClassWeighting
     /// <summary>rows / (classes × rows of the class), over the training rows.</summary>
     Balanced,
 
-    /// <summary>The configuration's.</summary>
+    /// <summary>Weights listed in the configuration.</summary>
     Given,
 }

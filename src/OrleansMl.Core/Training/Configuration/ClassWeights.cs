@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>What the classes of an output weigh in its loss.</summary>
+/// <summary>The class weights in an output's loss.</summary>
 public sealed record ClassWeights
 {
     /// <summary>Where the weights come from.</summary>
@@ -10,6 +10,6 @@ public sealed record ClassWeights
     public IReadOnlyDictionary<string, double> Given { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The word that stands for them.</summary>
+    /// <summary>Returns the weighting's configuration keyword.</summary>
     public override string ToString() => $"{Weighting}".ToLowerInvariant();
 }

@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Class weights: a word, or a mapping of labels to weights.</summary>
+/// <summary>Reads class weights: a keyword, or a mapping of labels to weights.</summary>
 internal sealed class ClassWeightsRule(string labels, int most) : ValueRule
 {
     private static readonly ChoiceRule Words = new("none", "balanced");

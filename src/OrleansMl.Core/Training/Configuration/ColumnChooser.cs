@@ -7,16 +7,15 @@ using OrleansMl.Core.Training.Configuration.Features;
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>
-/// Decides for each column whether and as what a model can learn from it, by the dataset's statistics alone: numbers, whole
-/// ones too, are numbers; true and false is binary, or a category where some rows lack it; texts are categories. What
-/// tells nothing about a new row is left out: one value throughout, or a value of its own in nearly every row.
+/// Infers each column's feature type from dataset statistics. Integers and floats are numbers, booleans are binary (categorical if some are
+/// missing), and strings are categories. Constant and nearly unique columns are excluded as uninformative.
 /// </summary>
 public static class ColumnChooser
 {
-    /// <summary>Share of rows with a text of their own from which on it is a name or a remark and no category.</summary>
+    /// <summary>The fraction of unique values above which a string column is treated as names or free text, not categories.</summary>
     internal const double OwnShare = 0.9;
 
-    /// <summary>Spaces that a remark has at least, on average.</summary>
+    /// <summary>The minimum average number of spaces in free text.</summary>
     private const double RemarkSpaces = 2;
 
     /// <summary>The minimum mean length of free text in a script without spaces.</summary>
@@ -36,11 +35,11 @@ public static class ColumnChooser
         "rownames",
     ];
 
-    /// <summary>A choice a column, in the schema's order, without those that are predicted or excepted.</summary>
-    /// <param name="dataset">With statistics of its training rows.</param>
-    /// <param name="without">Columns that are not looked at.</param>
-    /// <param name="taken">Names that features can't have, because outputs have them.</param>
-    /// <param name="takesRemarks">Whether remarks are inputs of type text, and lists of tags of type tags.</param>
+    /// <summary>Returns one choice per column in schema order, omitting targets and excluded columns.</summary>
+    /// <param name="dataset">The dataset, including training statistics.</param>
+    /// <param name="without">The columns to skip.</param>
+    /// <param name="taken">The names reserved by outputs.</param>
+    /// <param name="takesRemarks">Whether free text becomes text inputs and tag lists become tags inputs.</param>
     /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
     /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
@@ -153,7 +152,7 @@ public static class ColumnChooser
         ColumnChoice Without(string reason) => new(column.Name, null, reason);
     }
 
-    // A gap among equal texts or flags still tells two kinds of rows apart; a number's is filled in and tells nothing.
+    // Missingness is informative in an otherwise constant string or boolean column. Missing numbers are imputed, so it is lost there.
     private static bool IsConstant(DatasetColumn column, ColumnStatistics train) =>
         column.Kind switch
         {
@@ -185,16 +184,16 @@ public static class ColumnChooser
     private static bool IsWrittenWithoutSpaces(char letter) =>
         letter is (>= '\u0E00' and <= '\u0EFF') or (>= '\u3040' and <= '\u9FFF');
 
-    /// <summary>Names have few words, and none of them says anything of other rows.</summary>
+    /// <summary>Distinguishes free text from names, whose few words do not generalize to other rows.</summary>
     private static bool HasWords(ColumnStatistics train) =>
         train.Values.Count > 0
         && train.Values.Average(value => value.Value.Count(char.IsWhiteSpace)) >= RemarkSpaces;
 
-    /// <summary>No value twice, and a name that says so: numbers that merely count up may well be what is measured.</summary>
+    /// <summary>Requires both unique values and an ID-like name, since sequential numbers may be real measurements.</summary>
     private static bool IsIdentifier(string name, ColumnStatistics train) =>
         train.Values is [{ Count: 1 }, ..] && Words(name).Any(NamesOfIds.Contains);
 
-    /// <summary><c>customerID</c> and <c>Customer_Id</c> as customer, id.</summary>
+    /// <summary>Splits names such as <c>customerID</c> and <c>Customer_Id</c> into customer, id.</summary>
     internal static IEnumerable<string> Words(string name)
     {
         var start = 0;

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>What the training rows hold in a column, in a few words on one line.</summary>
+/// <summary>Summarizes a column's training values in one line.</summary>
 internal static class ColumnSummary
 {
     private const int MostValues = 4;
@@ -26,7 +26,7 @@ internal static class ColumnSummary
             : $"{text}, missing in {Count(train.Missing)} {(train.Missing == 1 ? "row" : "rows")}";
     }
 
-    /// <summary>Any text as part of one line.</summary>
+    /// <summary>Replaces line breaks and control characters with spaces.</summary>
     public static string Line(string text) =>
         string.Concat(text.Select(c => char.IsControl(c) || c is '\u2028' or '\u2029' ? ' ' : c));
 

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>How the inputs' features come together, and the dense layers after it.</summary>
+/// <summary>How encoded inputs are combined, and the dense layers that follow.</summary>
 public sealed record CombinerConfig : DenseConfig
 {
-    /// <summary>Which.</summary>
+    /// <summary>The combiner type.</summary>
     [Key(
         "How the encoded inputs are combined: by dense layers (concat), by a weighted sum (linear), or by kernel ridge regression (kernel).",
         Name = "type"

@@ -1,12 +1,12 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>How the inputs' features come together.</summary>
+/// <summary>How encoded inputs are combined.</summary>
 public enum CombinerKind
 {
-    /// <summary>Joined, then dense layers.</summary>
+    /// <summary>Concatenation followed by dense layers.</summary>
     Concat,
 
-    /// <summary>Joined and nothing more: with inputs passed through, a linear or logistic model.</summary>
+    /// <summary>Concatenation only. With passthrough inputs, this is a linear or logistic model.</summary>
     Linear,
 
     /// <summary>Joined, then compared with training rows: kernel ridge regression.</summary>

@@ -6,17 +6,17 @@ using OrleansMl.Core.Training.Architectures;
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>
-/// Writes out what a configuration amounts to on a dataset: what its author wrote, and beside it every key that was left
-/// open and the data decided. Trained again on the same dataset, it gives the same model.
+/// Writes the effective configuration for a dataset: the user's values plus all automatically chosen ones. Retraining with it on the same
+/// dataset reproduces the model.
 /// </summary>
 public static class CompletedConfiguration
 {
-    /// <summary>The whole configuration, YAML; comments of the original are not in it.</summary>
+    /// <summary>Writes the full configuration as YAML, without the original comments.</summary>
     /// <exception cref="InvalidInputException">The configuration does not fit the dataset.</exception>
     public static string Write(TrainingConfig config, DatasetManifest dataset) =>
         Write(config, TrainingPlanner.Plan(config, dataset));
 
-    /// <summary>The same, of a configuration that was planned.</summary>
+    /// <summary>Writes the full configuration from an existing plan.</summary>
     public static string Write(TrainingConfig config, TrainingPlan plan)
     {
         ArgumentNullException.ThrowIfNull(config);

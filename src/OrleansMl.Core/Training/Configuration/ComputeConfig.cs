@@ -20,7 +20,7 @@ public sealed record ComputeConfig
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Attempts that may fail before the run does.</summary>
+    /// <summary>The number of failed attempts after which the run fails.</summary>
     [Key(
         "The run fails after this many failed attempts. An attempt does not count if its silo crashed or left the cluster."
     )]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Forms of text that several keys have.</summary>
+/// <summary>String formats shared by several keys.</summary>
 internal static class ConfigTexts
 {
     public const string Column = "a column name of 1 to 200 characters";

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Stops when the validation metric got no better for a while; the best weights are kept.</summary>
+/// <summary>Stops training when a validation metric stops improving, and keeps the best weights.</summary>
 public sealed record EarlyStoppingConfig
 {
     /// <summary>A validation metric.</summary>
@@ -19,7 +19,7 @@ public sealed record EarlyStoppingConfig
     [Range(1, 10_000)]
     public int Patience { get; init; } = 5;
 
-    /// <summary>What counts as improvement.</summary>
+    /// <summary>The minimum change that counts as an improvement.</summary>
     [Key("Minimum change that counts as an improvement.")]
     [Range(0, 1e9)]
     public double MinDelta { get; init; }

@@ -2,10 +2,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>A configuration that goes on from a version, as it is while there is none.</summary>
+/// <summary>Adapts a fine-tuning configuration for the first run, when no base version exists.</summary>
 public static class FirstTraining
 {
-    /// <summary>Keys that mean nothing without a version before.</summary>
+    /// <summary>Keys that require a base version.</summary>
     private static readonly string[] Continuing =
     [
         "start_from",

@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Which of a dataset's training rows are learnt from.</summary>
+/// <summary>Selects the training rows to use.</summary>
 public enum LearntRows
 {
-    /// <summary>All.</summary>
     All,
 
-    /// <summary>Those that came since the version was trained that the training goes on from.</summary>
+    /// <summary>Only rows added since the base version was trained.</summary>
     New,
 }

@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>How a model learns from events, one after the other, in place of a dataset's rows.</summary>
+/// <summary>Settings for online learning from an event stream instead of dataset rows.</summary>
 public sealed record OnlineConfig
 {
     /// <summary>The topic.</summary>
@@ -12,14 +12,14 @@ public sealed record OnlineConfig
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public required string Topic { get; init; }
 
-    /// <summary>Where the first event stands.</summary>
+    /// <summary>The position at which to start reading.</summary>
     [Key(
         "Where to start reading the topic: 'earliest', 'latest' or a timestamp such as 2026-01-31T08:00:00Z. You can also give one position per partition, separated by commas."
     )]
     [Text("earliest, latest, a timestamp or partition positions", 1_000)]
     public string From { get; init; } = "earliest";
 
-    /// <summary>Events after which it ends.</summary>
+    /// <summary>The number of events after which the run ends.</summary>
     [Key(
         "Stop after this many events.",
         Unset = "no limit; the run continues until it is cancelled"
@@ -32,7 +32,7 @@ public sealed record OnlineConfig
     [Range(1, 1_000_000_000)]
     public long VersionEvery { get; init; } = 10_000;
 
-    /// <summary>Events by which weights are compared.</summary>
+    /// <summary>The number of events per evaluation window.</summary>
     [Key(
         "Number of events per evaluation window. The run remembers the weights from its best window so far. If the loss is clearly higher in a later window, the run tests the remembered weights on the same events. If they clearly beat the current weights, the run rolls back to them."
     )]

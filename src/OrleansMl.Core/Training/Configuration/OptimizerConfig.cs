@@ -8,7 +8,7 @@ public sealed record OptimizerConfig
     private const string Stepping = "sgd adam adamw";
     private const string Adaptive = "adam adamw";
 
-    /// <summary>Which.</summary>
+    /// <summary>The optimizer type.</summary>
     [Key(
         "The optimizer type. 'newton' fits linear and logistic models in double precision, and its result does not depend on the seed. The other types use gradient descent.",
         Name = "type"
@@ -21,7 +21,7 @@ public sealed record OptimizerConfig
     [Range(0, 10, Above = true)]
     public double LearningRate { get; init; } = 0.001;
 
-    /// <summary>0 or more.</summary>
+    /// <summary>The non-negative weight decay.</summary>
     [Key(
         "Weight decay.",
         For = Stepping,
@@ -30,21 +30,21 @@ public sealed record OptimizerConfig
     [Range(0, 10)]
     public double WeightDecay { get; init; }
 
-    /// <summary>Sgd only, 0 to below 1.</summary>
+    /// <summary>SGD momentum, in [0, 1).</summary>
     [Key("Momentum.", For = "sgd")]
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; }
 
-    /// <summary>Sgd only.</summary>
+    /// <summary>Whether SGD uses Nesterov momentum.</summary>
     [Key("Whether to use Nesterov momentum. Requires 'momentum' to be above 0.", For = "sgd")]
     public bool Nesterov { get; init; }
 
-    /// <summary>Adam's first decay.</summary>
+    /// <summary>Adam's first-moment decay rate.</summary>
     [Key("Decay rate for the moving average of gradients.", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta1 { get; init; } = 0.9;
 
-    /// <summary>Adam's second decay.</summary>
+    /// <summary>Adam's second-moment decay rate.</summary>
     [Key("Decay rate for the moving average of squared gradients.", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta2 { get; init; } = 0.999;
@@ -54,14 +54,14 @@ public sealed record OptimizerConfig
     [Range(0, 1, Above = true)]
     public double Epsilon { get; init; } = 1e-8;
 
-    /// <summary>Whether its state is kept with the version, and goes on.</summary>
+    /// <summary>Whether to save the optimizer state with the version and restore it for fine-tuning.</summary>
     [Key(
         "Whether to save the optimizer state with the model version, and to restore it when fine-tuning with 'start_from'. Saving the state triples the size of the stored weights.",
         For = Stepping
     )]
     public bool Keep { get; init; }
 
-    /// <summary>Newton only: the weight of half the sum of squared weights beside the sum of all rows' losses; biases are free.</summary>
+    /// <summary>Newton only: the coefficient of ½‖w‖², added to the loss summed over all rows. Biases are not penalized.</summary>
     [Key(
         "L2 regularization strength, like alpha in ridge regression and 1/C in logistic regression.",
         For = "newton"

@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Optimizers.</summary>
 public enum OptimizerKind
 {
-    /// <summary>Stochastic gradient descent, with momentum when asked.</summary>
+    /// <summary>Stochastic gradient descent with optional momentum.</summary>
     Sgd,
 
     /// <summary>Adam (Kingma and Ba 2015).</summary>
@@ -12,6 +11,6 @@ public enum OptimizerKind
     /// <summary>Adam with decoupled weight decay (Loshchilov and Hutter 2019).</summary>
     AdamW,
 
-    /// <summary>Newton's method in double precision: linear and logistic models are solved, not stepped towards.</summary>
+    /// <summary>Newton's method in double precision, which solves linear and logistic models to convergence.</summary>
     Newton,
 }

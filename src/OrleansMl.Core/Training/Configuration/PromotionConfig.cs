@@ -4,7 +4,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>When an alias moves to the registered version.</summary>
+/// <summary>The conditions for moving an alias to the registered version.</summary>
 public sealed record PromotionConfig
 {
     /// <summary>The alias.</summary>

@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>What a representation can't be learnt from, or beside.</summary>
+/// <summary>Rejects inputs and settings that are incompatible with representation learning.</summary>
 internal static class RepresentationRules
 {
     public static void Check(TrainingConfig config, DocumentReading reading)

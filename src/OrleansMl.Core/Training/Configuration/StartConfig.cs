@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>The version that a training goes on from, and how.</summary>
+/// <summary>The base version and settings for fine-tuning.</summary>
 public sealed record StartConfig
 {
     /// <summary>The version: <c>fashion@7</c>, <c>fashion@champion</c>, or <c>fashion</c> for its champion, else its newest.</summary>
@@ -14,13 +14,13 @@ public sealed record StartConfig
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
-    /// <summary>What is taken of it.</summary>
+    /// <summary>The weights to copy from the base version.</summary>
     [Key(
         "Which weights to copy from the earlier model: all whose shapes match, or only the trunk (encoders and combiner). If only the trunk is reused, the output layers are newly initialized."
     )]
     public StartPart Take { get; init; }
 
-    /// <summary>Shares of the learning rate by part.</summary>
+    /// <summary>Learning rate multipliers per part of the network.</summary>
     [Key(
         "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image. 'oml model show' lists the parts of a version. A multiplier of 0 freezes the part.",
         Unset = "1 for all"
@@ -30,7 +30,7 @@ public sealed record StartConfig
     public IReadOnlyDictionary<string, double> Rates { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>When frozen parts are trained too.</summary>
+    /// <summary>The number of epochs after which frozen parts are unfrozen.</summary>
     [Key(
         "Number of epochs after which frozen parts are unfrozen.",
         Name = "unfreeze_after",
@@ -40,7 +40,7 @@ public sealed record StartConfig
     [Range(1, 10_000)]
     public int? ThawAfter { get; init; }
 
-    /// <summary>Whether the first training begins with nothing.</summary>
+    /// <summary>Whether to train from scratch if the base version does not exist yet.</summary>
     [Key(
         "If the version to start from does not exist yet, train from scratch instead of failing.",
         Name = "optional",

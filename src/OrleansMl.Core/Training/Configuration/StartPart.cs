@@ -1,11 +1,11 @@
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>What a training takes of the version that it goes on from.</summary>
+/// <summary>Selects the weights to copy from the base version.</summary>
 public enum StartPart
 {
-    /// <summary>Everything that fits.</summary>
+    /// <summary>All compatible weights.</summary>
     All,
 
-    /// <summary>Encoders and combiner; the outputs begin anew.</summary>
+    /// <summary>Encoders and combiner only; the heads are reinitialized.</summary>
     Trunk,
 }

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>How to train.</summary>
+/// <summary>Training loop settings.</summary>
 public sealed record TrainerConfig
 {
     /// <summary>The optimizer.</summary>
@@ -14,7 +14,7 @@ public sealed record TrainerConfig
     )]
     public OptimizerConfig Optimizer { get; init; } = new();
 
-    /// <summary>The rate's schedule.</summary>
+    /// <summary>The learning rate schedule.</summary>
     [Key("The learning rate schedule.")]
     public LearningRateScheduleConfig Schedule { get; init; } = new();
 
@@ -23,17 +23,17 @@ public sealed record TrainerConfig
     [Range(1, 10_000)]
     public int Epochs { get; init; } = 10;
 
-    /// <summary>Ends earlier after so many steps.</summary>
+    /// <summary>An optional limit on the number of steps.</summary>
     [Key("Stop early after this many steps.", Unset = "limited only by epochs")]
     [Range(1, 1_000_000_000)]
     public long? MaxSteps { get; init; }
 
-    /// <summary>Examples a step. The last, smaller batch of an epoch is trained too, unless it has a single row.</summary>
+    /// <summary>Examples per step. An epoch's last partial batch is also used, unless it has a single row.</summary>
     [Key("Number of examples per step.", Unset = "128, fewer for small datasets")]
     [Range(1, 65_536)]
     public int BatchSize { get; init; } = 128;
 
-    /// <summary>Examples an evaluation batch.</summary>
+    /// <summary>Examples per evaluation batch.</summary>
     [Key("Batch size for evaluation.")]
     [Range(1, 65_536)]
     public int EvaluationBatchSize { get; init; } = 1024;

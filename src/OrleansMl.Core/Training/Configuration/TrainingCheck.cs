@@ -5,13 +5,11 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Tells what a configuration would do, from the same plan that the training would begin with.</summary>
+/// <summary>Describes a dry run of a configuration, from the same plan that training would use.</summary>
 public static class TrainingCheck
 {
-    /// <summary>Tells it.</summary>
-    /// <param name="config">Read without errors.</param>
-    /// <param name="dataset">The version that it means.</param>
-    /// <param name="plan">What it comes to there.</param>
+    /// <param name="config">A valid configuration.</param>
+    /// <param name="dataset">The resolved dataset version.</param>
     public static RunCheck Of(TrainingConfig config, DatasetManifest dataset, TrainingPlan plan)
     {
         ArgumentNullException.ThrowIfNull(config);

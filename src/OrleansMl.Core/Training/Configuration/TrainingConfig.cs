@@ -15,10 +15,10 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>A checked training configuration, before it met a dataset. Made by <see cref="TrainingConfigParser"/>.</summary>
+/// <summary>A validated training configuration, not yet checked against a dataset. Created by <see cref="TrainingConfigParser"/>.</summary>
 public sealed record TrainingConfig : IUsesResources
 {
-    /// <summary>A name for people.</summary>
+    /// <summary>The display name.</summary>
     [Key("A display name for the run.", Unset = "the model's name")]
     [Text("a string of 1 to 200 characters", 200)]
     public string Name
@@ -32,7 +32,7 @@ public sealed record TrainingConfig : IUsesResources
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public required string Model { get; init; }
 
-    /// <summary>What to train on.</summary>
+    /// <summary>The training dataset.</summary>
     [Key(
         "The training dataset. By default, the run uses the dataset's latest version at the time of submission."
     )]
@@ -43,7 +43,7 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public required DatasetReference Dataset { get; init; }
 
-    /// <summary>Each row's moment.</summary>
+    /// <summary>The timestamp column for point-in-time joins.</summary>
     [Key(
         "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time.",
         Unset = "none"
@@ -51,28 +51,28 @@ public sealed record TrainingConfig : IUsesResources
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
-    /// <summary>What is put beside the rows.</summary>
+    /// <summary>The feature store features to join to the rows.</summary>
     [Key("Features to add as extra input columns, using a point-in-time join.", Unset = "none")]
     [Form(typeof(ShortListRule), typeof(FeatureSelection), 1, TrainingSetDocument.MaxViews)]
     public IReadOnlyList<FeatureSelection> Features { get; init; } = [];
 
-    /// <summary>What the model gets: <see cref="Inputs"/>, or all columns but <see cref="InputsExcept"/>.</summary>
+    /// <summary>The input features: <see cref="Inputs"/>, or all columns but <see cref="InputsExcept"/>.</summary>
     [Key("The model's inputs: every suitable column, or an explicit list.")]
     [Form(typeof(InputsRule))]
     public required InputsConfig InputFeatures { get; init; }
 
-    /// <summary>What the model predicts; one or more.</summary>
+    /// <summary>The output features; at least one.</summary>
     [Key("What the model predicts.", Name = "output_features")]
     [Count(1, 16)]
     public required IReadOnlyList<OutputFeatureConfig> Outputs { get; init; }
 
-    /// <summary>What learns.</summary>
+    /// <summary>The model type.</summary>
     [Key(
         "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models."
     )]
     public ModelKind ModelType { get; init; }
 
-    /// <summary>How trees are learnt.</summary>
+    /// <summary>Gradient boosting settings.</summary>
     [Key("Hyperparameters of boosted trees, for model_type: trees.")]
     public TreesConfig Trees { get; init; } = new();
 
@@ -81,11 +81,11 @@ public sealed record TrainingConfig : IUsesResources
     [Count(1, MemberConfig.Most)]
     public IReadOnlyList<MemberConfig> Members { get; init; } = [];
 
-    /// <summary>How the inputs' features come together.</summary>
+    /// <summary>How encoded inputs are combined.</summary>
     [Key("How the encoded inputs are combined.")]
     public CombinerConfig Combiner { get; init; } = new();
 
-    /// <summary>How to train.</summary>
+    /// <summary>Training loop settings.</summary>
     [Key("How to train.")]
     public TrainerConfig Trainer { get; init; } = new();
 
@@ -93,14 +93,14 @@ public sealed record TrainingConfig : IUsesResources
     [Key("Trains with differential privacy (DP-SGD). Required for a private dataset.")]
     public Privacy.PrivacyConfig? Privacy { get; init; }
 
-    /// <summary>How all rows judge the training; null: those that are set aside do.</summary>
+    /// <summary>Cross-validation settings; null to evaluate on held-out rows.</summary>
     [Key(
         "Cross-validation for small datasets: each fold is scored by a model trained on the other folds. If this key is omitted, the model is evaluated on the dataset's held-out rows instead."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(CrossValidationConfig))]
     public CrossValidationConfig? CrossValidation { get; init; }
 
-    /// <summary>When progress is saved.</summary>
+    /// <summary>Checkpoint frequency and retention.</summary>
     [Key("When checkpoints are saved.")]
     public CheckpointConfig Checkpoints { get; init; } = new();
 
@@ -108,7 +108,7 @@ public sealed record TrainingConfig : IUsesResources
     [Key("Where to train.")]
     public ComputeConfig Compute { get; init; } = new();
 
-    /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
+    /// <summary>The base version for fine-tuning; null to train from scratch.</summary>
     [Key("A model version to fine-tune. If omitted, training starts from scratch.")]
     [Form(typeof(ShorthandMappingRule), typeof(StartConfig))]
     public StartConfig? StartFrom { get; init; }
@@ -120,13 +120,13 @@ public sealed record TrainingConfig : IUsesResources
     [Form(typeof(ShorthandMappingRule), typeof(LoraConfig))]
     public LoraConfig? Lora { get; init; }
 
-    /// <summary>Which training rows are learnt from.</summary>
+    /// <summary>The training rows to use.</summary>
     [Key(
         "The rows to train on: all rows, or only new ones. A row is new if it was added after the dataset version that the 'start_from' model was trained on."
     )]
     public LearntRows Rows { get; init; }
 
-    /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
+    /// <summary>The number of old rows to replay with the new ones; null to choose automatically.</summary>
     [Key(
         "The number of old rows to mix in with the new ones, to prevent forgetting. The old rows are sampled equally from each class.",
         Unset = "the number of new rows, clamped to between 5,000 and 100,000; no rows are replayed if consolidation or distillation is used"
@@ -134,46 +134,46 @@ public sealed record TrainingConfig : IUsesResources
     [Range(0, 10_000_000)]
     public int? Replay { get; init; }
 
-    /// <summary>How strongly weights that earlier rows need are held; 0: not at all.</summary>
+    /// <summary>The strength of elastic weight consolidation; 0 disables it.</summary>
     [Key(
         "Strength of elastic weight consolidation (EWC). EWC reduces forgetting by penalizing changes to weights that were important in earlier training. A value of 0 disables consolidation."
     )]
     [Range(0, 1_000_000_000)]
     public double Consolidation { get; init; }
 
-    /// <summary>How much the answers of the version that the training goes on from count beside the labels.</summary>
+    /// <summary>The weight of the distillation loss against the base version, relative to the label loss.</summary>
     [Key(
         "The weight of the knowledge distillation loss, relative to the loss on the labels. The teacher is the model in 'start_from'. A value of 0 disables distillation."
     )]
     [Range(0, 1_000)]
     public double Distillation { get; init; }
 
-    /// <summary>How the model learns from events; null: it learns from the dataset's rows.</summary>
+    /// <summary>Online learning settings; null to train on the dataset's rows.</summary>
     [Key(
         "Enables online learning: the model trains on a topic's events in order. In this mode, the dataset provides only the scaling statistics and the classes. If this key is omitted, the model is trained on the dataset's rows."
     )]
     public OnlineConfig? Online { get; init; }
 
-    /// <summary>How the training is shared between slots; null: it runs on one.</summary>
+    /// <summary>Data-parallel training settings; null to use one slot.</summary>
     [Key(
         "Enables data-parallel training across several compute slots. Each slot trains on a shard of the rows. If omitted, training uses one slot."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(WorkersConfig))]
     public WorkersConfig? Workers { get; init; }
 
-    /// <summary>When an alias moves; null: never.</summary>
+    /// <summary>The conditions for moving an alias; null to move none.</summary>
     [Key(
         "Moves an alias, such as 'champion', to the newly trained version if that version passes your rules. If omitted, no alias moves."
     )]
     public PromotionConfig? Promotion { get; init; }
 
-    /// <summary>The YAML that it was read from.</summary>
+    /// <summary>The source YAML.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>What the model gets; one or more, or none yet where <see cref="InputsExcept"/> is set.</summary>
+    /// <summary>The input features: at least one, or empty until planning if <see cref="InputsExcept"/> is set.</summary>
     public IReadOnlyList<InputFeatureConfig> Inputs => InputFeatures.Listed;
 
-    /// <summary>Not null: every column that is good for an input is one, but for these and those that are predicted. The planner lists them.</summary>
+    /// <summary>If not null, the planner uses all usable columns as inputs, except these and the targets.</summary>
     public IReadOnlyList<string>? InputsExcept => InputFeatures.Except;
 
     /// <summary>The distinct references to pretrained encoders.</summary>
@@ -186,7 +186,7 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
-    /// <summary>Whether release 0.1.0 would refuse it.</summary>
+    /// <summary>Whether release 0.1.0 would reject this configuration.</summary>
     public bool IsSince010 =>
         InputsExcept is not null
         || Features.Count > 0
@@ -236,15 +236,15 @@ public sealed record TrainingConfig : IUsesResources
             || key.EndsWith("trainer.precision", StringComparison.Ordinal)
         );
 
-    /// <summary>Whether it learns from the inputs alone.</summary>
+    /// <summary>Whether training is self-supervised.</summary>
     internal bool LearnsRepresentation =>
         Outputs.Any(output => output.Type is FeatureType.Representation);
 
-    /// <summary>Where keys stand in the YAML, by path; for errors that only the dataset brings out.</summary>
+    /// <summary>The YAML location of each key by path, for errors found later against the dataset.</summary>
     internal IReadOnlyDictionary<string, (int Line, int Column)> Places { get; init; } =
         new Dictionary<string, (int, int)>();
 
-    /// <summary>Whether a key stands in the YAML, its value the default or not.</summary>
+    /// <summary>Checks whether a key is set explicitly in the YAML, even to its default.</summary>
     internal bool HasKey(string path) => Places.ContainsKey(path);
 
     /// <summary>Returns whether an input's encoder is fine-tuned. With <c>lora</c>, that is the default.</summary>
@@ -280,7 +280,7 @@ public sealed record TrainingConfig : IUsesResources
         return hasNetwork && isAutoSupported ? Accelerators.Auto : Accelerators.Cpu;
     }
 
-    /// <summary>The immutable ask for a run on an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
+    /// <summary>Creates the immutable run spec for an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
     /// <exception cref="InvalidInputException">The version is not one that the configuration names.</exception>
     public TrainingRunSpec ToSpec(DatasetVersionId dataset)
     {

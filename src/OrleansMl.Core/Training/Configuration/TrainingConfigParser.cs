@@ -4,17 +4,16 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>Reads training configurations. All that is wrong with one is found at once.</summary>
+/// <summary>Parses training configurations, reporting all errors in one pass.</summary>
 public static class TrainingConfigParser
 {
-    /// <summary>Reads a configuration.</summary>
     /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static TrainingConfig Parse(string yaml, TrainingConfigLimits? limits = null) =>
         TryParse(yaml, out var config, out var errors, limits)
             ? config
             : throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
-    /// <summary>Reads a configuration; false with every error, in the document's order, when something is wrong.</summary>
+    /// <summary>Parses a configuration. On failure, returns false with all errors in document order.</summary>
     public static bool TryParse(
         string yaml,
         [NotNullWhen(true)] out TrainingConfig? config,

@@ -7,7 +7,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Configuration;
 
-/// <summary>What single keys can't tell: rules between keys.</summary>
+/// <summary>Validates constraints that span several keys.</summary>
 internal static class TrainingConfigRules
 {
     public static void Check(TrainingConfig config, DocumentReading reading)
@@ -37,7 +37,7 @@ internal static class TrainingConfigRules
             CheckName(output.Name, path);
             if (output.Type is FeatureType.Representation)
                 continue;
-            // Several quantiles of a column are a range.
+            // A column may have several quantile outputs, which form a prediction interval.
             if (!outputs.TryAdd(output.Column, path) && output.Loss.Kind is not LossKind.Quantile)
             {
                 reading.ReportKey(
@@ -57,7 +57,7 @@ internal static class TrainingConfigRules
             }
         }
 
-        // The graph's outputs are the name and the name with a suffix: none may meet another tensor's name.
+        // Neither an output's name nor its suffixed form may collide with another tensor name.
         for (var i = 0; i < config.Outputs.Count; i++)
         {
             var name = config.Outputs[i].Name;
@@ -241,7 +241,7 @@ internal static class TrainingConfigRules
             reading.ReportKey("promotion", key, $"'{rule}', {error}");
             return;
         }
-        // A metric that this training never gives would keep every version back. What the champion has is its own affair.
+        // A rule on a metric that this run never produces would block every promotion. The champion's metrics are not checked.
         foreach (
             var metric in parsed
                 .Metrics.Where(metric => !metric.OfChampion)

@@ -9,15 +9,13 @@ using OrleansMl.Core.Training.Configuration.Features;
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>
-/// Writes a training configuration for a dataset and what is to be predicted: each column with its type and what it
-/// holds, those that are left out with the reason, and what the keys that are left open come to. It trains as it is.
+/// Generates a ready-to-train configuration for a dataset and its targets. Lists each column's type and summary, excluded columns with reasons,
+/// and the values that unset keys resolve to.
 /// </summary>
 public static class TrainingTemplate
 {
-    /// <summary>The YAML.</summary>
-    /// <param name="dataset">What to train on.</param>
     /// <param name="targets">Columns to predict, one or more.</param>
-    /// <exception cref="InvalidInputException">A column isn't there, or nothing can be learned of it.</exception>
+    /// <exception cref="InvalidInputException">A target column is missing or cannot be predicted.</exception>
     public static string Write(DatasetManifest dataset, IReadOnlyList<string> targets)
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -59,7 +57,7 @@ public static class TrainingTemplate
                     : ""
             );
         var yaml = text.ToString();
-        // Whatever can't be trained on is said here, in the same words as later.
+        // Plan now to report the same errors that training would.
         var config = TrainingConfigParser.Parse(yaml);
         TrainingPlanner.Plan(config, dataset);
         return yaml + Chosen(config, dataset);
@@ -73,7 +71,7 @@ public static class TrainingTemplate
                 Find(column),
                 statistics?.Columns.FirstOrDefault(s => s.Column == column)
             );
-            // What a remark says of the number of values, the summary says too.
+            // Omit notes that only repeat the summary's distinct-value count.
             var more = remark.Contains(';') || remark.StartsWith("type", StringComparison.Ordinal);
             Line(
                 $"  - {{ name: {Scalar(name)}, {source}type: {$"{type}".ToLowerInvariant()} }} # {values}{(more ? $" ({remark})" : "")}"
@@ -83,7 +81,7 @@ public static class TrainingTemplate
         DatasetColumn Find(string column) => dataset.Schema.First(c => c.Name == column);
     }
 
-    /// <summary>What is left open, as a comment: written out it would stay so when the data grow.</summary>
+    /// <summary>Writes the automatically chosen values as a comment, since explicit values would not adapt as the data grows.</summary>
     private static string Chosen(TrainingConfig config, DatasetManifest dataset)
     {
         string[] written = ["model:", "dataset:", "input_features:", "output_features:"];

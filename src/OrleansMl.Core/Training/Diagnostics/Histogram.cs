@@ -6,7 +6,6 @@ namespace OrleansMl.Core.Training.Diagnostics;
 /// <param name="Minimum">The smallest value.</param>
 /// <param name="Maximum">The largest value.</param>
 /// <param name="Sum">The sum of the values.</param>
-/// <param name="SumOfSquares">The sum of their squares.</param>
 /// <param name="Counts">The number of values per bin. For large tensors it is estimated from a sample.</param>
 public sealed record Histogram(
     float Minimum,

@@ -1,17 +1,17 @@
 namespace OrleansMl.Core.Training.Distributed;
 
-/// <summary>How slots that train one model hear of each other. Implemented by a worker, over its silo.</summary>
+/// <summary>Communication between the slots of a distributed training run. Implemented by the worker through its silo.</summary>
 public interface ITrainingRounds
 {
-    /// <summary>Leader: tells the others where a round begins.</summary>
+    /// <summary>Leader: announces the start of a round.</summary>
     void Open(RoundStart round);
 
-    /// <summary>Leader: the files with the others' changes, once all that are there have sent theirs or the round's time is over.</summary>
+    /// <summary>Leader: returns the followers' update files once all live followers have sent theirs or the round times out.</summary>
     IReadOnlyList<string> Collect(int round, CancellationToken stop);
 
-    /// <summary>Others: the newest round after one; null: the training is over.</summary>
+    /// <summary>Follower: returns the latest round after the given one, or null when training has ended.</summary>
     RoundStart? Next(int after, CancellationToken stop);
 
-    /// <summary>Others: what the round's steps changed.</summary>
+    /// <summary>Follower: sends its update for a round.</summary>
     void Send(int round, string path);
 }

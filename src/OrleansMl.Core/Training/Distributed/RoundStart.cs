@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Training.Distributed;
 
-/// <summary>What a round begins with: everybody takes the same steps from the same weights, on rows of their own.</summary>
-/// <param name="Round">Its number, from 1.</param>
-/// <param name="Step">Steps that each has done before.</param>
-/// <param name="Until">Steps that each has done at its end.</param>
+/// <summary>The start of a round. All slots run the same steps from the same weights, each on its own rows.</summary>
+/// <param name="Round">The one-based round number.</param>
+/// <param name="Step">The steps completed per slot before the round.</param>
+/// <param name="Until">The steps completed per slot after the round.</param>
 /// <param name="Path">The weights' file, safetensors.</param>
 public sealed record RoundStart(int Round, long Step, long Until, string Path);

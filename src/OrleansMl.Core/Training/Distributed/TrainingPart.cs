@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Training.Distributed;
 
-/// <summary>Which part of the training rows a slot learns from.</summary>
-/// <param name="Place">From 0, who leads: it scores the model, keeps checkpoints and writes the files.</param>
-/// <param name="Of">Parts.</param>
+/// <summary>A slot's partition of the training rows.</summary>
+/// <param name="Place">The zero-based rank. Rank 0 leads: it evaluates, checkpoints and exports the model.</param>
+/// <param name="Of">The number of partitions.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingPart")]
 public sealed record TrainingPart([property: Id(0)] int Place, [property: Id(1)] int Of)
@@ -10,9 +10,9 @@ public sealed record TrainingPart([property: Id(0)] int Place, [property: Id(1)]
     /// <summary>All rows on one slot.</summary>
     public static TrainingPart Whole { get; } = new(0, 1);
 
-    /// <summary>Whether another one leads.</summary>
+    /// <summary>Whether this slot is a follower.</summary>
     public bool Follows => Place > 0;
 
-    /// <summary>Rows of so many that are this part's.</summary>
+    /// <summary>Returns this partition's row count, given the total.</summary>
     public long RowsOf(long rows) => (rows + Of - 1 - Place) / Of;
 }

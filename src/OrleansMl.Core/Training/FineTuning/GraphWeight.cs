@@ -5,7 +5,6 @@ namespace OrleansMl.Core.Training.FineTuning;
 /// <summary>An array of an imported graph that a run changes.</summary>
 /// <param name="Name">The name of its initializer.</param>
 /// <param name="Path">Its place in the module hierarchy, by which learning rate multipliers select it.</param>
-/// <param name="Shape">Its dimensions.</param>
 public sealed record GraphWeight(string Name, string Path, IReadOnlyList<long> Shape)
 {
     /// <summary>Whether it belongs to the final layer.</summary>

@@ -12,7 +12,6 @@ namespace OrleansMl.Core.Training.Leakage;
 public static class LeakageChecks
 {
     /// <summary>Returns the warnings; an empty list if the checks found nothing.</summary>
-    /// <param name="reader">Reads the dataset's shards.</param>
     /// <param name="job">The training's input.</param>
     /// <param name="plan">The training's plan.</param>
     /// <param name="evaluations">The model's scores.</param>

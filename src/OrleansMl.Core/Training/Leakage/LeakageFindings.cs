@@ -4,7 +4,6 @@ using OrleansMl.Core.Training.Architectures;
 namespace OrleansMl.Core.Training.Leakage;
 
 /// <summary>What the leakage checks found in the rows, before the model's scores are known.</summary>
-/// <param name="model">The model.</param>
 /// <param name="warnings">The warnings about the rows.</param>
 /// <param name="hasWeakLabels">Whether labeling functions labeled some training rows.</param>
 public sealed class LeakageFindings(

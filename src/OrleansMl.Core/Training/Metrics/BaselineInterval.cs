@@ -2,13 +2,10 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>
-/// Whether a model is better than its baseline by more than the luck of so few rows. Both answered the same rows, so
-/// only those count on which they differ.
-/// </summary>
+/// <summary>Tests whether a model is significantly better than its baseline. The test is paired, so only rows on which they differ count.</summary>
 internal static class BaselineInterval
 {
-    /// <summary>Standard errors that a gain must exceed: one in twenty models that are no better does by luck.</summary>
+    /// <summary>The standard errors that a gain must exceed for one-sided significance at 5%.</summary>
     public const double Errors = 1.645;
 
     /// <summary>Compares a classifier with its baseline, by the metric that suits its classes and its training.</summary>
@@ -44,13 +41,13 @@ internal static class BaselineInterval
         );
     }
 
-    /// <summary>By rows that only one of the two got right.</summary>
+    /// <summary>Applies McNemar's test to the rows that only one of the two predicted correctly.</summary>
     public static bool IsBetter(long onlyModel, long onlyBaseline)
     {
         var differing = onlyModel + onlyBaseline;
         if (differing > 50)
             return (onlyModel - onlyBaseline - 1) / Math.Sqrt(differing) > Errors;
-        // Of few rows exactly: how often a fair coin falls so, or more so.
+        // Exact binomial test for small counts.
         var (chance, term) = (0.0, Math.Pow(0.5, differing));
         for (var k = 0L; k <= onlyBaseline; k++)
         {
@@ -60,7 +57,7 @@ internal static class BaselineInterval
         return chance <= 0.05;
     }
 
-    /// <summary>By the mean recall of the classes, against 1 / classes: for a model that was told to count classes alike.</summary>
+    /// <summary>Tests mean per-class recall against 1 / classes, for models trained with balanced class weights.</summary>
     public static bool IsBetter(ConfusionMatrix confusion)
     {
         var (gain, variance, classes) = (0.0, 0.0, 0);
@@ -71,7 +68,7 @@ internal static class BaselineInterval
                 continue;
             var recall = confusion.Recall(c);
             gain += recall;
-            // One row more of each kind: a recall of exactly 0 or 1 is not certain either.
+            // Add-one smoothing, so that a recall of 0 or 1 still has variance.
             var soft = ((recall * rows) + 1) / (rows + 2);
             variance += soft * (1 - soft) / rows;
             classes++;

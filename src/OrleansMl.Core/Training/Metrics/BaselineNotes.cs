@@ -10,21 +10,19 @@ namespace OrleansMl.Core.Training.Metrics;
 /// <summary>Writes the notes about a run's scores: class imbalance, decision thresholds, and outputs that do not beat their baseline, with the likely cause.</summary>
 public static class BaselineNotes
 {
-    /// <summary>Rows that can show that what was learned holds for no others.</summary>
+    /// <summary>The minimum number of held-out rows needed to diagnose overfitting.</summary>
     private const int JudgingRows = 20;
 
-    /// <summary>Epochs at the end in all of which a loss must have fallen to count as falling.</summary>
+    /// <summary>The number of final epochs that must each lower the loss for it to count as still decreasing.</summary>
     private const int SteadyEpochs = 5;
 
-    /// <summary>Share of a text column's values that are numbers from which on the others are likely slips.</summary>
+    /// <summary>If at least this fraction of a text column is numeric, the rest are probably typos.</summary>
     private const double MostlyNumbers = 0.9;
 
     private static readonly string[] Judges = ["test", "validation", "cross_validation", "train"];
 
     /// <summary>Returns the notes; none when there is nothing to report.</summary>
-    /// <param name="model">What was trained.</param>
-    /// <param name="dataset">On what.</param>
-    /// <param name="evaluations">Its scores beside their baselines.</param>
+    /// <param name="evaluations">The model's scores and their baselines.</param>
     /// <param name="losses">The training loss of each epoch, in order; empty where it wasn't trained by epochs.</param>
     /// <param name="steps">Optimizer steps taken.</param>
     public static IReadOnlyList<string> Of(
@@ -116,7 +114,7 @@ public static class BaselineNotes
             yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}). The model may be overconfident or undertrained, or the class distribution may have shifted.";
     }
 
-    /// <summary>In each of the last epochs, and in the last one hardly less than before.</summary>
+    /// <summary>Checks that the loss fell in each of the last epochs and has not flattened out.</summary>
     private static bool IsFalling(IReadOnlyList<double> losses)
     {
         if (losses.Count < 3)
@@ -160,7 +158,7 @@ public static class BaselineNotes
 
     private static string Percent(double share) => $"{(share * 100).ToString("0.#")} %";
 
-    /// <summary>One output's scores on the rows that judge it and on those it learned from.</summary>
+    /// <summary>One output's scores on held-out and training rows.</summary>
     private sealed class Scores(HeadPlan head, Evaluation judge, Evaluation train, int heads)
     {
         private readonly string _prefix = MetricNames.Prefix(head.Name, heads);
@@ -187,10 +185,10 @@ public static class BaselineNotes
                 )
             );
 
-        /// <summary>Whether it is better than its baseline where it learned.</summary>
+        /// <summary>Whether the model beats its baseline on the training rows.</summary>
         public bool LearnedTraining => train.BeatsBaseline.GetValueOrDefault(head.Name);
 
-        /// <summary>Whether it is better at all, if by so little that it may be luck.</summary>
+        /// <summary>Whether the model beats its baseline, even if not significantly.</summary>
         public bool IsAhead =>
             judge.Metrics.TryGetValue(Metric, out var score)
             && judge.Baseline.TryGetValue(Metric, out var baseline)

@@ -6,7 +6,6 @@ public sealed class BinaryMetrics() : ClassMetrics(2, ClassPredictions.MaxScores
     /// <summary>Without a threshold of its own, a model predicts true above this probability.</summary>
     public const float DefaultThreshold = 0.5f;
 
-    /// <summary>Adds rows.</summary>
     /// <param name="probabilities">The probability of true, one per row.</param>
     /// <param name="targets">The true value, one per row.</param>
     public void Add(ReadOnlySpan<float> probabilities, ReadOnlySpan<bool> targets)

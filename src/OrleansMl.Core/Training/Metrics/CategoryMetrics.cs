@@ -5,7 +5,7 @@ public sealed class CategoryMetrics : ClassMetrics
 {
     private readonly bool _isOrdered;
 
-    /// <summary>Makes an empty one for classes 0 to <paramref name="classes"/> − 1.</summary>
+    /// <summary>Creates an accumulator for classes 0 to <paramref name="classes"/> − 1.</summary>
     /// <param name="classes">2 or more.</param>
     /// <param name="isOrdered">Whether it matters how many classes a prediction is off.</param>
     public CategoryMetrics(int classes, bool isOrdered = false)
@@ -14,16 +14,16 @@ public sealed class CategoryMetrics : ClassMetrics
     internal CategoryMetrics(int classes, long maxScores)
         : base(classes, maxScores) { }
 
-    /// <summary>Adds rows; the predicted class has the largest probability, of equal ones the first.</summary>
+    /// <summary>Adds rows, predicting the most probable class (the first on ties).</summary>
     /// <param name="probabilities">Rows × classes, row-major, each row summing to 1.</param>
-    /// <param name="targets">A class index a row.</param>
+    /// <param name="targets">One class index per row.</param>
     public void Add(ReadOnlySpan<float> probabilities, ReadOnlySpan<int> targets) =>
         Add(probabilities, [], targets);
 
-    /// <summary>Adds rows of which the model said the predicted class itself: by logits, which may differ where probabilities round to the same.</summary>
+    /// <summary>Adds rows with the model's own predicted classes. These come from logits, which can differ where probabilities round to the same value.</summary>
     /// <param name="probabilities">Rows × classes, row-major, each row summing to 1.</param>
-    /// <param name="predictions">A class index a row; empty: by the probabilities.</param>
-    /// <param name="targets">A class index a row.</param>
+    /// <param name="predictions">One class index per row; empty to derive them from the probabilities.</param>
+    /// <param name="targets">One class index per row.</param>
     public void Add(
         ReadOnlySpan<float> probabilities,
         ReadOnlySpan<int> predictions,
@@ -58,7 +58,7 @@ public sealed class CategoryMetrics : ClassMetrics
         }
     }
 
-    /// <summary>The class of the largest score, of equal ones the first.</summary>
+    /// <summary>Returns the index of the highest score (the first on ties).</summary>
     public static int IndexOfMax(ReadOnlySpan<float> scores)
     {
         var best = 0;

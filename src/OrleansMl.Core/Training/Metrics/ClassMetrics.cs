@@ -17,7 +17,6 @@ public abstract class ClassMetrics : OutputMetrics
         Predictions = new ClassPredictions(classes, maxScores);
     }
 
-    /// <summary>True against predicted classes.</summary>
     public ConfusionMatrix Confusion { get; private set; }
 
     /// <summary>The index of the positive class when there are two classes.</summary>

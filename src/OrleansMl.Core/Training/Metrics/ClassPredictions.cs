@@ -24,7 +24,6 @@ internal sealed class ClassPredictions(int classes, long maxScores = ClassPredic
     /// <summary>Of two classes, only the positive one's probability is kept.</summary>
     private int Width => classes == 2 ? 1 : classes;
 
-    /// <summary>Adds a row.</summary>
     /// <param name="scores">The positive class's probability of two classes; otherwise one per class.</param>
     /// <param name="target">The true class.</param>
     /// <param name="predicted">The predicted class.</param>

@@ -1,11 +1,11 @@
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Counts of true class against predicted class, and what follows from them.</summary>
+/// <summary>Counts of true versus predicted classes, and the derived metrics.</summary>
 public sealed class ConfusionMatrix
 {
     private readonly long[] _counts;
 
-    /// <summary>Makes an empty matrix for classes 0 to <paramref name="classes"/> − 1.</summary>
+    /// <summary>Creates an empty matrix for classes 0 to <paramref name="classes"/> − 1.</summary>
     public ConfusionMatrix(int classes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(classes, 1);
@@ -13,10 +13,8 @@ public sealed class ConfusionMatrix
         _counts = new long[checked(classes * classes)];
     }
 
-    /// <summary>How many classes.</summary>
     public int Classes { get; }
 
-    /// <summary>Rows counted.</summary>
     public long Total { get; private set; }
 
     /// <summary>Rows of a true class that were predicted as a class.</summary>
@@ -33,7 +31,6 @@ public sealed class ConfusionMatrix
         return matrix;
     }
 
-    /// <summary>Counts a row.</summary>
     public void Add(int trueClass, int predictedClass)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(trueClass);
@@ -44,7 +41,7 @@ public sealed class ConfusionMatrix
         Total++;
     }
 
-    /// <summary>Share of rows predicted right; 0 without rows.</summary>
+    /// <summary>Returns the fraction of correct predictions; 0 if there are no rows.</summary>
     public double Accuracy()
     {
         long right = 0;
@@ -53,14 +50,14 @@ public sealed class ConfusionMatrix
         return Ratio(right, Total);
     }
 
-    /// <summary>Of the rows predicted as a class, the share that are; 0 when none was.</summary>
+    /// <summary>Returns a class's precision; 0 if it was never predicted.</summary>
     public double Precision(int predictedClass) =>
         Ratio(this[predictedClass, predictedClass], Predicted(predictedClass));
 
-    /// <summary>Of a class's rows, the share found; 0 when there are none.</summary>
+    /// <summary>Returns a class's recall; 0 if it has no rows.</summary>
     public double Recall(int trueClass) => Ratio(this[trueClass, trueClass], Actual(trueClass));
 
-    /// <summary>Harmonic mean of a class's precision and recall; 0 when both are.</summary>
+    /// <summary>Returns a class's F1 score; 0 if precision and recall are both 0.</summary>
     public double F1(int c) => Ratio(2 * this[c, c], Predicted(c) + Actual(c));
 
     /// <summary>Mean precision over the classes that occur, as true or as predicted ones.</summary>
@@ -72,7 +69,7 @@ public sealed class ConfusionMatrix
     /// <summary>Mean F1 over the classes that occur, as true or as predicted ones.</summary>
     public double MacroF1() => Macro(F1);
 
-    /// <summary>How many classes the answers are off on average, where classes have an order.</summary>
+    /// <summary>Returns the mean absolute distance between predicted and true ordinal classes.</summary>
     public double ClassesOff()
     {
         long sum = 0;
@@ -82,7 +79,7 @@ public sealed class ConfusionMatrix
         return Ratio(sum, Total);
     }
 
-    /// <summary>A list of predicted counts a true class.</summary>
+    /// <summary>Returns one row of predicted counts per true class.</summary>
     public IReadOnlyList<IReadOnlyList<long>> ToRows() =>
         [.. _counts.Chunk(Classes).Select(row => (IReadOnlyList<long>)row)];
 
@@ -95,7 +92,7 @@ public sealed class ConfusionMatrix
         return always;
     }
 
-    /// <summary>Rows of a true class.</summary>
+    /// <summary>Returns a true class's support.</summary>
     public long Actual(int c)
     {
         long sum = 0;

@@ -5,12 +5,9 @@ public sealed class MatchMetrics
 {
     private double _matched;
 
-    /// <summary>Rows added.</summary>
     public long Total { get; private set; }
 
-    /// <summary>Adds rows.</summary>
-    /// <param name="matched">How many of them were told from the others; half a row is one of its two pictures.</param>
-    /// <param name="rows">How many there are.</param>
+    /// <param name="matched">The number of rows matched correctly; each of a row's two augmented views counts as half.</param>
     public void Add(double matched, long rows)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(rows);
@@ -18,7 +15,7 @@ public sealed class MatchMetrics
         Total += rows;
     }
 
-    /// <summary>Every metric of a representation by its name.</summary>
+    /// <summary>Computes the representation metrics by name.</summary>
     public IReadOnlyDictionary<string, double> Compute() =>
         Total == 0
             ? new Dictionary<string, double>()

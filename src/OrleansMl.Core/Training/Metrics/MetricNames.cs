@@ -4,36 +4,36 @@ using OrleansMl.Core.Training.Configuration.Features;
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>
-/// The names of metrics. A model with one output gives them as they are; with several, each output's begin with its
-/// name: <c>label_accuracy</c>. <see cref="Loss"/> is always the whole model's.
+/// Metric names. With several outputs, each output's metrics are prefixed with its name, as in <c>label_accuracy</c>. <see cref="Loss"/> always
+/// covers the whole model.
 /// </summary>
 public static class MetricNames
 {
     /// <summary>The training loss: the weighted sum over all outputs. Lower is better.</summary>
     public const string Loss = "loss";
 
-    /// <summary>Share of rows whose predicted class is the true one, 0 to 1.</summary>
+    /// <summary>The fraction of rows classified correctly, 0 to 1.</summary>
     public const string Accuracy = "accuracy";
 
-    /// <summary>F1, every class counted alike, 0 to 1.</summary>
+    /// <summary>F1 with equal class weights, 0 to 1.</summary>
     public const string MacroF1 = "macro_f1";
 
-    /// <summary>Precision, every class counted alike, 0 to 1.</summary>
+    /// <summary>Precision with equal class weights, 0 to 1.</summary>
     public const string MacroPrecision = "macro_precision";
 
-    /// <summary>Recall, every class counted alike, 0 to 1.</summary>
+    /// <summary>Recall with equal class weights, 0 to 1.</summary>
     public const string MacroRecall = "macro_recall";
 
-    /// <summary>Ordinal: classes between the answer and the truth, on average. Lower is better.</summary>
+    /// <summary>Ordinal: the mean distance between predicted and true class. Lower is better.</summary>
     public const string ClassesOff = "classes_off";
 
     /// <summary>Tags: F1 of all tags of all rows together, 0 to 1.</summary>
     public const string MicroF1 = "micro_f1";
 
-    /// <summary>Tags: share of the given tags that are right, 0 to 1.</summary>
+    /// <summary>Tags: the fraction of predicted tags that are correct, 0 to 1.</summary>
     public const string MicroPrecision = "micro_precision";
 
-    /// <summary>Tags: share of the rows' tags that are given, 0 to 1.</summary>
+    /// <summary>Tags: the fraction of true tags that are predicted, 0 to 1.</summary>
     public const string MicroRecall = "micro_recall";
 
     /// <summary>Two classes: F1 of the positive class, 0 to 1.</summary>
@@ -45,7 +45,7 @@ public static class MetricNames
     /// <summary>Two classes: the fraction of positive rows that are predicted positive, 0 to 1.</summary>
     public const string Recall = "recall";
 
-    /// <summary>Area under the ROC curve; with several classes, the mean of one against the rest. 0 to 1; left out where only one class occurs.</summary>
+    /// <summary>Area under the ROC curve, 0 to 1; the one-vs-rest mean for multiclass. Omitted if only one class occurs.</summary>
     public const string RocAuc = "roc_auc";
 
     /// <summary>Area under the precision-recall curve (average precision) of the positive class; with more than two classes, the mean of one against the rest. 0 to 1.</summary>
@@ -60,22 +60,19 @@ public static class MetricNames
     /// <summary>Root of the mean squared error, in the target's unit. Lower is better.</summary>
     public const string RootMeanSquaredError = "rmse";
 
-    /// <summary>Of a quantile: share of the values that don't lie above the answer.</summary>
+    /// <summary>Quantile: the fraction of targets at or below the prediction.</summary>
     public const string Covered = "covered";
 
-    /// <summary>Of a quantile: what values above the answer miss it by times the share, and those below by the rest, in the target's unit. Lower is better.</summary>
+    /// <summary>Quantile: the pinball loss in the target's unit, weighting underprediction by q and overprediction by 1 − q. Lower is better.</summary>
     public const string Pinball = "pinball";
 
     /// <summary>Coefficient of determination: 1 is perfect, 0 as good as the mean; left out where the target never varies.</summary>
     public const string R2 = "r2";
 
-    /// <summary>Representation: share of altered pictures to which, of all others in their batch, the other one of the same row is nearest, 0 to 1.</summary>
+    /// <summary>Representation: the fraction of augmented views whose nearest neighbor in the batch is the same row's other view, 0 to 1.</summary>
     public const string Matched = "matched";
 
-    /// <summary>
-    /// Of a training that went on from a version: by how much its accuracy (r2 of a number) on the rows of before is worse than that
-    /// version's. Lower is better.
-    /// </summary>
+    /// <summary>Fine-tuning: the drop in accuracy (r2 for regression) on the old rows relative to the base version. Lower is better.</summary>
     public const string Forgetting = "forgetting";
 
     /// <summary>The metrics that a category only has with exactly two classes.</summary>
@@ -124,7 +121,7 @@ public static class MetricNames
         Forgetting,
     ];
 
-    /// <summary>The names of one type of output, without a prefix.</summary>
+    /// <summary>Returns the unprefixed metric names for an output type.</summary>
     public static IReadOnlyList<string> Of(FeatureType output) =>
         output switch
         {
@@ -136,10 +133,10 @@ public static class MetricNames
             _ => Number,
         };
 
-    /// <summary>What stands before an output's metrics: nothing for an only one.</summary>
+    /// <summary>Returns an output's metric prefix; empty for a single-output model.</summary>
     public static string Prefix(string output, int outputs) => outputs == 1 ? "" : output + "_";
 
-    /// <summary>The metric by which what was forgotten is measured.</summary>
+    /// <summary>Returns the metric used to measure forgetting.</summary>
     public static string ScoreOf(FeatureType output) =>
         output switch
         {
@@ -148,7 +145,7 @@ public static class MetricNames
             _ => Accuracy,
         };
 
-    /// <summary>Every name that a model with these outputs gives.</summary>
+    /// <summary>Lists all metric names of a model with these outputs.</summary>
     public static IReadOnlyList<string> For(IReadOnlyList<(string Name, FeatureType Type)> outputs)
     {
         ArgumentNullException.ThrowIfNull(outputs);
@@ -174,7 +171,7 @@ public static class MetricNames
             .Outputs.Where(output => output.Loss.Kind is LossKind.Quantile)
             .Select(output => Prefix(output.Name, config.Outputs.Count) + metric);
 
-    /// <summary>Whether more of a metric, prefixed or not, is better.</summary>
+    /// <summary>Checks whether higher values of a metric, prefixed or not, are better.</summary>
     public static bool HigherIsBetter(string metric)
     {
         ArgumentNullException.ThrowIfNull(metric);

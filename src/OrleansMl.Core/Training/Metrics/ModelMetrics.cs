@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Scores a whole model on the rows of one split: an accumulator a head, and the names that readers know. Not thread-safe.</summary>
+/// <summary>Scores a model on one split, with one accumulator per head, and names the metrics. Not thread-safe.</summary>
 public sealed class ModelMetrics
 {
     private readonly IReadOnlyList<HeadPlan> _heads;
@@ -14,9 +14,8 @@ public sealed class ModelMetrics
     private readonly object[] _metrics;
     private readonly SortedDictionary<int, (double Sum, double Weight)> _losses = [];
 
-    /// <summary>Makes an empty one for a model's heads.</summary>
     /// <param name="heads">One or more.</param>
-    /// <param name="baselines">What is scored beside each head; null: nothing.</param>
+    /// <param name="baselines">The optional baseline for each head.</param>
     public ModelMetrics(
         IReadOnlyList<HeadPlan> heads,
         IReadOnlyList<OutputBaseline>? baselines = null
@@ -52,7 +51,6 @@ public sealed class ModelMetrics
         UseThresholds(heads);
     }
 
-    /// <summary>Rows that were added.</summary>
     public long Examples =>
         _metrics[0] switch
         {

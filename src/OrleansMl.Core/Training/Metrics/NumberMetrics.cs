@@ -3,8 +3,8 @@ using OrleansMl.Core.Training.Metrics.Intervals;
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>Scores a number output, a batch at a time. Not thread-safe.</summary>
-/// <param name="baseline">What is scored beside it; null: nothing.</param>
-/// <param name="share">Of a quantile, the share of the values that is to lie below it.</param>
+/// <param name="baseline">The optional baseline to compare with.</param>
+/// <param name="share">The target quantile, for quantile regression.</param>
 public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share = null)
     : OutputMetrics
 {
@@ -21,16 +21,13 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     private double _gain;
     private double _gainSpread;
 
-    /// <summary>Rows added.</summary>
     public long Total { get; private set; }
 
     internal NumberPredictions Predictions { get; } = new(share);
 
     private protected override IPredictedRows Rows => Predictions;
 
-    /// <summary>Adds rows.</summary>
-    /// <param name="predictions">In the target's own unit, a row.</param>
-    /// <param name="targets">What is true, a row.</param>
+    /// <param name="predictions">One value per row, in the target's original unit.</param>
     public void Add(ReadOnlySpan<float> predictions, ReadOnlySpan<float> targets)
     {
         if (predictions.Length != targets.Length)
@@ -76,11 +73,11 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
         _gainSpread += beforeGain * (gain - _gain);
     }
 
-    /// <summary>What an answer that is too large by an error costs as a quantile.</summary>
+    /// <summary>Computes the pinball loss of an error (prediction minus target).</summary>
     public static double Miss(double error, float share) =>
         error < 0 ? -error * share : error * (1 - share);
 
-    /// <summary>Whether its errors, squared or as a quantile's, are smaller than the baseline's by more than the luck of so few rows.</summary>
+    /// <summary>Whether the squared or pinball loss is significantly lower than the baseline's.</summary>
     internal bool IsBetterThanBaseline =>
         Total > 1 && _gain > BaselineInterval.Errors * Math.Sqrt(_gainSpread / (Total - 1) / Total);
 
@@ -88,7 +85,7 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     public override IReadOnlyDictionary<string, double> Compute() =>
         Named(_absolute, _squared, _missed, _covered);
 
-    /// <summary>The same metrics of the baseline on the same rows; empty without one.</summary>
+    /// <summary>Computes the baseline's metrics on the same rows; empty if there is no baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
         baseline is null
             ? new Dictionary<string, double>()

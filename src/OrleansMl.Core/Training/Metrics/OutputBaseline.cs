@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>
-/// What a model that ignores its inputs answers for one output, by the training rows: their most frequent class (as
-/// probabilities, their shares), or their mean. A score says little without the one that this reaches on the same rows.
+/// The constant predictor that an output's scores are compared with: the majority class (with class frequencies as probabilities) or the mean
+/// of the training rows.
 /// </summary>
 public sealed record OutputBaseline
 {
@@ -16,10 +16,10 @@ public sealed record OutputBaseline
     /// <summary>Number: the training rows' mean, or the quantile that is predicted, in the target's own unit.</summary>
     public double Mean { get; private init; }
 
-    /// <summary>The most frequent class, of equal ones the first.</summary>
+    /// <summary>The majority class (the first on ties).</summary>
     public int MostFrequent { get; private init; }
 
-    /// <summary>That of a category or binary output.</summary>
+    /// <summary>Creates the baseline of a categorical or binary output.</summary>
     /// <param name="classRows">Training rows by class index; binary: false, true.</param>
     public static OutputBaseline OfClasses(IReadOnlyList<long> classRows)
     {
@@ -33,7 +33,7 @@ public sealed record OutputBaseline
         return new OutputBaseline { ClassRows = classRows, MostFrequent = most };
     }
 
-    /// <summary>That of a number output.</summary>
+    /// <summary>Creates the baseline of a numeric output.</summary>
     public static OutputBaseline OfMean(double mean) => new() { Mean = mean };
 
     /// <summary>The baseline that was stored with a version; null when the summary has none.</summary>
@@ -45,7 +45,7 @@ public sealed record OutputBaseline
             _ => null,
         };
 
-    /// <summary>Share of the training rows in a class.</summary>
+    /// <summary>Returns the fraction of training rows in a class.</summary>
     public double ShareOf(int index)
     {
         var rows = ClassRows.Sum();

@@ -1,11 +1,9 @@
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Area under the receiver operating characteristic: the chance that a positive row scores above a negative one, ties counting half.</summary>
+/// <summary>Area under the ROC curve: the probability that a positive row scores above a negative one, with ties counting half.</summary>
 public static class RocAuc
 {
     /// <summary>Computes the exact area. Returns null when all rows are of one class or a score is NaN.</summary>
-    /// <param name="scores">A score a row.</param>
-    /// <param name="positives">Whether the row is positive.</param>
     public static double? Compute(Span<float> scores, Span<bool> positives)
     {
         if (scores.Length != positives.Length)

@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>How many points of each series are read when there are more than wanted.</summary>
+/// <summary>Divides a limit on metric points among series.</summary>
 public static class SeriesShares
 {
-    /// <summary>Divides the limit: small series whole, the rest in equal parts, so that ten thousand step points don't crowd out the one of the test split.</summary>
+    /// <summary>Keeps small series whole and splits the remainder evenly, so that thousands of step points do not crowd out a single test point.</summary>
     public static long[] Of(IReadOnlyList<long> counts, long limit)
     {
         var shares = new long[counts.Count];

@@ -1,10 +1,10 @@
 namespace OrleansMl.Core.Training.Metrics;
 
-/// <summary>Scores the tags of an output together: each tag of each row counts alike.</summary>
+/// <summary>Computes micro-averaged metrics for a multi-label output.</summary>
 internal static class TagMetrics
 {
-    /// <summary>The metrics of all tags; none where no row has one and none is given.</summary>
-    /// <param name="tags">A tag each: 0 is false, 1 is true.</param>
+    /// <summary>Returns the metrics over all tags; empty if there are no true or predicted tags.</summary>
+    /// <param name="tags">One matrix per tag; class 0 is false and class 1 is true.</param>
     public static IReadOnlyDictionary<string, double> Of(IReadOnlyList<ConfusionMatrix> tags)
     {
         var (found, given, there) = (

@@ -22,7 +22,6 @@ public static class ThresholdTuning
     }
 
     /// <summary>Returns the model with its thresholds tuned, and applies them to <paramref name="heldOut"/>.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="heldOut">Its predictions for validation rows or out-of-fold rows, never test rows.</param>
     /// <param name="source">Names these rows in messages, such as <c>validation rows</c>.</param>
     public static ModelPlan Tune(ModelPlan model, ModelMetrics heldOut, string source)

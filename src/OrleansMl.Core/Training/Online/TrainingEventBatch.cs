@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Online;
 
-/// <summary>Events, in their order.</summary>
+/// <summary>An ordered batch of events.</summary>
 /// <param name="Rows">JSON objects with the dataset's columns.</param>
-/// <param name="Next">Where the next ones begin.</param>
-/// <param name="Gone">Events between the position that was asked for and these that the topic keeps no longer.</param>
+/// <param name="Next">The position of the next batch.</param>
+/// <param name="Gone">The number of events after the requested position that the topic no longer retains.</param>
 public sealed record TrainingEventBatch(IReadOnlyList<string> Rows, string Next, long Gone = 0);

@@ -36,7 +36,6 @@ internal static class PrivacyPlanner
     }
 
     /// <summary>Adds the guarantee to a plan, or reports why there can be none.</summary>
-    /// <param name="plan">The plan.</param>
     /// <param name="config">The configuration, with its inputs listed.</param>
     /// <param name="dataset">The dataset, with declared statistics.</param>
     /// <param name="reading">Receives the errors.</param>

@@ -6,8 +6,7 @@ namespace OrleansMl.Core.Training.Schedules;
 public static class EpochOrder
 {
     /// <summary>Writes a random permutation of 0 to <c>order.Length − 1</c> (Fisher and Yates).</summary>
-    /// <param name="seed">The run's.</param>
-    /// <param name="epoch">From 1.</param>
+    /// <param name="epoch">The one-based epoch.</param>
     /// <param name="order">Overwritten.</param>
     public static void Write(long seed, int epoch, Span<int> order)
     {

@@ -5,11 +5,9 @@ namespace OrleansMl.Core.Training.Schedules;
 /// <summary>The learning rate: a pure function of the step, so that it needs no state in a checkpoint.</summary>
 public static class LearningRateSchedule
 {
-    /// <summary>The rate of a step.</summary>
-    /// <param name="schedule">Its form.</param>
-    /// <param name="peak">The rate that the warm-up ends in.</param>
-    /// <param name="step">Steps done before it: 0 for the first.</param>
-    /// <param name="length">Steps in all and in an epoch.</param>
+    /// <param name="peak">The rate at the end of the warm-up.</param>
+    /// <param name="step">The zero-based step.</param>
+    /// <param name="length">The total and per-epoch step counts.</param>
     public static double At(
         LearningRateScheduleConfig schedule,
         double peak,
@@ -47,7 +45,7 @@ public static class LearningRateSchedule
         };
     }
 
-    /// <summary>Of the steps after the warm-up, the share done: 0 at the first, 1 at the last.</summary>
+    /// <summary>Returns the progress after warm-up: 0 at the first step, 1 at the last.</summary>
     private static double ShareDone(
         LearningRateScheduleConfig schedule,
         long step,

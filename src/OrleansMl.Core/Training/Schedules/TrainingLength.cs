@@ -2,12 +2,10 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.Schedules;
 
-/// <summary>How many steps a training has, and where in it a step is.</summary>
+/// <summary>A run's step counts, and the mapping from a step to its epoch and rows.</summary>
 public sealed record TrainingLength
 {
-    /// <summary>Works it out.</summary>
     /// <param name="rows">Training rows, 1 or more.</param>
-    /// <param name="trainer">Batch size, epochs, most steps.</param>
     public TrainingLength(long rows, TrainerConfig trainer)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(rows, 1);
@@ -29,10 +27,10 @@ public sealed record TrainingLength
     /// <summary>Steps of every epoch, 1 or more.</summary>
     public long StepsPerEpoch { get; }
 
-    /// <summary>Steps in all, unless it stops early.</summary>
+    /// <summary>The total number of steps, barring early stopping.</summary>
     public long TotalSteps { get; }
 
-    /// <summary>The epoch, from 1, that a step (from 0: the steps done before it) belongs to.</summary>
+    /// <summary>Returns the one-based epoch of a zero-based step.</summary>
     public int EpochOf(long step) => checked((int)(step / StepsPerEpoch)) + 1;
 
     /// <summary>A step's first row in its epoch's order and how many rows it takes.</summary>

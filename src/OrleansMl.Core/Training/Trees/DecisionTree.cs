@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace OrleansMl.Core.Training.Trees;
 
-/// <summary>One tree, as LightGBM's text has it. A decision that holds goes left; a child below 0 is the leaf ~child.</summary>
+/// <summary>A tree parsed from LightGBM's text format. Rows that satisfy a split go left; a negative child is the leaf ~child.</summary>
 public sealed class DecisionTree : ISplitTree
 {
-    /// <summary>What the line with each decision's feature begins with.</summary>
+    /// <summary>The prefix of the line that lists the split features.</summary>
     public const string FeaturesKey = "split_feature=";
 
     private const int IsCategory = 1;
@@ -28,22 +28,22 @@ public sealed class DecisionTree : ISplitTree
         _categoryBits = Read(keys, "cat_threshold", uint.Parse);
     }
 
-    /// <summary>The feature of each decision.</summary>
+    /// <summary>The feature of each split.</summary>
     public int[] Features { get; }
 
-    /// <summary>Up to which a number goes left; of a decision by category, the place of its categories.</summary>
+    /// <summary>The inclusive threshold for going left or, for a categorical split, the index of its category set.</summary>
     public double[] Thresholds { get; }
 
-    /// <summary>Where a row goes for which a decision holds.</summary>
+    /// <summary>The child of each split for rows that satisfy it.</summary>
     public int[] Left { get; }
 
-    /// <summary>Where the others go.</summary>
+    /// <summary>The child of each split for the other rows.</summary>
     public int[] Right { get; }
 
-    /// <summary>Answers.</summary>
+    /// <summary>The leaf values.</summary>
     public double[] Leaves { get; }
 
-    /// <summary>The categories that go left at a decision; null: it is about a number.</summary>
+    /// <summary>Returns the categories that go left at a split; null for a numeric split.</summary>
     public IEnumerable<int>? CategoriesOf(int decision)
     {
         if ((_kinds[decision] & IsCategory) == 0)
@@ -56,7 +56,7 @@ public sealed class DecisionTree : ISplitTree
             select ((word - start) * 32) + bit;
     }
 
-    /// <summary>Whether a missing number goes left. Where training saw none it counts as 0.</summary>
+    /// <summary>Checks whether a missing value goes left. It is treated as 0 if training saw no missing values.</summary>
     public bool SendsMissingLeft(int decision) =>
         (_kinds[decision] & IsCategory) == 0
         && (
@@ -75,7 +75,7 @@ public sealed class DecisionTree : ISplitTree
                     : kind
         );
 
-    /// <summary>The answer to a row.</summary>
+    /// <summary>Returns the leaf value for a row.</summary>
     public double Answer(ReadOnlySpan<float> row)
     {
         var place = Features.Length == 0 ? -1 : 0;
@@ -84,11 +84,11 @@ public sealed class DecisionTree : ISplitTree
         return Leaves[~place];
     }
 
-    /// <summary>Where a decision sends a row: to another decision, or to the leaf ~place.</summary>
+    /// <summary>Returns the child that a split sends a row to: another split, or the complement of a leaf index.</summary>
     public int Next(int decision, ReadOnlySpan<float> row) =>
         GoesLeft(decision, row[Features[decision]]) ? Left[decision] : Right[decision];
 
-    /// <summary>All trees of a text, in their order.</summary>
+    /// <summary>Parses all trees in a model's text, in order.</summary>
     public static IReadOnlyList<DecisionTree> ReadAll(string text) =>
         [
             .. text.Split("\nTree=")

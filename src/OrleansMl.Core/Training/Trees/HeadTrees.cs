@@ -4,9 +4,8 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Training.Trees;
 
-/// <summary>The trees of one output: their answers are added to what it begins with.</summary>
-/// <param name="begin">A number for each class; one where there are two, or none.</param>
-/// <param name="text">The trees in LightGBM's own text; those of an iteration's classes one after the other.</param>
+/// <summary>The trees of one output. Their leaf values are added to the initial scores.</summary>
+/// <param name="text">The trees in LightGBM's text format, ordered by iteration, then class.</param>
 public sealed class HeadTrees(double[] begin, string text)
 {
     /// <summary>The initial score of a class that the trees never predict.</summary>
@@ -16,13 +15,12 @@ public sealed class HeadTrees(double[] begin, string text)
     private const string BeginName = "begin";
     private IReadOnlyList<DecisionTree>? _trees;
 
-    /// <summary>A number for each class; one where there are two, or none: the second class against the first.</summary>
+    /// <summary>The initial score per class. Regression has one, as does binary classification (second class versus first).</summary>
     public double[] Begin => begin;
 
     /// <summary>The trees in LightGBM's own text.</summary>
     public string Text => text;
 
-    /// <summary>The trees.</summary>
     public IReadOnlyList<DecisionTree> Trees => _trees ??= DecisionTree.ReadAll(Text);
 
     /// <summary>The number of trees, found without parsing them.</summary>
@@ -57,8 +55,7 @@ public sealed class HeadTrees(double[] begin, string text)
     public HeadTrees WithFills(IReadOnlyDictionary<int, double> fills, int firstIteration) =>
         new(Begin, TreeText.FillMissing(Text, fills, firstIteration * Begin.Length));
 
-    /// <summary>As arrays of a weights file.</summary>
-    /// <param name="prefix">Begins their names.</param>
+    /// <summary>Serializes the trees as arrays of a weights file.</summary>
     public IEnumerable<SafetensorsTensor> ToArrays(string prefix)
     {
         var bytes = Encoding.UTF8.GetBytes(Text);
@@ -77,8 +74,7 @@ public sealed class HeadTrees(double[] begin, string text)
     }
 
     /// <summary>Reads what <see cref="ToArrays"/> wrote.</summary>
-    /// <param name="find">Gives an array of the file by its name.</param>
-    /// <param name="prefix">Begins their names.</param>
+    /// <param name="find">Looks up an array by name.</param>
     public static HeadTrees Read(Func<string, SafetensorsTensor> find, string prefix)
     {
         ArgumentNullException.ThrowIfNull(find);

@@ -48,7 +48,6 @@ public sealed partial class RowDependenceCheck
 
     /// <summary>Prepares the check.</summary>
     /// <param name="model">The model, for its targets.</param>
-    /// <param name="dataset">The rows.</param>
     /// <param name="read">Reads the named columns of all rows.</param>
     public RowDependenceCheck(
         ModelPlan model,

@@ -10,7 +10,6 @@ internal static class SplitWarnings
 {
     /// <summary>Warns about time if the target is autocorrelated, else about a repeated entity, and always about a group that only the folds respect. Blocks while it reads.</summary>
     /// <param name="plan">The run's plan.</param>
-    /// <param name="dataset">The rows.</param>
     /// <param name="read">Reads the named columns of all rows.</param>
     public static IReadOnlyList<TrainingWarning> Of(
         TrainingPlan plan,

@@ -2,26 +2,25 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>How a training goes on from an earlier version.</summary>
-/// <param name="Start">The version.</param>
-/// <param name="Weights">What is taken of it.</param>
-/// <param name="Rates">Shares of the learning rate, and when frozen parts thaw.</param>
+/// <summary>The plan for fine-tuning a base version.</summary>
+/// <param name="Weights">The weights to copy.</param>
+/// <param name="Rates">The learning rate multipliers and unfreezing schedule.</param>
 public sealed record Continuation(
     ModelStart Start,
     WeightTransfer Weights,
     LearningRateMultipliers Rates
 )
 {
-    /// <summary>Only rows of later dataset versions are learnt; null: all are.</summary>
+    /// <summary>Train only on rows added after this dataset version; null for all rows.</summary>
     public int? Since { get; init; }
 
-    /// <summary>Earlier rows that are learnt again beside new ones.</summary>
+    /// <summary>The number of old rows to replay with the new ones.</summary>
     public int Replay { get; init; }
 
-    /// <summary>How strongly weights that earlier rows need are held.</summary>
+    /// <summary>The strength of elastic weight consolidation.</summary>
     public double Consolidation { get; init; }
 
-    /// <summary>How much the earlier version's answers count beside the labels.</summary>
+    /// <summary>The weight of the distillation loss relative to the label loss.</summary>
     public double Distillation { get; init; }
 
     /// <summary>For an imported graph, the sentences that say what is trained.</summary>

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>Which share of the learning rate each parameter has, and when frozen ones are trained too.</summary>
+/// <summary>Per-parameter learning rate multipliers and the unfreezing schedule.</summary>
 /// <param name="config">The multipliers by part.</param>
 /// <param name="graph">The parameters of an imported graph, which belong to parts by their paths.</param>
 public sealed class LearningRateMultipliers(
@@ -12,7 +12,7 @@ public sealed class LearningRateMultipliers(
     IEnumerable<GraphWeight>? graph = null
 )
 {
-    /// <summary>The word for encoders and combiner together.</summary>
+    /// <summary>The keyword for the encoders and combiner together.</summary>
     public const string Trunk = "trunk";
 
     private const string Heads = "heads";
@@ -22,7 +22,7 @@ public sealed class LearningRateMultipliers(
         weight.Name
     );
 
-    /// <summary>Its share in an epoch, from 1; 0: it stays as it is.</summary>
+    /// <summary>Returns a parameter's multiplier in a one-based epoch; 0 means frozen.</summary>
     public double Of(string parameter, int epoch)
     {
         var part = config
@@ -39,7 +39,7 @@ public sealed class LearningRateMultipliers(
     /// <summary>Returns how many epochs a parameter stays frozen before it is trained; 0 if it is never unfrozen.</summary>
     public int FrozenEpochs(string parameter) => Of(parameter, 1) == 0 ? config.ThawAfter ?? 0 : 0;
 
-    /// <summary>Whether a part, as a configuration names it, has a parameter.</summary>
+    /// <summary>Checks whether a configured part name covers a parameter.</summary>
     public static bool Covers(string part, string parameter)
     {
         ArgumentNullException.ThrowIfNull(parameter);
@@ -58,7 +58,7 @@ public sealed class LearningRateMultipliers(
         };
     }
 
-    /// <summary>The parts that a network can be named by.</summary>
+    /// <summary>Lists a network's valid part names.</summary>
     public static IReadOnlyList<string> NamesOf(ModelPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);

@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>Reads a model's history off its versions.</summary>
+/// <summary>Builds a model's history from its versions.</summary>
 public static class ModelHistories
 {
     private static readonly string[] Judges = ["test", "validation", "cross_validation"];
@@ -18,8 +18,6 @@ public static class ModelHistories
         MetricNames.Matched,
     ];
 
-    /// <summary>Makes it.</summary>
-    /// <param name="model">The model.</param>
     /// <param name="versions">Newest first.</param>
     public static ModelHistory Of(string model, IReadOnlyList<ModelVersionSnapshot> versions)
     {
@@ -62,13 +60,13 @@ public static class ModelHistories
         };
     }
 
-    /// <summary>Of a training that went on from a version: its scores on the rows that this version knew, and on the new ones.</summary>
+    /// <summary>Returns a fine-tuned version's scores on the base version's rows and on the new rows.</summary>
     public static IEnumerable<(bool IsNew, EvaluationPart Part)> OldAndNew(Evaluation evaluation)
     {
         ArgumentNullException.ThrowIfNull(evaluation);
         if (evaluation.Since is not { } since)
             yield break;
-        // The largest parts on either side.
+        // Use the largest slice on each side.
         if (
             evaluation.Parts.Where(part => part.Until <= since).MaxBy(part => part.Examples) is
             { } old
@@ -81,11 +79,10 @@ public static class ModelHistories
             yield return (true, fresh);
     }
 
-    /// <summary>A part's score, or null.</summary>
     public static double? Find(IReadOnlyDictionary<string, double>? metrics, string metric) =>
         metrics is not null && metrics.TryGetValue(metric, out var value) ? value : null;
 
-    /// <summary>Rows of a single dataset version have no parts: they are one.</summary>
+    /// <summary>Returns an evaluation's slices. Rows from a single dataset version form one slice.</summary>
     private static IReadOnlyList<EvaluationPart> PartsOf(
         ModelVersionSnapshot version,
         Evaluation judged

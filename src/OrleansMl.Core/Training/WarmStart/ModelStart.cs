@@ -5,10 +5,9 @@ using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>The version that a training goes on from, as planning needs it.</summary>
-/// <param name="Version">Its name, for people.</param>
-/// <param name="Plan">Its network.</param>
-/// <param name="Dataset">What it was trained on; null: not known.</param>
+/// <summary>The planner's view of the base version for fine-tuning.</summary>
+/// <param name="Version">The version's display name.</param>
+/// <param name="Dataset">The version's training dataset; null if unknown.</param>
 public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId? Dataset)
 {
     /// <summary>Its ONNX graph, if that is what is trained; null for a configured model.</summary>
@@ -50,17 +49,15 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
     public bool KeepsInputTypes { get; init; }
 
-    /// <summary>Its input of a name, or null.</summary>
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
 
-    /// <summary>Its output of a name, or null.</summary>
     public HeadPlan? Head(string name) => Plan.Heads.FirstOrDefault(head => head.Name == name);
 
-    /// <summary>Whether a version of a dataset holds rows that this one was trained on.</summary>
+    /// <summary>Checks whether the base version was trained on a version of this dataset.</summary>
     public bool Knows(DatasetManifest dataset) =>
         Dataset is { } known && dataset is not null && known.Name == dataset.Id.Name;
 
-    /// <summary>Rows that a dataset gained since, of all splits.</summary>
+    /// <summary>Counts the rows added to all splits since the base version was trained.</summary>
     public long NewRowsOf(DatasetManifest dataset) =>
         dataset
             .Shards.Where(shard => shard.SinceVersion > Dataset?.Version)

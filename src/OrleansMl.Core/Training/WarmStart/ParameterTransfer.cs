@@ -1,14 +1,14 @@
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>Where an array's numbers come from, seen as a table: the first dimension's places are its rows.</summary>
-/// <param name="Rows">For each row, that of the earlier array; -1: it begins as it was drawn. Null: the same rows.</param>
-/// <param name="Columns">For each column, that of the earlier array; -1: zeros, which have no say. Null: the same columns.</param>
+/// <summary>Maps a base model's parameter array to a new one. Both are viewed as matrices whose rows are the first dimension.</summary>
+/// <param name="Rows">The source of each row, or -1 to keep its random initialization. Null for the identity mapping.</param>
+/// <param name="Columns">The source of each column, or -1 for zeros, which have no effect. Null for the identity mapping.</param>
 public sealed record ParameterTransfer(int[]? Rows = null, int[]? Columns = null)
 {
-    /// <summary>Copies what there is.</summary>
-    /// <param name="from">The earlier array.</param>
-    /// <param name="rowsThere">Its rows.</param>
-    /// <param name="to">As it was drawn.</param>
+    /// <summary>Copies the mapped values.</summary>
+    /// <param name="from">The base model's array.</param>
+    /// <param name="rowsThere">The source's row count.</param>
+    /// <param name="to">The randomly initialized destination.</param>
     /// <param name="rowsHere">Rows of <paramref name="to"/>.</param>
     public void Apply(ReadOnlySpan<float> from, long rowsThere, Span<float> to, long rowsHere)
     {

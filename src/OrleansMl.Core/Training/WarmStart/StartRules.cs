@@ -6,10 +6,10 @@ using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>Whether a configuration can go on from a version on a dataset, and what that comes to.</summary>
+/// <summary>Validates and plans the fine-tuning of a base version on a dataset.</summary>
 internal static class StartRules
 {
-    /// <summary>Reports what can't be, before anything is planned.</summary>
+    /// <summary>Reports incompatibilities before planning.</summary>
     public static void Check(
         TrainingConfig config,
         DatasetManifest dataset,
@@ -118,7 +118,7 @@ internal static class StartRules
             );
     }
 
-    /// <summary>How the planned network goes on from the version.</summary>
+    /// <summary>Plans how the network is fine-tuned from the base version.</summary>
     public static Continuation? Continue(
         TrainingConfig config,
         ModelPlan model,

@@ -2,17 +2,14 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
-/// <summary>
-/// What an input's weights learnt, they learnt of numbers on one scale and of categories at fixed places: who goes on from them keeps
-/// both, and puts new categories behind the old ones.
-/// </summary>
+/// <summary>Preserves the scaling and category indices that a base model's weights were trained with. New categories are appended.</summary>
 internal static class WarmStartTransforms
 {
-    /// <summary>The transform that a dataset asks for, as far as possible in the terms of an earlier one; null where the two have nothing in common.</summary>
+    /// <summary>Aligns a new transform with the base model's as far as possible; returns null if they are incompatible.</summary>
     public static InputTransform? Continue(InputTransform now, InputTransform then) =>
         (now, then) switch
         {
-            // What never varied had no say: nothing was learnt of it.
+            // A formerly constant column had no effect, so there is no scaling to preserve.
             (NumberTransform a, NumberTransform b) when double.IsFinite(b.Scale) => a with
             {
                 Fill = b.Fill,
@@ -68,7 +65,7 @@ internal static class WarmStartTransforms
             _ => null,
         };
 
-    /// <summary>For each feature that a transform gives without an encoder, the same feature of an earlier one; -1: there was none.</summary>
+    /// <summary>Maps each of a transform's unencoded features to its index in the base transform, or -1 if it is new.</summary>
     public static int[] Places(InputTransform now, InputTransform then) =>
         (now, then) switch
         {
@@ -87,7 +84,7 @@ internal static class WarmStartTransforms
             _ => [0],
         };
 
-    /// <summary>A value that is new begins as unknown ones were answered.</summary>
+    /// <summary>Maps categories to their base indices. A new category starts from the weights for unknown values.</summary>
     private static int[] Values(CategoryTransform now, CategoryTransform then)
     {
         var places = then

@@ -7,8 +7,9 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Core.Training.WarmStart;
 
 /// <summary>
-/// Which weights of one network another one begins with. Inputs and outputs match by the names that <see cref="FeatureMatching"/> aligned, categories and classes by value. A list of
-/// layers is taken whole or not at all, and what stands behind a list that begins anew does too: its features mean something else.
+/// Determines which base weights initialize a network. Inputs and outputs match by the names that <see cref="FeatureMatching"/> aligned,
+/// categories and classes by value. A layer list is copied entirely or not at all. Layers downstream of a reinitialized list are reinitialized
+/// too, since their inputs change meaning.
 /// </summary>
 public sealed class WeightTransfer
 {
@@ -18,22 +19,22 @@ public sealed class WeightTransfer
 
     private WeightTransfer() { }
 
-    /// <summary>Parameters that begin with earlier numbers, by name.</summary>
+    /// <summary>The parameters initialized from the base model, by name.</summary>
     public IReadOnlyDictionary<string, ParameterTransfer> Parameters => _parameters;
 
-    /// <summary>Inputs of which something is taken.</summary>
+    /// <summary>The inputs whose weights are at least partly reused.</summary>
     public IReadOnlyList<string> Inputs => _inputs;
 
-    /// <summary>Outputs that are taken.</summary>
+    /// <summary>The outputs whose weights are reused.</summary>
     public IReadOnlyList<string> Heads => _heads;
 
-    /// <summary>Whether the layers between inputs and outputs are taken.</summary>
+    /// <summary>Whether the layers between inputs and outputs are reused.</summary>
     public bool Trunk { get; private set; }
 
-    /// <summary>For each feature that earlier trees decide by, the same one now; -1: there is none. Null: it is a network.</summary>
+    /// <summary>Maps each feature of the base trees to its current index, or -1 if absent. Null for a network.</summary>
     public IReadOnlyList<int>? TreeFeatures { get; private set; }
 
-    /// <summary>Finds out what fits.</summary>
+    /// <summary>Determines the compatible weights.</summary>
     public static WeightTransfer Of(ModelPlan plan, ModelPlan start, StartPart part)
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -83,10 +84,10 @@ public sealed class WeightTransfer
         return transfer;
     }
 
-    /// <summary>Puts the earlier numbers into a network's first ones.</summary>
+    /// <summary>Copies the base weights over a network's initial weights.</summary>
     /// <param name="specs">The network's arrays.</param>
-    /// <param name="arrays">As they were drawn; changed in place.</param>
-    /// <param name="start">An earlier array by name.</param>
+    /// <param name="arrays">The randomly initialized arrays, modified in place.</param>
+    /// <param name="start">Looks up a base array by name.</param>
     public void Apply(
         IReadOnlyList<ParameterSpec> specs,
         IReadOnlyList<float[]> arrays,
@@ -164,7 +165,7 @@ public sealed class WeightTransfer
         );
     }
 
-    /// <summary>Takes the encoders that fit; for each feature that the combiner gets, the same feature of the earlier network.</summary>
+    /// <summary>Adds the compatible encoders and maps each combiner input to its index in the base network.</summary>
     private int[] AddInputs(ModelPlan plan, ModelPlan start)
     {
         var begins = BeginsOf(start);
@@ -184,7 +185,7 @@ public sealed class WeightTransfer
         return [.. joined];
     }
 
-    /// <summary>The first feature of each input, where all stand side by side.</summary>
+    /// <summary>Returns each input's offset in the concatenated features.</summary>
     private static Dictionary<string, int> BeginsOf(ModelPlan plan)
     {
         var begins = new Dictionary<string, int>();
@@ -205,7 +206,7 @@ public sealed class WeightTransfer
             _parameters[tuned.Name] = new ParameterTransfer();
 
         var places = WarmStartTransforms.Places(now.Transform, then.Transform);
-        // Without an encoder, or with one that only spreads an index, the features are those of the transform.
+        // With no encoder or a one-hot encoder, the features are those of the transform.
         var list = ParameterNames.Encoder(now.Name);
         if (
             ParameterNames.OfLayers(list, now.Encoder).Count == 0
@@ -217,12 +218,10 @@ public sealed class WeightTransfer
             : null;
     }
 
-    /// <summary>Takes a list of layers, if it has the earlier one's shapes but for the places that are given.</summary>
-    /// <param name="list">Its name.</param>
-    /// <param name="now">The layers.</param>
-    /// <param name="then">The earlier ones.</param>
-    /// <param name="inputs">For each feature that the first layer gets, the earlier one; null: the same.</param>
-    /// <param name="outputs">For each number that the last layer gives, the earlier one; null: the same.</param>
+    /// <summary>Adds a layer list if its shapes match the base model's, apart from the remapped inputs and outputs.</summary>
+    /// <param name="then">The base model's layers.</param>
+    /// <param name="inputs">The base index of each input of the first layer; null for the identity mapping.</param>
+    /// <param name="outputs">The base index of each output of the last layer; null for the identity mapping.</param>
     private bool AddLayers(
         string list,
         IReadOnlyList<Layer> now,

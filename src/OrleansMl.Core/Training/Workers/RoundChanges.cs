@@ -1,11 +1,10 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Silo to worker: what the others changed in a round that it leads.</summary>
+/// <summary>Silo to worker: the followers' updates for a round that this worker leads.</summary>
 public sealed record RoundChanges : WorkerMessage
 {
-    /// <summary>The round.</summary>
     public required int Round { get; init; }
 
-    /// <summary>A file each.</summary>
+    /// <summary>One file per update.</summary>
     public required IReadOnlyList<string> Paths { get; init; }
 }

@@ -1,8 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Worker to silo: it has done its part of a round that it leads, and waits for the others' changes.</summary>
+/// <summary>Worker to silo: the leader has finished its local steps and awaits the followers' updates.</summary>
 public sealed record RoundClosing : WorkerMessage
 {
-    /// <summary>The round.</summary>
     public required int Round { get; init; }
 }

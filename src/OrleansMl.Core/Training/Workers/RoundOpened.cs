@@ -2,9 +2,9 @@ using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Worker to silo: it leads a training on several slots, and a round begins.</summary>
+/// <summary>Worker to silo: the leader of a distributed run opens a round.</summary>
 public sealed record RoundOpened : WorkerMessage
 {
-    /// <summary>The round; its path is a file that is the silo's from now on.</summary>
+    /// <summary>The round. The silo takes ownership of its weights file.</summary>
     public required RoundStart Round { get; init; }
 }

@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Silo to worker: another slot leads; a round begins.</summary>
+/// <summary>Silo to worker: notifies a follower that a round has started.</summary>
 public sealed record RoundStarted : WorkerMessage
 {
     /// <summary>The round; null: the training is over.</summary>

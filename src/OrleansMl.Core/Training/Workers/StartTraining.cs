@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Silo to worker: train this. Comes once, after the hellos.</summary>
+/// <summary>Silo to worker: starts training. Sent once, after the handshake.</summary>
 public sealed record StartTraining : WorkerMessage
 {
     /// <summary>The job, with paths on this machine.</summary>

@@ -1,4 +1,4 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Silo to worker: stop at the next step, nothing more is wanted.</summary>
+/// <summary>Silo to worker: stop at the next step without producing a result.</summary>
 public sealed record StopTraining : WorkerMessage;

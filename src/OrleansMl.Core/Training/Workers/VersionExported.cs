@@ -1,8 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Worker to silo: a version to be registered while the training goes on.</summary>
+/// <summary>Worker to silo: a version to register while training continues.</summary>
 public sealed record VersionExported : WorkerMessage
 {
-    /// <summary>Its files and scores.</summary>
     public required TrainingOutcome Outcome { get; init; }
 }

@@ -1,4 +1,4 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Silo to worker: the last version that it made is registered, or could not be; the training goes on.</summary>
+/// <summary>Silo to worker: registration of the last exported version succeeded or failed; training continues.</summary>
 public sealed record VersionRegistered : WorkerMessage;

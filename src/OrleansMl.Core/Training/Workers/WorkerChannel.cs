@@ -4,9 +4,8 @@ using System.Text.Json;
 namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>
-/// Frames of the worker protocol on a stream. Many may send at once, one may receive. The silo uses the asynchronous
-/// methods; the worker the blocking ones, on threads of its own, so that it hears of its silo's end whatever its thread
-/// pool does.
+/// Frames worker protocol messages on a stream. Supports concurrent senders and one receiver. The silo uses the async methods. The worker uses
+/// the blocking ones on dedicated threads, so it detects its silo's exit even if its thread pool is starved.
 /// </summary>
 public sealed class WorkerChannel(Stream stream) : IDisposable
 {
@@ -14,8 +13,8 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
     private readonly SemaphoreSlim _sending = new(1, 1);
     private readonly byte[] _header = new byte[HeaderBytes];
 
-    /// <summary>Sends a message; blocks until the stream took it.</summary>
-    /// <exception cref="WorkerProtocolException">The message is longer than a frame may be; nothing was sent.</exception>
+    /// <summary>Sends a message, blocking until it is written.</summary>
+    /// <exception cref="WorkerProtocolException">The message exceeds the frame limit; nothing was sent.</exception>
     public void Send(WorkerMessage message)
     {
         var frame = Encode(message);
@@ -31,8 +30,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
         }
     }
 
-    /// <summary>Sends a message.</summary>
-    /// <exception cref="WorkerProtocolException">The message is longer than a frame may be; nothing was sent.</exception>
+    /// <exception cref="WorkerProtocolException">The message exceeds the frame limit; nothing was sent.</exception>
     public async ValueTask SendAsync(WorkerMessage message, CancellationToken cancellationToken)
     {
         var frame = Encode(message);
@@ -49,7 +47,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
     }
 
     /// <summary>Blocks for the next message; null when the other side closed between frames.</summary>
-    /// <exception cref="WorkerProtocolException">The frame is too long, cut short or no known message.</exception>
+    /// <exception cref="WorkerProtocolException">The frame is oversized, truncated or not a known message.</exception>
     public WorkerMessage? Receive()
     {
         var read = stream.ReadAtLeast(_header, HeaderBytes, throwOnEndOfStream: false);
@@ -61,7 +59,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
     }
 
     /// <summary>Waits for the next message; null when the other side closed between frames.</summary>
-    /// <exception cref="WorkerProtocolException">The frame is too long, cut short or no known message.</exception>
+    /// <exception cref="WorkerProtocolException">The frame is oversized, truncated or not a known message.</exception>
     public async ValueTask<WorkerMessage?> ReceiveAsync(CancellationToken cancellationToken)
     {
         var read = await stream.ReadAtLeastAsync(

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Training.Workers;
 
-/// <summary>Worker to silo, its last message: the outcome; its files are the silo's.</summary>
+/// <summary>Worker to silo, final message: the outcome. The silo takes ownership of its files.</summary>
 public sealed record WorkerCompleted : WorkerMessage
 {
-    /// <summary>What the attempt made, or that it handed over.</summary>
+    /// <summary>The attempt's result or hand-over.</summary>
     public required TrainingOutcome Outcome { get; init; }
 }

@@ -3,16 +3,15 @@ namespace OrleansMl.Core.Training.Workers;
 /// <summary>Why a worker's training ended without an outcome.</summary>
 public enum WorkerFailureKind
 {
-    /// <summary>Something that another try may not have.</summary>
+    /// <summary>A possibly transient error.</summary>
     Error = 0,
 
-    /// <summary>Configuration and data don't fit: another try would fail alike.</summary>
+    /// <summary>The configuration does not fit the data. Not retryable.</summary>
     InvalidInput = 1,
 
-    /// <summary>It was asked to stop.</summary>
+    /// <summary>A stop was requested.</summary>
     Stopped = 2,
 
-    /// <summary>A disk had no room for its files.</summary>
     DiskFull = 3,
 
     /// <summary>The slot's device is missing or failed. The same job may succeed on another slot.</summary>

@@ -9,6 +9,6 @@ public sealed record WorkerHeartbeat : WorkerMessage
     /// <summary>Optimizer steps done.</summary>
     public required long Step { get; init; }
 
-    /// <summary>Grows whenever the engine reports anything: a worker whose count stands still may be stuck in a kernel.</summary>
+    /// <summary>Increases with every engine report. If it stalls, the worker may be stuck in a kernel.</summary>
     public required long Activity { get; init; }
 }

@@ -7,13 +7,13 @@ namespace OrleansMl.Core.Training.Workers;
 /// </summary>
 public static class WorkerProtocol
 {
-    /// <summary>Raised with every change that an older side would misread; both sides must name the same.</summary>
+    /// <summary>Increment for any change that an older peer would misread. Both sides must match.</summary>
     public const int Version = 1;
 
-    /// <summary>The longest frame, in bytes: a manifest with its statistics, or a confusion matrix of a thousand classes, and no more.</summary>
+    /// <summary>The frame size limit: enough for a manifest with statistics, or a confusion matrix of a thousand classes.</summary>
     public const int MaxFrameBytes = 32 * 1024 * 1024;
 
-    /// <summary>The most metric points in one <see cref="WorkerProgress"/>.</summary>
+    /// <summary>The maximum number of metric points in one <see cref="WorkerProgress"/>.</summary>
     public const int MaxPointsPerFrame = 1_000;
 
     /// <summary>The worker's exit code when it delivered its outcome or failure.</summary>

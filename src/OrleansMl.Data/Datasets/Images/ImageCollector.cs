@@ -10,7 +10,6 @@ namespace OrleansMl.Data.Datasets.Images;
 /// <summary>Validates the images of an import, and writes each new content to a pack. It holds one image at a time. Not thread-safe.</summary>
 /// <param name="directory">The folder for packs.</param>
 /// <param name="stored">The hashes that need not be stored again; new ones are added.</param>
-/// <param name="limits">The limits.</param>
 /// <param name="handOver">Receives each finished pack.</param>
 internal sealed class ImageCollector(
     string directory,

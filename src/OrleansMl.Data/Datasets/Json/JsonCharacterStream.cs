@@ -1,10 +1,10 @@
 namespace OrleansMl.Data.Datasets.Json;
 
-/// <summary>JSON as text, a piece at a time, with <c>null</c> for the <c>NaN</c> that Python writes for missing numbers. Not thread-safe.</summary>
-/// <param name="text">The text; disposed with this.</param>
+/// <summary>Streams JSON text in chunks, replacing the <c>NaN</c> that Python writes for missing numbers with <c>null</c>. Not thread-safe.</summary>
+/// <param name="text">The reader, which this instance disposes.</param>
 internal sealed class JsonCharacterStream(TextReader text) : IDisposable
 {
-    /// <summary>Letters of a piece at the most.</summary>
+    /// <summary>The maximum chunk length in characters.</summary>
     public const int Longest = 1 << 17;
 
     private readonly char[] _read = new char[Longest / 2];
@@ -13,7 +13,7 @@ internal sealed class JsonCharacterStream(TextReader text) : IDisposable
     private bool _isEscaped;
     private int _passedOver;
 
-    /// <summary>The next piece, good until the next call; false at the end.</summary>
+    /// <summary>Reads the next chunk, which is valid until the next call. Returns false at the end.</summary>
     public bool TryRead(out ReadOnlySpan<char> letters)
     {
         var count = 0;

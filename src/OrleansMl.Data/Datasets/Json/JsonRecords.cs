@@ -4,13 +4,13 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Data.Datasets.Json;
 
-/// <summary>Parts JSON into its objects: those of a list, or one after the other. Memory is bounded by the largest. Not thread-safe.</summary>
-/// <param name="text">The text; disposed with this.</param>
+/// <summary>Splits a JSON array or a sequence of objects into records. Memory use is bounded by the largest object. Not thread-safe.</summary>
+/// <param name="text">The reader, which this instance disposes.</param>
 /// <param name="name">The file's name, for messages.</param>
-/// <param name="longest">Bytes of one object at the most.</param>
+/// <param name="longest">The maximum size of an object in bytes.</param>
 internal sealed class JsonRecords(TextReader text, string name, int longest) : IDisposable
 {
-    // UTF-8 has three bytes of a letter at the most.
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     private const int MostBytes = 3 * JsonCharacterStream.Longest;
 
     private readonly JsonCharacterStream _text = new(text);
@@ -33,7 +33,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
     public long Line { get; private set; }
 
     /// <summary>The next object; null at the end. The caller disposes it before the next call.</summary>
-    /// <exception cref="InvalidInputException">The JSON is malformed, or holds something else than objects.</exception>
+    /// <exception cref="InvalidInputException">The JSON is malformed or contains records that are not objects.</exception>
     public JsonDocument? Read()
     {
         try

@@ -6,7 +6,7 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Json;
 
-/// <summary>What the objects of a JSON file have in common: the names of their values, in the order in which they come up.</summary>
+/// <summary>The schema of a JSON file: its objects' property names in order of first appearance.</summary>
 internal sealed class JsonTable : IForeignTable
 {
     private readonly Dictionary<string, int> _places = [];
@@ -14,14 +14,11 @@ internal sealed class JsonTable : IForeignTable
 
     private readonly Func<JsonRecords> _open;
 
-    /// <summary>Looks at all objects of a file.</summary>
+    /// <summary>Scans all objects in a file.</summary>
     public JsonTable(DatasetSourceFile file, TableOptions options, DataOptions limits)
         : this(Opener(file, options, limits), file.Name, limits) { }
 
-    /// <summary>Looks at all objects.</summary>
-    /// <param name="open">Gives them from the first one.</param>
-    /// <param name="name">The file's name.</param>
-    /// <param name="options">The limits.</param>
+    /// <param name="open">Opens the records from the start.</param>
     public JsonTable(Func<JsonRecords> open, string name, DataOptions options)
     {
         _open = open;
@@ -54,13 +51,13 @@ internal sealed class JsonTable : IForeignTable
     /// <summary>The columns: all names but those that hold lists or objects anywhere.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>What is left out, for people.</summary>
+    /// <summary>Notes for the user about skipped properties.</summary>
     public IEnumerable<string> Notes =>
         _nested.Select(n => $"'{n}' was skipped: it contains nested arrays or objects");
 
     public RecordText Read() => new JsonText(_open(), this);
 
-    /// <summary>The place of a name among <see cref="Names"/>; null of one that is left out.</summary>
+    /// <summary>Returns a name's index in <see cref="Names"/>; null if it is skipped.</summary>
     public int? PlaceOf(string name) => _places.TryGetValue(name, out var place) ? place : null;
 
     private static Func<JsonRecords> Opener(

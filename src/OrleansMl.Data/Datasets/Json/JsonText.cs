@@ -4,7 +4,7 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Json;
 
-/// <summary>A JSON file's objects as text: each on the line on which it begins, or on the next where a line has several.</summary>
+/// <summary>Renders a JSON file's objects as text records, each on its original starting line, or the next line if several share one.</summary>
 internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordText
 {
     private readonly JsonElement[] _values = new JsonElement[table.Names.Count];

@@ -21,11 +21,8 @@ internal sealed class ParquetBatchReader : IDisposable
     private int _nextGroup;
     private long _left;
 
-    /// <summary>Begins with the first row.</summary>
-    /// <param name="file">The file.</param>
     /// <param name="columns">The wanted columns.</param>
-    /// <param name="buffer">Room for them, in the same order.</param>
-    /// <param name="options">The limits.</param>
+    /// <param name="buffer">The destination, with columns in the same order.</param>
     public ParquetBatchReader(
         ParquetFile file,
         IReadOnlyList<ParquetColumn> columns,
@@ -48,14 +45,14 @@ internal sealed class ParquetBatchReader : IDisposable
 
     public long Rows => _file.Reader.FileMetaData.NumRows;
 
-    /// <summary>What had no place in the columns and became missing: how many values of each column, and the first.</summary>
+    /// <summary>The count and first example, per column, of unrepresentable values that were read as missing.</summary>
     public IEnumerable<(string Column, long Values, string First)> Odd =>
         _cells
             .Select((c, i) => (_columns[i].Column.Name, c.Odd, c.OddText!))
             .Where(odd => odd.Odd > 0);
 
     /// <summary>Fills the buffer's first rows; 0 at the end.</summary>
-    /// <exception cref="UnreadColumnException">A column is not what its type or first rows let expect.</exception>
+    /// <exception cref="UnreadColumnException">A column does not match its declared type or its first rows.</exception>
     public int Read()
     {
         try

@@ -4,13 +4,13 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>Stores values of a Parquet column as its kind here, and counts those that the kind has no place for. Not thread-safe.</summary>
+/// <summary>Converts a Parquet column's values to its dataset kind and counts the unrepresentable ones. Not thread-safe.</summary>
 internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
 {
     private const long MicrosecondsPerDay = 86_400_000_000;
     private const long NanosecondsPerMicrosecond = 1_000;
 
-    // Both numbers below these are exact as doubles, so their quotient is the nearest one.
+    // Within these limits both operands are exact doubles, so the quotient is correctly rounded.
     private const long LargestExact = 1L << 53;
     private const int LargestExactPower = 22;
     private const double FifteenDigits = 1e15;
@@ -21,7 +21,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         .. Enumerable.Range(0, LargestExactPower + 1).Select(p => Math.Pow(10, p)),
     ];
 
-    /// <summary>Values such as infinite numbers, which became missing, and the first of them.</summary>
+    /// <summary>The number of unrepresentable values, such as infinities, that were read as missing.</summary>
     public long Odd { get; private set; }
 
     public string? OddText { get; private set; }
@@ -36,7 +36,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
             values.Texts![row] = null;
     }
 
-    /// <summary>Stores a value of an integer type, by what it means.</summary>
+    /// <summary>Stores a physical integer according to its logical type.</summary>
     public void Store(long value, int row)
     {
         var type = column.Type;
@@ -139,7 +139,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
             StoreOdd($"the unnamed class {value}", row);
     }
 
-    // As a text it keeps every digit; as a number it is asked for.
+    // Text preserves every digit; a lossy number is used only on request.
     private void StoreLarge(BigInteger value, int row)
     {
         if (values.Numbers is { } numbers)
@@ -227,7 +227,7 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         StoreMissing(row);
     }
 
-    // Parts of a microsecond are cut off, before 1970 as after it.
+    // Round down to whole microseconds, also before 1970.
     private static Int128 Microseconds(long value, long unit) =>
         unit >= NanosecondsPerMicrosecond
             ? value * (Int128)(unit / NanosecondsPerMicrosecond)

@@ -1,12 +1,12 @@
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>What the stored values of a Parquet column mean.</summary>
+/// <summary>The logical interpretation of a Parquet column's physical values.</summary>
 internal enum ParquetCoding
 {
-    /// <summary>Themselves.</summary>
+    /// <summary>No conversion.</summary>
     Plain,
 
-    /// <summary>Whole numbers without a sign.</summary>
+    /// <summary>Unsigned integers.</summary>
     Unsigned,
 
     /// <summary>Days since 1970-01-01.</summary>
@@ -21,7 +21,7 @@ internal enum ParquetCoding
     /// <summary>A length of time, in <see cref="ParquetType.Unit"/>.</summary>
     Duration,
 
-    /// <summary>Whole numbers of 10^-<see cref="ParquetType.Scale"/>.</summary>
+    /// <summary>Integer multiples of 10^-<see cref="ParquetType.Scale"/>.</summary>
     Decimal,
 
     /// <summary>Floating-point numbers of 16 bits.</summary>

@@ -3,11 +3,11 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>A column of a Parquet file: what it holds there and what it becomes here.</summary>
-/// <param name="Column">Its name, kind and shape in the dataset.</param>
-/// <param name="Ordinal">Its number in the file.</param>
-/// <param name="Type">The type of its values; of a list, of the elements.</param>
-/// <param name="MaxDefinitionLevel">The level of a value that is there.</param>
+/// <summary>A Parquet column and the dataset column it maps to.</summary>
+/// <param name="Column">The name, kind and shape in the dataset.</param>
+/// <param name="Ordinal">The column's index in the file.</param>
+/// <param name="Type">The value type, or the element type for a list.</param>
+/// <param name="MaxDefinitionLevel">The definition level of a non-null value.</param>
 internal sealed record ParquetColumn(
     DatasetColumn Column,
     int Ordinal,
@@ -27,7 +27,7 @@ internal sealed record ParquetColumn(
     /// <summary>Whether a decimal must keep all its digits, as in imports through a connection.</summary>
     public bool IsExact { get; init; }
 
-    /// <summary>The same column as another kind; null where its values are none of that.</summary>
+    /// <summary>Reinterprets the column as another kind; null if its values are incompatible.</summary>
     public ParquetColumn? As(ColumnKind kind)
     {
         var found = Column.Kind;

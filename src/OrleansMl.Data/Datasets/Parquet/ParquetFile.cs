@@ -11,8 +11,8 @@ internal sealed class ParquetFile : IDisposable
     private readonly Dictionary<string, string> _leftOut = [];
     private readonly DataOptions _options;
 
-    /// <summary>Opens a file and looks at its columns.</summary>
-    /// <exception cref="InvalidInputException">It is no whole Parquet file, or has too many columns, or two of one name.</exception>
+    /// <summary>Opens a file and inspects its columns.</summary>
+    /// <exception cref="InvalidInputException">The file is not complete Parquet, or has too many columns or duplicate column names.</exception>
     public ParquetFile(DatasetSourceFile file, DataOptions options)
     {
         Name = file.Name;
@@ -46,16 +46,16 @@ internal sealed class ParquetFile : IDisposable
 
     public ParquetFileReader Reader { get; }
 
-    /// <summary>The columns that can be read as far as their types tell.</summary>
+    /// <summary>The columns with supported types.</summary>
     public IReadOnlyList<ParquetColumn> Columns { get; }
 
-    /// <summary>The other columns, each with the reason.</summary>
+    /// <summary>The skipped columns, with reasons.</summary>
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
     public static InvalidInputException Unreadable(string name, Exception e) =>
         new($"{name}: the Parquet file is incomplete or corrupt ({e.Message}).", e);
 
-    /// <summary>Whether an error tells of the file: Parquet's own, or the library's about a type that it doesn't know.</summary>
+    /// <summary>Checks whether the file caused an exception: a Parquet error, or a type that the library does not support.</summary>
     public static bool IsFromFile(Exception e) =>
         e is ParquetException or ArgumentOutOfRangeException or NotSupportedException;
 
@@ -149,7 +149,7 @@ internal sealed class ParquetFile : IDisposable
         return columns;
     }
 
-    // Says why not, where it doesn't.
+    // Returns the reason if the column is skipped.
     private string? Add(List<ParquetColumn> found, string name, int depth, int ordinal)
     {
         var descriptor = Reader.FileMetaData.Schema.Column(ordinal);
@@ -192,7 +192,7 @@ internal sealed class ParquetFile : IDisposable
         return null;
     }
 
-    // Elements a row, by the counts of the row groups; each row is checked as it is read.
+    // Infers the elements per row from row group counts; each row is verified when read.
     private int? LengthOf(int ordinal)
     {
         int? length = null;

@@ -4,10 +4,10 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>Decides what the columns of Parquet files become together, and which are left out.</summary>
+/// <summary>Unifies the columns of several Parquet files and decides which to skip.</summary>
 internal sealed class ParquetPlan
 {
-    // How pandas names an index without a name.
+    // The prefix that pandas gives an unnamed index.
     private const string NamelessIndex = "__index_level_";
 
     private readonly DatasetImportRequest _request;
@@ -17,10 +17,7 @@ internal sealed class ParquetPlan
     private readonly Dictionary<string, string> _becameText = [];
     private readonly List<string> _durations = [];
 
-    /// <summary>Looks at the files' columns.</summary>
-    /// <param name="request">What to import.</param>
-    /// <param name="options">The limits.</param>
-    /// <param name="isWhole">Whether every value is looked at, and columns that hold others than their type tells are left out.</param>
+    /// <param name="isWhole">Whether to scan all values and skip columns whose values contradict their type.</param>
     public ParquetPlan(DatasetImportRequest request, DataOptions options, bool isWhole)
     {
         _request = request;
@@ -48,7 +45,7 @@ internal sealed class ParquetPlan
     /// <summary>The columns that are read, with their kinds.</summary>
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    /// <summary>What is left out, or is not what its type says, for people.</summary>
+    /// <summary>Notes for the user about skipped or reinterpreted columns.</summary>
     public IEnumerable<string> Notes =>
         _leftOut
             .Select(l => $"'{l.Key}' was skipped: {l.Value}")
@@ -131,7 +128,7 @@ internal sealed class ParquetPlan
         }
         if (column.Type.Coding is ParquetCoding.Duration)
             _durations.Add(ArrowDurations.Describe(column));
-        // In one file a column may be empty, or lack the decimals that it has in another.
+        // A column may be empty in one file, or integer in one and floating-point in another.
         if (
             !_columns.TryGetValue(name, out var before)
             || before.Type.IsEmpty
@@ -140,7 +137,7 @@ internal sealed class ParquetPlan
             _columns[name] = column;
     }
 
-    // Whatever a row has can be a text, but only where that is wanted.
+    // Any value can be read as text, but only on request.
     private ParquetColumn? Fit(ParquetColumn column, ColumnKind kind) =>
         kind != ColumnKind.Text
         || column.Column.Kind == ColumnKind.Text

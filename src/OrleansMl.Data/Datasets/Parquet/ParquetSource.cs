@@ -7,8 +7,8 @@ using OrleansMl.Data.Datasets.Tables;
 namespace OrleansMl.Data.Datasets.Parquet;
 
 /// <summary>
-/// Rows of Parquet files with the same columns, for an import. Types are taken at their word until a value contradicts them: then
-/// <see cref="ReadAgainException"/> has the import begin anew, with all values looked at first.
+/// Imports Parquet files that share a schema. Declared types are trusted until a value contradicts them; <see cref="ReadAgainException"/> then
+/// restarts the import with a full scan.
 /// </summary>
 internal sealed class ParquetSource : IRowSource
 {
@@ -20,10 +20,7 @@ internal sealed class ParquetSource : IRowSource
     private readonly PersonalDataPlan _personalData;
     private readonly Dictionary<string, (long Values, string First)> _odd = [];
 
-    /// <summary>Looks at the files.</summary>
-    /// <param name="request">What to import.</param>
-    /// <param name="options">The limits.</param>
-    /// <param name="isWhole">Whether to look at all values first.</param>
+    /// <param name="isWhole">Whether to scan all values first.</param>
     public ParquetSource(DatasetImportRequest request, DataOptions options, bool isWhole)
     {
         _files = request.Files;
@@ -73,7 +70,7 @@ internal sealed class ParquetSource : IRowSource
                 var rows = Read(reader);
                 if (rows == 0)
                     break;
-                // Columns lie apart in the file: the share of the rows stands for the share of the bytes.
+                // The file is columnar, so estimate the bytes read from the fraction of rows.
                 BytesRead =
                     bytesBefore + (long)(_lengths[f] * ((double)reader.RowsRead / reader.Rows));
                 yield return new SourceBatch(rows, buffer.Columns, _splits[f]) { File = file.Name };

@@ -4,7 +4,7 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>A Parquet file whose rows are read outside an import, each column as whatever a caller wants.</summary>
+/// <summary>Reads a Parquet file outside an import, with column types chosen by the caller.</summary>
 internal sealed class ParquetTable : IForeignTable
 {
     private readonly DatasetSourceFile _file;

@@ -16,10 +16,8 @@ internal sealed class ParquetText : RecordText
     private int _rows;
     private int _next;
 
-    /// <summary>Begins with the first row.</summary>
-    /// <param name="file">The file; disposed with this.</param>
-    /// <param name="columns">The columns to write, of one value a row.</param>
-    /// <param name="limits">The limits.</param>
+    /// <param name="file">The file, which this instance disposes.</param>
+    /// <param name="columns">The scalar columns to write.</param>
     public ParquetText(ParquetFile file, IReadOnlyList<ParquetColumn> columns, DataOptions limits)
     {
         _file = file;

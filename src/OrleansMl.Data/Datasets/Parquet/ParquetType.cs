@@ -3,21 +3,19 @@ using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>The type of a column's single values: what they become here, and how they are stored.</summary>
-/// <param name="Kind">What they become.</param>
-/// <param name="Coding">How they are stored.</param>
+/// <summary>The dataset kind and storage encoding of a Parquet column's values.</summary>
 internal sealed record ParquetType(ColumnKind Kind, ParquetCoding Coding = ParquetCoding.Plain)
 {
-    /// <summary>Nanoseconds of a unit of time.</summary>
+    /// <summary>Nanoseconds per time unit.</summary>
     public long Unit { get; init; }
 
-    /// <summary>Digits behind a decimal's point.</summary>
+    /// <summary>The number of digits after the decimal point.</summary>
     public int Scale { get; init; }
 
-    /// <summary>Whether no row has a value, whatever the kind.</summary>
+    /// <summary>Whether all values are null.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>The type of a column; null where no kind takes its values.</summary>
+    /// <summary>Maps a Parquet type; returns null if it is unsupported.</summary>
     public static ParquetType? Of(PhysicalType physical, LogicalType logical) =>
         (physical, logical) switch
         {
@@ -42,7 +40,7 @@ internal sealed record ParquetType(ColumnKind Kind, ParquetCoding Coding = Parqu
                 ColumnKind.Text,
                 ParquetCoding.Uuid
             ),
-            // Older writers leave strings unmarked; what is not UTF-8 is found as it is read.
+            // Older writers do not annotate strings; invalid UTF-8 is detected on read.
             (
                 PhysicalType.ByteArray,
                 NoneLogicalType

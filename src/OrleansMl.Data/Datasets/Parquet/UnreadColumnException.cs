@@ -1,8 +1,7 @@
 namespace OrleansMl.Data.Datasets.Parquet;
 
-/// <summary>A value shows that its column can't be read as it was begun.</summary>
-/// <param name="column">The column's name.</param>
-/// <param name="why">What is wrong, after "since".</param>
+/// <summary>A value contradicts the type assumed for its column.</summary>
+/// <param name="why">The reason, phrased to follow "because".</param>
 internal sealed class UnreadColumnException(string column, string why)
     : Exception($"Column '{column}' cannot be read, because {why}.")
 {

@@ -1,9 +1,8 @@
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>A cell that a question or refusal names.</summary>
-/// <param name="File">The file's name.</param>
+/// <summary>A cell cited in an error message.</summary>
 /// <param name="Line">The line of its record.</param>
-/// <param name="Text">What stands there, shortened.</param>
+/// <param name="Text">The cell's text, truncated.</param>
 internal sealed record CellPlace(string File, long Line, string Text)
 {
     private const int LongestShown = 60;

@@ -4,10 +4,10 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Decides how each column is read, from the facts about all of them: what one column settles holds for the others.</summary>
+/// <summary>Infers how to parse each column. A convention that one column establishes applies to the others.</summary>
 internal sealed class ColumnDecisions
 {
-    // So many numbers make a column of texts one of numbers with words among them.
+    // The minimum count of numbers for a column with stray words to be treated as numeric.
     private const int LeastValues = 3;
     private const double MostStrays = 0.3;
 
@@ -17,12 +17,10 @@ internal sealed class ColumnDecisions
     private readonly char? _separatorsMark;
     private readonly bool? _dayFirst;
 
-    /// <summary>Looks at what the columns tell about the file.</summary>
-    /// <param name="facts">Of every column.</param>
-    /// <param name="options">What the caller says.</param>
-    /// <param name="before">How the version that is appended to was read, where this file tells nothing.</param>
-    /// <param name="hasCommas">Whether commas part the values, as only where decimals have a point.</param>
-    /// <param name="isWhole">Whether the facts are of all rows.</param>
+    /// <summary>Infers file-wide conventions from all columns.</summary>
+    /// <param name="before">The options of the version being appended to, used where this file is inconclusive.</param>
+    /// <param name="hasCommas">Whether the file is comma-separated, which implies a decimal point.</param>
+    /// <param name="isWhole">Whether the evidence covers all rows.</param>
     public ColumnDecisions(
         IReadOnlyList<ColumnTypeEvidence> facts,
         TableOptions options,
@@ -56,7 +54,7 @@ internal sealed class ColumnDecisions
         IsOrderAsked = options.DateOrder is not null;
     }
 
-    /// <summary>What was found out about the file, or told, as options for a file that is appended.</summary>
+    /// <summary>The detected or specified conventions, for reuse with appended files.</summary>
     public (string? DecimalMark, string? DateOrder) Found =>
         (
             _mark?.ToString(),
@@ -72,11 +70,10 @@ internal sealed class ColumnDecisions
 
     private bool IsOrderAsked { get; }
 
-    /// <summary>Decides about a column.</summary>
-    /// <param name="name">Its name, for questions.</param>
-    /// <param name="column">Its place among the facts.</param>
-    /// <param name="set">The kind that it has to have, or null.</param>
-    /// <param name="mayWiden">Whether whole numbers may also be numbers, as those of a version that is appended to.</param>
+    /// <param name="name">The column name, for error messages.</param>
+    /// <param name="column">The column's index in the evidence list.</param>
+    /// <param name="set">The required kind, if any.</param>
+    /// <param name="mayWiden">Whether an integer column may widen to floating point, as when appending.</param>
     public ColumnReading Decide(string name, int column, ColumnKind? set, bool mayWiden = false)
     {
         var facts = _facts[column];
@@ -108,7 +105,7 @@ internal sealed class ColumnDecisions
             : ColumnKind.Text;
     }
 
-    // All of them, or all but a few that are no codes.
+    // All values fit, or all but a few that do not look like codes.
     private static bool IsMostly(long fitting, long values, bool othersAreCodes) =>
         fitting == values
         || (fitting >= LeastValues && !othersAreCodes && values - fitting <= values * MostStrays);
@@ -135,7 +132,7 @@ internal sealed class ColumnDecisions
             if (facts is { Sign: NumberText.Percent } && facts.Signed < facts.Values)
                 throw _questions.Percent(name, facts.Signed, facts.Values - facts.Signed);
         }
-        // Where commas part the values, 1.250 has a decimal point; said, since another program may have meant thousands.
+        // In a comma-separated file, assume that 1.250 has a decimal point, but note it: the writer may have meant thousands.
         var assumed = _mark is null && !HasOwnMark(facts) ? facts.UnclearNumber : null;
         return new ColumnReading
         {
@@ -176,7 +173,7 @@ internal sealed class ColumnDecisions
         );
     }
 
-    // Numbers that lose something as numbers.
+    // Returns the reason to keep values as text if parsing them would lose information.
     private static string? TextInstead(ColumnTypeEvidence facts, bool hasDecimals)
     {
         if (facts.OtherSign is { } other)
@@ -287,7 +284,7 @@ internal sealed class ColumnDecisions
 
     private static bool IsDated(ColumnTypeEvidence facts) => facts.Dates * 4 >= facts.Values * 3;
 
-    // What is told in one way alone.
+    // Returns the only option with evidence; null if both or neither have any.
     private static T? One<T>(bool isFirst, bool isSecond, T first, T second)
         where T : struct =>
         isFirst == isSecond ? null

@@ -4,7 +4,7 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>What the cells of one column are, counted a cell at a time in little memory; decisions come afterwards, from all of it.</summary>
+/// <summary>Accumulates evidence of a column's type one cell at a time, in little memory. The type is decided afterwards.</summary>
 internal sealed class ColumnTypeEvidence
 {
     private const int DigitsOfLong = 19;
@@ -19,43 +19,43 @@ internal sealed class ColumnTypeEvidence
     private string? _unit;
     private ColumnTypeEvidence? _measures;
 
-    /// <summary>Cells with something in them but a word that means "no value" among numbers.</summary>
+    /// <summary>The number of non-empty cells, excluding numeric missing-value markers.</summary>
     public long Values { get; private set; }
 
-    /// <summary>Cells with such a word.</summary>
+    /// <summary>The number of cells with a missing-value marker.</summary>
     public long Words { get; private set; }
 
-    /// <summary>The first such word that is a value among texts.</summary>
+    /// <summary>The first marker that would be a real value in a text column.</summary>
     public string? KeptWord { get; private set; }
 
-    /// <summary>Numbers, if the mark before decimals is a point; else if it is a comma.</summary>
+    /// <summary>The number of cells that parse with a decimal point.</summary>
     public long NumbersWithPoint { get; private set; }
 
     public long NumbersWithComma { get; private set; }
 
-    /// <summary>Numbers that can only have a decimal point, and the first of them.</summary>
+    /// <summary>The first number that parses only with a decimal point.</summary>
     public CellPlace? OnlyPoint { get; private set; }
 
-    /// <summary>Numbers that can only have a decimal comma, and the first of them.</summary>
+    /// <summary>The first number that parses only with a decimal comma.</summary>
     public CellPlace? OnlyComma { get; private set; }
 
-    /// <summary>The first number that either mark would make another one.</summary>
+    /// <summary>The first number whose value depends on the decimal mark.</summary>
     public CellPlace? UnclearNumber { get; private set; }
 
-    /// <summary>Whether a number has decimals or an exponent, if the mark is a point; else if it is a comma.</summary>
+    /// <summary>Whether any number has a fraction or exponent, assuming a decimal point.</summary>
     public bool HasDecimalsWithPoint { get; private set; }
 
     public bool HasDecimalsWithComma { get; private set; }
 
-    /// <summary>Whether a whole number is longer than 64 bits.</summary>
+    /// <summary>Whether any integer exceeds 64 bits.</summary>
     public bool HasLongNumbers { get; private set; }
 
     public CellPlace? LeadingZeros { get; private set; }
 
-    /// <summary>The sign of percent or currency that numbers carry.</summary>
+    /// <summary>The numbers' percent or currency sign.</summary>
     public string? Sign { get; private set; }
 
-    /// <summary>Numbers with a sign, and the first of another sign.</summary>
+    /// <summary>The count of numbers with a percent or currency sign.</summary>
     public long Signed { get; private set; }
 
     public CellPlace? OtherSign { get; private set; }
@@ -70,28 +70,28 @@ internal sealed class ColumnTypeEvidence
     public CellPlace? SignConflict =>
         OtherSign ?? (Sign == NumberText.Percent ? FirstUnsigned : null);
 
-    /// <summary>The unit beside its numbers, where all that have one have the same.</summary>
+    /// <summary>The numbers' unit, if all that have one agree.</summary>
     public string? Unit => _unit ?? (OtherUnit is null ? _measures?._unit : null);
 
-    /// <summary>Numbers with a unit beside them, whichever, and the first with another than those before.</summary>
+    /// <summary>The count of numbers with any unit.</summary>
     public long Measured { get; private set; }
 
     public CellPlace? OtherUnit { get; private set; }
 
-    /// <summary>Where every value is a number with the same unit, the facts about these numbers; else the column's own.</summary>
+    /// <summary>The evidence for the bare numbers if all values share one unit; otherwise this instance.</summary>
     public ColumnTypeEvidence WithoutUnit =>
         Measured > 0 && Measured == Values && OtherUnit is null ? _measures! : this;
 
-    /// <summary>Whether the whole numbers count up by one, as row numbers do.</summary>
+    /// <summary>Whether the values are consecutive integers, like row numbers.</summary>
     public bool CountsUp { get; private set; } = true;
 
-    /// <summary>Whether all are what a spreadsheet saves for days of these years.</summary>
+    /// <summary>Whether all values could be recent spreadsheet serial dates.</summary>
     public bool AreRecentDays { get; private set; } = true;
 
-    /// <summary>The first value that is no number.</summary>
+    /// <summary>The first non-numeric value.</summary>
     public CellPlace? NoNumber { get; private set; }
 
-    /// <summary>Whether all that is no number looks like a code of letters and digits, B7 or 14a, or like a range: 11 - 23%.</summary>
+    /// <summary>Whether all non-numeric values look like codes (B7, 14a) or ranges (11 - 23%).</summary>
     public bool OthersAreCodes { get; private set; } = true;
 
     public long Dates { get; private set; }
@@ -104,15 +104,14 @@ internal sealed class ColumnTypeEvidence
 
     public CellPlace? NoDate { get; private set; }
 
-    /// <summary>The column's one or two different values, whatever their case; both null when there are more.</summary>
+    /// <summary>The first of at most two distinct values, ignoring case; null if there are more.</summary>
     public string? FirstWord { get; private set; }
 
     public string? SecondWord { get; private set; }
 
-    /// <summary>Whether there are more than two.</summary>
+    /// <summary>Whether there are more than two distinct values.</summary>
     public bool HasMoreWords { get; private set; }
 
-    /// <summary>Takes a cell into account.</summary>
     public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
     {
         cell = cell.Trim();
@@ -206,7 +205,7 @@ internal sealed class ColumnTypeEvidence
         _next = value + 1;
     }
 
-    // A number that no cell can hold: among others it is refused where it stands.
+    // Infinity counts as numeric here, and is rejected with its location when the cell is read.
     private void AddInfinite()
     {
         NumbersWithPoint++;

@@ -4,7 +4,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>A source's bytes as letters. What the encoding doesn't know is refused with its place, never replaced. Not thread-safe.</summary>
+/// <summary>Decodes a source file. Invalid bytes are rejected with their location, never replaced. Not thread-safe.</summary>
 internal sealed class DecodedText : TextReader
 {
     private readonly DatasetSourceFile _file;
@@ -28,13 +28,12 @@ internal sealed class DecodedText : TextReader
         _start = Math.Min(form.MarkLength, _end);
     }
 
-    /// <summary>Bytes of it read so far.</summary>
     public long FilePosition => _source.FilePosition;
 
     public override int Read(char[] buffer, int index, int count) =>
         Read(buffer.AsSpan(index, count));
 
-    /// <summary>Some letters; 0 at the end. The buffer has room for two or more.</summary>
+    /// <summary>Reads characters, returning 0 at the end. The buffer must hold at least two.</summary>
     public override int Read(Span<char> buffer)
     {
         while (!_flushed)
@@ -114,7 +113,7 @@ internal sealed class DecodedText : TextReader
             : new InvalidInputException(message, inner);
     }
 
-    // Counted only now: counting while reading would cost every file.
+    // Count lines only on error, to avoid slowing every read.
     private long LineOf(long place)
     {
         using var stream = new SourceStream(_file);

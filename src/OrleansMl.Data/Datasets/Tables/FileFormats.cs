@@ -7,14 +7,14 @@ using OrleansMl.Data.Datasets.Workbooks;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Tells formats by what files begin with.</summary>
+/// <summary>Detects file formats from their leading bytes.</summary>
 internal static class FileFormats
 {
-    /// <summary>Bytes that suffice.</summary>
+    /// <summary>The number of bytes needed for detection.</summary>
     private const int Beginning = 512;
 
     /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, else <c>csv</c>.</summary>
-    /// <exception cref="InvalidInputException">The file is known to be something else, which the message names with what to do.</exception>
+    /// <exception cref="InvalidInputException">The file has a known but unsupported format; the message names it and a remedy.</exception>
     public static string Of(DatasetSourceFile file)
     {
         var first = Begin(file);
@@ -34,7 +34,7 @@ internal static class FileFormats
             : "csv";
     }
 
-    /// <summary>Opens a file that is a table of another format than text; null of text.</summary>
+    /// <summary>Opens a table in a format other than delimited text; returns null for delimited text.</summary>
     public static IForeignTable? Open(
         DatasetSourceFile file,
         TableOptions options,

@@ -4,7 +4,7 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Finds the record that names a table's columns among its first records, and what stands around it: a title above, units below.</summary>
+/// <summary>Finds the header among a table's first records, along with any title above it and units below it.</summary>
 internal sealed class HeaderFinder
 {
     private const int MostNotes = 50;
@@ -19,21 +19,19 @@ internal sealed class HeaderFinder
         _width = records.GroupBy(r => r.Cells.Length).MaxBy(g => g.Count())?.Key ?? 0;
     }
 
-    /// <summary>The record with the names; -1 where there is none.</summary>
+    /// <summary>The index of the header record; -1 if there is none.</summary>
     public int Header { get; private set; } = -1;
 
-    /// <summary>The first row; the number of records where there is none among them.</summary>
+    /// <summary>The index of the first data row; the record count if the sample has none.</summary>
     public int FirstRow { get; private set; }
 
-    /// <summary>Whether a line of units stands between the two.</summary>
+    /// <summary>Whether a units line follows the header.</summary>
     public bool HasUnits { get; private set; }
 
-    /// <summary>Whether the names lack one in front, as R writes tables with row names.</summary>
+    /// <summary>Whether the header omits the first column, as R does for tables with row names.</summary>
     public bool LacksFirstName { get; private set; }
 
-    /// <summary>Looks for it.</summary>
-    /// <param name="options">What the caller says.</param>
-    /// <param name="expected">Names that the columns may have.</param>
+    /// <param name="expected">The expected column names.</param>
     public void Find(TableOptions options, IReadOnlyList<string> expected)
     {
         var hasHeader = options.Header ?? (options.Names is null ? null : false);
@@ -51,7 +49,7 @@ internal sealed class HeaderFinder
         LacksFirstName = _width > 2 && _records[Header].Cells.Length == _width - 1 && HasRowNames();
     }
 
-    // A line with most of the expected names is the one.
+    // A line that contains most of the expected names is the header.
     private int? Known(IReadOnlyList<string> expected)
     {
         if (expected.Count == 0)
@@ -74,7 +72,7 @@ internal sealed class HeaderFinder
                 record.Filled * 2 < _width
                 || (_width == 2 && record.Cells.Length == 1 && IsHeader(i + 1))
                 || (_width == 2 && record.Filled == 1 && record[0].Length > 0 && IsClear(i + 1));
-            // Names of groups leave gaps above the columns' own.
+            // A row of group headings has more empty cells than the header below it.
             var isAbove = record[0].StartsWith('#') || record.Filled < _records[i + 1].Filled;
             if (!isSparse && !(isAbove && IsClear(i + 1)))
                 return i;
@@ -94,7 +92,7 @@ internal sealed class HeaderFinder
 
     private bool IsClear(int at) => Compare(at) is (> 0, 0);
 
-    // How many cells are words, and how many values, above values.
+    // Counts the record's words and typed values in columns that have typed values below.
     private (int Named, int Alike) Compare(int at)
     {
         var header = _records[at];
@@ -112,7 +110,7 @@ internal sealed class HeaderFinder
         return (named, alike);
     }
 
-    // Which columns hold numbers, dates or truth values below a record.
+    // Finds the columns that hold numbers, dates or booleans below a record.
     private bool[] Typed(int at)
     {
         var typed = new bool[_width];
@@ -124,17 +122,17 @@ internal sealed class HeaderFinder
                     values++;
                 else if (!MissingWords.IsUsual(_records[r][c]))
                     words++;
-            // A line of units and a word among numbers don't make a column of texts.
+            // A units line or a stray word does not make a column text.
             typed[c] = values > 0 && values >= words;
         }
-        // A file of one record has no rows to compare: numbers in it are a row.
+        // With no rows below to compare with, a record containing numbers is data.
         if (at + 1 == _records.Count)
             for (var c = 0; c < _width; c++)
                 typed[c] = IsValue(_records[at][c]);
         return typed;
     }
 
-    // Values come again in their column, names don't.
+    // Values recur in their column; names do not.
     private bool Recurs(int at)
     {
         var filled = 0;
@@ -157,7 +155,7 @@ internal sealed class HeaderFinder
             return false;
         var typed = Typed(at);
         var units = _records[at];
-        // A line drawn under the names, or notes on all of them.
+        // A rule under the header, or bracketed notes on all columns.
         if (units.Filled > 0 && (units.Cells.All(IsLine) || units.Cells.All(IsBracketed)))
             return true;
         var (words, gaps) = (0, 0);
@@ -192,7 +190,7 @@ internal sealed class HeaderFinder
         && !IsValue(cell)
         && !(cell.Contains(' ') && cell.AsSpan().ContainsAnyInRange('0', '9'));
 
-    // Numbers are names of columns where they are years, or count up.
+    // Numbers count as column names if they are years or sequential.
     private static bool AreNames(SampleRecord record, int words)
     {
         var numbers = new List<long>();

@@ -1,14 +1,14 @@
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>A table of another format, read as the text of one: a line a row, commas between cells.</summary>
+/// <summary>A table in another format, exposed as CSV text.</summary>
 internal interface IForeignTable
 {
-    /// <summary>The columns' names where the format has them; null: they are to be found among the rows.</summary>
+    /// <summary>The column names if the format defines them; null to detect them from the rows.</summary>
     IReadOnlyList<string>? Names { get; }
 
-    /// <summary>What was chosen or left out, for people.</summary>
+    /// <summary>Notes for the user about choices made and content skipped.</summary>
     IEnumerable<string> Notes { get; }
 
-    /// <summary>All of its text, from the beginning. The caller disposes it.</summary>
+    /// <summary>Opens the text from the start. The caller disposes it.</summary>
     RecordText Read();
 }

@@ -4,15 +4,11 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Finds out a text file's form from its beginning, but for what the caller says.</summary>
+/// <summary>Detects a text file's layout from its start. Explicit options take precedence.</summary>
 internal static class LayoutFinder
 {
-    /// <summary>Looks at a file.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="options">What the caller says.</param>
-    /// <param name="expected">Names that the columns may have.</param>
-    /// <param name="whole">Whether all of the file is to be looked at where that tells more.</param>
-    /// <param name="limits">The limits.</param>
+    /// <param name="expected">The expected column names.</param>
+    /// <param name="whole">Whether to scan the whole file when that improves detection.</param>
     public static TableLayout Find(
         DatasetSourceFile file,
         TableOptions options,
@@ -78,7 +74,7 @@ internal static class LayoutFinder
             Notes = [.. foreign.Notes],
         };
 
-    // Its first record can't be read: reading it tells why.
+    // The first record is unreadable; read it again to get the error.
     private static InvalidInputException Empty(
         DatasetSourceFile file,
         TextForm form,

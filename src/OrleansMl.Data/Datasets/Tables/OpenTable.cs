@@ -5,7 +5,10 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>A text file that is read outside an import: a cell that can't be read costs its row alone. All rows are looked at first, since answers can't be taken back.</summary>
+/// <summary>
+/// A text file read outside an import, where an invalid cell fails only its row. All rows are scanned first, since emitted predictions cannot
+/// be retracted.
+/// </summary>
 internal sealed class OpenTable : ITable
 {
     private readonly TextTable _table;
@@ -131,7 +134,7 @@ internal sealed class OpenTable : ITable
         return UnitWarnings.Find(name, facts, trained, "the training data");
     }
 
-    // A question about a column is asked when it is read, if it is.
+    // Defer ambiguity errors until the column is actually read.
     private ColumnReading Guess(string name, int column)
     {
         try

@@ -3,7 +3,7 @@ using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Names files that are no text tables, with the way to make one of them.</summary>
+/// <summary>Identifies unsupported file formats and explains how to convert them.</summary>
 internal static class OtherFormats
 {
     private const string SaveAsCsv =
@@ -37,7 +37,7 @@ internal static class OtherFormats
         ([.. "Rar!"u8], "a RAR archive", "unpack it first"),
     ];
 
-    /// <summary>What a file is, and what to do with it, by its first bytes; null where it may be a text table.</summary>
+    /// <summary>Returns the format and a remedy based on the leading bytes; null if the file may be a text table.</summary>
     public static (string What, string Remedy)? Find(ReadOnlySpan<byte> first)
     {
         foreach (var (start, what, remedy) in Known)
@@ -56,7 +56,7 @@ internal static class OtherFormats
             : null;
     }
 
-    /// <summary>Whether text is JSON: an object, or a list of objects, lists or texts.</summary>
+    /// <summary>Detects a JSON object, or an array of objects, arrays or strings.</summary>
     public static bool IsJson(ReadOnlySpan<byte> first)
     {
         // Also as UTF-16, which PowerShell writes.

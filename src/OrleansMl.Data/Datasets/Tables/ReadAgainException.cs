@@ -1,8 +1,8 @@
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>
-/// A row contradicts what the first rows let assume. Whoever reads begins anew and has the whole file looked at before anything is
-/// decided, so that no answer depends on where a row stands. Never leaves this project.
+/// A row contradicts what was inferred from the first rows. The reader restarts with a full scan, so that results never depend on row order.
+/// Never escapes this project.
 /// </summary>
 internal sealed class ReadAgainException(string? message = null, Exception? innerException = null)
     : Exception(message, innerException);

@@ -4,12 +4,12 @@ using OrleansMl.Core.Datasets.Normalization;
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>
-/// Parts text into records and these into fields: quotes may stand behind spaces and hold line breaks; values without quotes lose
-/// the spaces around them; records without any value are passed over. Memory is bounded by the longest record. Not thread-safe.
+/// Splits text into records and fields. Quoted fields may follow spaces and contain line breaks; unquoted fields are trimmed; empty records are
+/// skipped. Memory is bounded by the longest record. Not thread-safe.
 /// </summary>
 internal sealed class RecordReader : IDisposable
 {
-    /// <summary>The separator of text that has none: a line is a value.</summary>
+    /// <summary>No separator: each line is one value.</summary>
     public const char None = '\0';
 
     private const int FirstBuffer = 1 << 16;
@@ -25,11 +25,10 @@ internal sealed class RecordReader : IDisposable
     private long _nextLine = 1;
     private bool _ended;
 
-    /// <summary>Begins to read.</summary>
-    /// <param name="text">The text; disposed with this.</param>
+    /// <param name="text">The reader, which this instance disposes.</param>
     /// <param name="name">The file's name, for messages.</param>
-    /// <param name="separator">What stands between fields; a space means any number of spaces and tabs; or <see cref="None"/>.</param>
-    /// <param name="longest">Characters of one record at the most.</param>
+    /// <param name="separator">The field separator, or <see cref="None"/>. A space matches any run of spaces and tabs.</param>
+    /// <param name="longest">The maximum record length in characters.</param>
     public RecordReader(TextReader text, string name, char separator, int longest)
     {
         _text = text;
@@ -47,7 +46,7 @@ internal sealed class RecordReader : IDisposable
         Malformed,
     }
 
-    /// <summary>Whether a record is one line though its values have line breaks, as in <see cref="RecordText"/>.</summary>
+    /// <summary>Whether each record counts as one line even if its values contain line breaks, as in <see cref="RecordText"/>.</summary>
     public bool IsRecordALine { get; init; }
 
     /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
@@ -62,10 +61,10 @@ internal sealed class RecordReader : IDisposable
     /// <summary>Fields of the current record.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The line, from 1, on which it begins.</summary>
+    /// <summary>The one-based starting line of the current record.</summary>
     public long Line { get; private set; }
 
-    /// <summary>A field of the current record, without its quotes; good until the next read.</summary>
+    /// <summary>An unquoted field of the current record, valid until the next read.</summary>
     public ReadOnlySpan<char> this[int field]
     {
         get
@@ -75,13 +74,12 @@ internal sealed class RecordReader : IDisposable
         }
     }
 
-    /// <summary>Whether a field stood in quotes.</summary>
     public bool IsQuoted(int field) => _fields[field].IsQuoted;
 
-    /// <summary>Goes to the next record that has a value; false at the end.</summary>
+    /// <summary>Advances to the next non-empty record. Returns false at the end.</summary>
     public bool Read() => TryRead(out var problem) ?? throw new InvalidInputException(problem!);
 
-    /// <summary>As <see cref="Read"/>; null, with what is wrong, where the text is malformed.</summary>
+    /// <summary>Like <see cref="Read"/>, but returns null and the problem if the text is malformed.</summary>
     public bool? TryRead(out string? problem)
     {
         problem = null;
@@ -112,7 +110,7 @@ internal sealed class RecordReader : IDisposable
         }
     }
 
-    /// <summary>Passes over lines, whatever is in them.</summary>
+    /// <summary>Skips lines without parsing them.</summary>
     public void SkipLines(int count)
     {
         for (; count > 0; count--)
@@ -123,7 +121,7 @@ internal sealed class RecordReader : IDisposable
                 || (_buffer[_start + length] == '\r' && _start + length + 1 == _end && !_ended)
             )
             {
-                // Of a long line, only its end matters.
+                // Only the end of a long line matters.
                 if (length < 0)
                     _start = _end;
                 if (!Fill() && length < 0)
@@ -206,7 +204,7 @@ internal sealed class RecordReader : IDisposable
             _nextLine += IsRecordALine ? 1 : lines;
             if (escaped)
                 Unescape();
-            // A missing value alone on its line has quotes to tell it from an empty line.
+            // A lone missing value is quoted to distinguish it from an empty line.
             return hasValue || (Count == 1 && _fields[0].IsQuoted) ? Parsed.Record : Parsed.Blank;
         }
     }
@@ -233,7 +231,7 @@ internal sealed class RecordReader : IDisposable
         return true;
     }
 
-    // Only once the record is whole: until then it may be parsed again.
+    // Call only once the record is complete, since a partial record may be parsed again.
     private void Unescape()
     {
         for (var i = 0; i < Count; i++)
@@ -273,7 +271,7 @@ internal sealed class RecordReader : IDisposable
 
     private bool IsLineFeed(int at) => at < _end && _buffer[at] == '\n';
 
-    /// <summary>Gets more text behind the current record's beginning; false when there is none, or no room for it.</summary>
+    /// <summary>Refills the buffer, keeping the current record. Returns false at the end of input or if the buffer is full.</summary>
     private bool Fill()
     {
         if (_ended)
@@ -281,7 +279,7 @@ internal sealed class RecordReader : IDisposable
         _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
         _end -= _start;
         _start = 0;
-        // A letter of two units is read whole.
+        // Leave space for a whole surrogate pair.
         if (_buffer.Length - _end < 2)
         {
             if (_buffer.Length == _longest)

@@ -2,10 +2,7 @@ using System.Text;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>
-/// Records of a format that is no text table, as the text of one: a line a record, commas between its cells. So they are read, and
-/// decided about, exactly as a text table's. Not thread-safe.
-/// </summary>
+/// <summary>Renders another format's records as CSV, so that they get the same parsing and type inference as text tables. Not thread-safe.</summary>
 internal abstract class RecordText : TextReader
 {
     public const char Separator = ',';
@@ -31,14 +28,14 @@ internal abstract class RecordText : TextReader
         return count;
     }
 
-    /// <summary>Writes the next record's line, its end included; false when there is none.</summary>
+    /// <summary>Writes the next record, including its line ending. Returns false at the end.</summary>
     protected abstract bool Write(StringBuilder record);
 
     /// <summary>Ends a record that began at <paramref name="start"/>. A lone missing value gets quotes, which distinguish it from a blank line.</summary>
     protected static void EndRecord(StringBuilder record, int start) =>
         record.Append(record.Length == start ? "\"\"\n" : "\n");
 
-    /// <summary>Writes a text, in quotes where its letters need them.</summary>
+    /// <summary>Writes a string, quoting it if necessary.</summary>
     protected static void AppendText(StringBuilder record, string text, bool inQuotes)
     {
         if (!inQuotes && text.AsSpan().IndexOfAny(",\"\r\n") < 0)
@@ -51,7 +48,7 @@ internal abstract class RecordText : TextReader
                 .Append('"');
     }
 
-    /// <summary>Writes a number as programs do; one with three decimals gets a fourth, since 1.250 could else be read as 1250.</summary>
+    /// <summary>Writes a number, padding three decimals to four so that 1.250 cannot be read as 1250.</summary>
     protected static void AppendNumber(StringBuilder record, ReadOnlySpan<char> number)
     {
         record.Append(number);

@@ -1,11 +1,10 @@
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>One of a file's first records.</summary>
-/// <param name="Line">Its line, from 1.</param>
-/// <param name="Cells">Its values.</param>
+/// <param name="Line">The one-based line number.</param>
 internal sealed record SampleRecord(long Line, string[] Cells)
 {
-    /// <summary>Cells with something in them.</summary>
+    /// <summary>The number of non-empty cells.</summary>
     public int Filled { get; } = Cells.Count(c => c.Length > 0);
 
     public string this[int cell] => cell < Cells.Length ? Cells[cell] : "";

@@ -2,14 +2,14 @@ using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>A file's beginning: some hundred lines where its lines allow, to find out its form.</summary>
+/// <summary>A sample from the start of a file for layout detection: about a hundred lines or more, if their length permits.</summary>
 internal sealed class SampleText
 {
     private const int Least = 1 << 16;
     private const int Most = 1 << 20;
     private const int Lines = 100;
 
-    /// <summary>Characters of a first record that is looked at for what is wrong with it.</summary>
+    /// <summary>The maximum number of characters read to diagnose a malformed first record.</summary>
     public const int LongestRecord = 4 << 20;
 
     private readonly string _name;
@@ -17,9 +17,8 @@ internal sealed class SampleText
     private readonly bool _ended;
     private readonly bool _isRecordALine;
 
-    /// <summary>Reads it.</summary>
     /// <param name="name">The file's name, for messages.</param>
-    /// <param name="text">Its text from the beginning; disposed when it is read.</param>
+    /// <param name="text">The text from its start; disposed after reading.</param>
     public SampleText(string name, TextReader text)
     {
         _name = name;
@@ -42,7 +41,7 @@ internal sealed class SampleText
         _text = new string(buffer, 0, length);
     }
 
-    /// <summary>A line, from 0, without its end; null past the last.</summary>
+    /// <summary>Returns a line by zero-based index, without its line ending; null past the last.</summary>
     public string? Line(int number)
     {
         using var reader = new StringReader(_text);
@@ -50,7 +49,7 @@ internal sealed class SampleText
         return reader.ReadLine();
     }
 
-    /// <summary>The first records as a separator parts them; fewer when one is malformed. One that the sample's end may cut is left out.</summary>
+    /// <summary>Parses the first records with a separator, stopping at a malformed one. Omits a record that the sample may have truncated.</summary>
     public List<SampleRecord> Read(char separator, int skippedLines, out bool malformed)
     {
         using var reader = new RecordReader(

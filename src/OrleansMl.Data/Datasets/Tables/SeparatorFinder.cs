@@ -3,10 +3,10 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Finds what stands between a file's values.</summary>
+/// <summary>Detects a file's field separator.</summary>
 internal static class SeparatorFinder
 {
-    // Where two part the lines alike, the comma is the one that also stands inside numbers and texts.
+    // The comma loses ties because it also occurs inside numbers and text.
     private static readonly char[] Candidates = ['\t', ';', '|', ','];
 
     private static readonly (char Separator, string Option, string Words)[] Names =
@@ -32,18 +32,18 @@ internal static class SeparatorFinder
             );
     }
 
-    /// <summary>A separator in the plural, for people.</summary>
+    /// <summary>Returns a separator's plural name for messages.</summary>
     public static string ToWords(char separator) =>
         Names.FirstOrDefault(n => n.Separator == separator).Words ?? $"'{separator}'";
 
-    /// <summary>The separator that a first line such as <c>sep=;</c> names; null where it is another line.</summary>
+    /// <summary>Reads the separator from a first line such as <c>sep=;</c>; null for any other line.</summary>
     public static char? OfLine(string? line) =>
         line?.Trim('"', ' ', ',', '\t') is ['s' or 'S', 'e' or 'E', 'p' or 'P', '=', ..]
         && line.Trim('"') is [_, _, _, '=', var separator]
             ? separator
             : null;
 
-    /// <summary>The separator that parts most lines into as many values, the first of them too; spaces and none come last.</summary>
+    /// <summary>Picks the separator that splits the most lines, including the first, into equally many fields. Falls back to spaces or none.</summary>
     public static char Find(SampleText text, int skippedLines)
     {
         var best = RecordReader.None;
@@ -66,7 +66,7 @@ internal static class SeparatorFinder
         var most = wide.MaxBy(g => g.Count());
         if (most is null)
             return 0;
-        // A column of 1,5 and 2,25 under its name is one of numbers.
+        // Values like 1,5 and 2,25 under a single header are decimal numbers.
         if (
             most.Key == 2
             && records[0].Cells.Length == 1
@@ -77,7 +77,7 @@ internal static class SeparatorFinder
         return share + (records[0].Cells.Length > 1 ? 0.5 : 0);
     }
 
-    // Columns of numbers with spaces between them, as programs of science write them; not lines of words.
+    // Accepts space-separated numeric columns, as scientific programs write them, but not prose.
     private static bool IsAligned(List<SampleRecord> records)
     {
         if (records.Count < 2)

@@ -3,8 +3,8 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>What only a person can settle, asked with both readings and the options that settle it.</summary>
-/// <param name="isWhole">Whether the whole file was looked at; else the answer may stand further down.</param>
+/// <summary>Creates errors for ambiguities that the user must resolve, listing both interpretations and the options that select them.</summary>
+/// <param name="isWhole">Whether the whole file was scanned. If not, later rows may resolve the ambiguity.</param>
 internal sealed class TableAmbiguityErrors(bool isWhole)
 {
     public Exception Number(string column, CellPlace cell)
@@ -47,7 +47,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
             $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat that value as missing. Alternatively, use the option 'column {column}=text' to read the column as text."
         );
 
-    /// <summary>Has the whole file looked at, where more of it may tell more.</summary>
+    /// <summary>Restarts with a full scan unless one was already done.</summary>
     public void RequireWhole()
     {
         if (!isWhole)

@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>The rows of one text file, of which the layout is known. Not thread-safe.</summary>
+/// <summary>Reads the rows of a text file with a known layout. Not thread-safe.</summary>
 internal sealed class TableFile : IDisposable
 {
     private readonly DatasetSourceFile _file;
@@ -42,14 +42,14 @@ internal sealed class TableFile : IDisposable
 
     public long FileLength { get; }
 
-    /// <summary>Bytes of the file read so far; 0 until the end where its text is made of another format.</summary>
+    /// <summary>The bytes read so far; 0 for a file converted from another format.</summary>
     public long FilePosition => (_text as DecodedText)?.FilePosition ?? 0;
 
-    /// <summary>A cell of the current row by its place in the file, without quotes and spaces around it; good until the next read.</summary>
+    /// <summary>An unquoted, trimmed cell of the current row by file column index, valid until the next read.</summary>
     public ReadOnlySpan<char> this[int column] =>
         column < _reader.Count ? _reader[column] : default;
 
-    /// <summary>The first of its cells that has something in it: what a row is called.</summary>
+    /// <summary>The row's first non-empty cell.</summary>
     public ReadOnlySpan<char> Label
     {
         get
@@ -61,7 +61,7 @@ internal sealed class TableFile : IDisposable
         }
     }
 
-    /// <summary>The line from which on the last rows sum up the others, once it was come to: they are none. 0 where there is none.</summary>
+    /// <summary>The line at which trailing totals rows start, once reached; otherwise 0. Totals rows are not data.</summary>
     public long SumsLine { get; private set; }
 
     /// <summary>The number of rows without any value that were skipped so far, and the line of the first.</summary>
@@ -107,7 +107,7 @@ internal sealed class TableFile : IDisposable
         return true;
     }
 
-    // Looked for but once, since a row in the middle may be called so too.
+    // Search only once, since rows in the middle may have the same label.
     private bool IsSums()
     {
         _keepsTotals = true;
@@ -129,11 +129,11 @@ internal sealed class TableFile : IDisposable
         return sums == Line;
     }
 
-    // What ends a table in a chat or a page of Markdown.
+    // A code fence ends a table copied from a chat or Markdown.
     private bool IsFence() =>
         _reader.Count == 1 && _layout.Names.Count > 1 && _reader[0].StartsWith("```");
 
-    // Separators behind the last value part it from nothing.
+    // Ignore trailing separators.
     private void CheckCount()
     {
         var count = _reader.Count;

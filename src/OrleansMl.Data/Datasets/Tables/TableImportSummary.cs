@@ -4,10 +4,7 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Says in a few sentences how a table was read.</summary>
-/// <param name="table">The table.</param>
-/// <param name="readings">Its columns'.</param>
-/// <param name="cells">What counted their cells.</param>
+/// <summary>Summarizes how a table was parsed.</summary>
 internal sealed class TableImportSummary(
     TextTable table,
     IReadOnlyList<ColumnReading> readings,
@@ -20,17 +17,17 @@ internal sealed class TableImportSummary(
     /// <summary>Rows read so far.</summary>
     public long Rows { get; set; }
 
-    /// <summary>The first text of the last of them, and its line.</summary>
+    /// <summary>The last row's first string and line number.</summary>
     public (string? Label, long Line) Last { get; set; }
 
-    /// <summary>The sentences: the file, its columns, and what was left out or assumed.</summary>
+    /// <summary>Describes the file, its columns, and anything skipped or assumed.</summary>
     public IReadOnlyList<string> ToSentences()
     {
         var kept = Enumerable
             .Range(0, readings.Count)
             .Where(c => readings[c] is { IsLeftOut: false, IsProtected: false })
             .ToList();
-        // Of a wide table, those of which something is to be said.
+        // For a wide table, show further columns only if they have a note.
         var shown = kept.Where((c, i) => i < MostColumns || readings[c].Note is not null)
             .Take(MostColumns + MostNotes)
             .ToList();
@@ -59,7 +56,7 @@ internal sealed class TableImportSummary(
             yield return $"encoded as {table.Layout.Text.Name}";
     }
 
-    // Those of which nothing else is to be said are told together.
+    // List columns without notes together.
     private IEnumerable<string> Columns(IGrouping<string, int> kind)
     {
         var plain = kind.Where(c => cells[c].Missing == 0 && readings[c].Note is null)

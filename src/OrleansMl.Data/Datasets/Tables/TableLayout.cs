@@ -1,26 +1,25 @@
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Where in a text file its table is.</summary>
+/// <summary>The position and format of a table in a text file.</summary>
 internal sealed record TableLayout
 {
     public required TextForm Text { get; init; }
 
-    /// <summary>The table of another format that the text is made of; null of a text file.</summary>
+    /// <summary>The table that the text was converted from; null for a text file.</summary>
     public IForeignTable? Foreign { get; init; }
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
     public required char Separator { get; init; }
 
-    /// <summary>Lines to pass over unread: the caller's, and one that names the separator.</summary>
+    /// <summary>The lines to skip: those requested by the caller, plus a separator directive.</summary>
     public required int SkippedLines { get; init; }
 
     /// <summary>The first line that may hold a row.</summary>
     public required long FirstLine { get; init; }
 
-    /// <summary>The columns' names in the file's order; null where the file has none for a column.</summary>
+    /// <summary>The column names in file order; null for an unnamed column.</summary>
     public required IReadOnlyList<string?> Names { get; init; }
 
-    /// <summary>Where the columns stand: 1 where the first, of row names, is lacking in the header.</summary>
     public bool HasHeader { get; init; }
 
     /// <summary>Whether a record whose fields are all empty is a row of missing values. Otherwise it is skipped and counted.</summary>
@@ -35,6 +34,6 @@ internal sealed record TableLayout
     /// <summary>Whether the format has explicit records, as Parquet and JSON do, instead of lines that may or may not be rows.</summary>
     public bool HasRecords => Foreign?.Names is not null;
 
-    /// <summary>What was left out or assumed, for people.</summary>
+    /// <summary>Notes for the user about anything skipped or assumed.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -2,11 +2,11 @@ using System.Text;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>How a file's bytes are letters.</summary>
+/// <summary>A file's text encoding.</summary>
 /// <param name="Name">The encoding's usual name.</param>
-/// <param name="Encoding">It, refusing what it doesn't know.</param>
-/// <param name="MarkLength">Bytes of the mark at the file's beginning.</param>
-/// <param name="IsSettled">Whether the whole file was looked at, or a mark or the caller says it; else only its beginning.</param>
+/// <param name="Encoding">The encoding, configured to throw on invalid bytes.</param>
+/// <param name="MarkLength">The length of the byte order mark.</param>
+/// <param name="IsSettled">Whether a full scan, a byte order mark or the caller confirmed the encoding. Otherwise it was inferred from the file's start.</param>
 internal sealed record TextForm(string Name, Encoding Encoding, int MarkLength, bool IsSettled)
 {
     public bool IsUtf8 => Encoding.CodePage == 65001;

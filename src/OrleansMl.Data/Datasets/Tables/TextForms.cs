@@ -4,19 +4,20 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Finds a text file's encoding: what the caller or a mark says, UTF-16 by its zeros, UTF-8 where all of it is, else Windows-1252 where that fits.</summary>
+/// <summary>
+/// Detects a text file's encoding: the caller's choice or a byte order mark, then UTF-16 by its zero bytes, then UTF-8 if fully valid, then
+/// Windows-1252 if plausible.
+/// </summary>
 internal static class TextForms
 {
     private const int Sample = 1 << 20;
     private const int Windows1252 = 1252;
 
-    /// <summary>Of text that comes as letters.</summary>
+    /// <summary>The form of text that is already decoded.</summary>
     public static TextForm Unicode { get; } = new("utf-8", Strict(65001), 0, IsSettled: true);
 
-    /// <summary>Finds the encoding.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="asked">The caller's word, or null.</param>
-    /// <param name="whole">Whether to look at all of the file though its beginning is clear.</param>
+    /// <param name="asked">The requested encoding, if any.</param>
+    /// <param name="whole">Whether to scan the whole file even if its start is conclusive.</param>
     public static TextForm Find(DatasetSourceFile file, string? asked, bool whole)
     {
         var first = new byte[4096];
@@ -38,7 +39,7 @@ internal static class TextForms
 
     private static TextForm Legacy(string name, Utf8ByteStatistics letters)
     {
-        // A letter or two of an older encoding may happen to look like one of UTF-8; more of them means that a part is damaged.
+        // A legacy encoding may form a few valid UTF-8 sequences by accident. More than that indicates corrupt UTF-8.
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
         if (letters.Good * 10 > letters.Bad || isCut)
             throw new InvalidInputException(
@@ -67,7 +68,7 @@ internal static class TextForms
                 e
             );
         }
-        // A mark tells which of its two byte orders UTF-16 has.
+        // The byte order mark determines UTF-16's endianness.
         var marked = ByMark(first);
         if (
             marked is not null
@@ -89,7 +90,7 @@ internal static class TextForms
             _ => null,
         };
 
-    // Most letters of a table are digits, marks and Latin: every other byte of them is zero.
+    // Tables are mostly digits, punctuation and Latin letters, so in UTF-16 every other byte is zero.
     private static TextForm? ByZeros(ReadOnlySpan<byte> first)
     {
         int even = 0,

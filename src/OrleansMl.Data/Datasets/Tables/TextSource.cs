@@ -6,8 +6,8 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>
-/// Rows of text files with the same columns, for an import. What the first rows let assume holds until a row contradicts it: then
-/// <see cref="ReadAgainException"/> has the import begin anew, with all rows looked at first.
+/// Imports text files that share their columns. Inferences from the first rows hold until a row contradicts them;
+/// <see cref="ReadAgainException"/> then restarts the import with a full scan.
 /// </summary>
 internal sealed class TextSource : IRowSource
 {
@@ -23,10 +23,7 @@ internal sealed class TextSource : IRowSource
     private long _bytesBefore;
     private TableFile? _file;
 
-    /// <summary>Looks at the files.</summary>
-    /// <param name="request">What to import.</param>
-    /// <param name="options">The limits.</param>
-    /// <param name="isWhole">Whether to look at all rows first.</param>
+    /// <param name="isWhole">Whether to scan all rows first.</param>
     public TextSource(DatasetImportRequest request, DataOptions options, bool isWhole)
     {
         _request = request;
@@ -199,7 +196,7 @@ internal sealed class TextSource : IRowSource
         }
     }
 
-    // What a row is called: its first text.
+    // A row's label is its first string.
     private static (string? Label, long Line) Label(
         IReadOnlyList<ColumnBatch> columns,
         int row,

@@ -5,10 +5,7 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>
-/// Text files with the same columns, looked at before anything is read: each file's layout, then what the cells of the first rows
-/// are, or of all rows.
-/// </summary>
+/// <summary>Inspects text files that share their columns before reading them: detects each layout, then gathers type evidence from the first rows or all rows.</summary>
 internal sealed class TextTable
 {
     private readonly IReadOnlyList<DatasetSourceFile> _files;
@@ -19,13 +16,9 @@ internal sealed class TextTable
     private readonly SortedDictionary<string, List<string>> _skipped = new(StringComparer.Ordinal);
     private bool _hasUnquoted;
 
-    /// <summary>Looks at the files.</summary>
-    /// <param name="files">The files.</param>
-    /// <param name="options">What the caller says.</param>
-    /// <param name="before">How the version that is appended to was read.</param>
-    /// <param name="expected">Names that the columns may have.</param>
-    /// <param name="isWhole">Whether to look at all rows; else <see cref="ReadAgainException"/> tells where the first ones don't suffice.</param>
-    /// <param name="limits">The limits.</param>
+    /// <param name="before">The options of the version being appended to.</param>
+    /// <param name="expected">The expected column names.</param>
+    /// <param name="isWhole">Whether to scan all rows. Otherwise <see cref="ReadAgainException"/> signals that the first rows were insufficient.</param>
     /// <param name="adjust">Changes each file's layout before its rows are read; null: none is changed.</param>
     public TextTable(
         IReadOnlyList<DatasetSourceFile> files,
@@ -61,24 +54,24 @@ internal sealed class TextTable
         );
     }
 
-    /// <summary>Whether the facts are of all rows.</summary>
+    /// <summary>Whether the evidence covers all rows.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>The columns of the first file, and those without a name of any: <c>column_3</c>.</summary>
+    /// <summary>The first file's column names, plus generated names such as <c>column_3</c> for unnamed columns of any file.</summary>
     public IReadOnlyList<string> Names { get; }
 
     public MissingWords Missing { get; }
 
     public ColumnDecisions Decisions { get; }
 
-    /// <summary>Whether quotes stand around texts alone.</summary>
+    /// <summary>Whether only strings are quoted.</summary>
     public bool QuotesTell => _hasUnquoted || Layout.HasRecords;
 
     public TableLayout Layout => _layouts[0];
 
     public ColumnTypeEvidence FactsOf(int column) => _facts[column];
 
-    /// <summary>Opens a file; the places are those of <see cref="Names"/> in its rows, -1 where it lacks a column without a name.</summary>
+    /// <summary>Opens a file and returns the index of each of <see cref="Names"/> in it; -1 for an unnamed column that it lacks.</summary>
     public (TableFile File, int[] Places) Open(int file) =>
         (new TableFile(_files[file], _layouts[file], _limits), _places[file]);
 
@@ -86,10 +79,10 @@ internal sealed class TextTable
     public bool IsUnnamed(int column) =>
         _layouts[0].Names.Count <= column || _layouts[0].Names[column] is null;
 
-    /// <summary>A file was read to its end.</summary>
+    /// <summary>Records what was skipped once a file is fully read.</summary>
     public void Ended(TableFile file) => _skipped[file.Name] = [.. DescribeSkipped(file)];
 
-    /// <summary>What the layouts leave out or assume.</summary>
+    /// <summary>Lists everything that the layouts skip or assume.</summary>
     public IEnumerable<string> Notes() =>
         _layouts
             .SelectMany(
@@ -174,7 +167,7 @@ internal sealed class TextTable
                 Ended(file);
             }
         }
-        // All rows were among the first ones.
+        // The sample covered all rows.
         IsWhole = true;
     }
 

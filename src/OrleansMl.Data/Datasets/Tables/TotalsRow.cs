@@ -42,7 +42,7 @@ internal static class TotalsRow
 
     private static readonly int Longest = Names.Max(n => n.Length) + 1;
 
-    /// <summary>Whether a row may be called so.</summary>
+    /// <summary>Checks whether a label suggests a totals row.</summary>
     public static bool IsNamed(ReadOnlySpan<char> label)
     {
         if (label.Length < Shortest || label.Length > Longest)
@@ -56,9 +56,8 @@ internal static class TotalsRow
         return false;
     }
 
-    /// <summary>The line from which on all rows have sums or means of those before; 0 where there is none.</summary>
+    /// <summary>Returns the line from which all rows are sums or means of the preceding ones; 0 if there is none.</summary>
     /// <param name="open">Opens the table at its first row.</param>
-    /// <param name="width">Its columns.</param>
     public static long Find(Func<TableFile> open, int width)
     {
         var first = 0L;

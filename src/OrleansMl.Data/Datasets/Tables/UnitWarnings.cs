@@ -7,7 +7,6 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal static class UnitWarnings
 {
     /// <summary>Returns the warning for a column that is read as numbers, or null if there is none.</summary>
-    /// <param name="name">The column's name.</param>
     /// <param name="facts">What its cells contain.</param>
     /// <param name="reference">The same column in the data that the new rows must match; null if there is no such column.</param>
     /// <param name="referenceName">What the warning calls that data.</param>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
-/// <summary>Counts which bytes beyond ASCII are letters of UTF-8, and what the others look like.</summary>
+/// <summary>Counts valid UTF-8 sequences among non-ASCII bytes and characterizes the invalid ones.</summary>
 internal sealed class Utf8ByteStatistics
 {
     private long _offset;
@@ -12,10 +12,10 @@ internal sealed class Utf8ByteStatistics
     private long _lastBad = -2;
     private bool _undefined;
 
-    /// <summary>Letters of two bytes and more.</summary>
+    /// <summary>The number of valid multibyte sequences.</summary>
     public long Good { get; private set; }
 
-    /// <summary>Bytes that belong to none.</summary>
+    /// <summary>The number of invalid bytes.</summary>
     public long Bad { get; private set; }
 
     public byte FirstBad { get; private set; }
@@ -27,13 +27,13 @@ internal sealed class Utf8ByteStatistics
     /// <summary>Whether the end of the file was reached.</summary>
     public bool Ended { get; private set; }
 
-    /// <summary>Whether all that is wrong is that the last letter lacks its end.</summary>
+    /// <summary>Whether the only error is a truncated final sequence.</summary>
     public bool IsCut { get; private set; }
 
-    /// <summary>Western letters stand alone among those of ASCII; where they stand side by side, or are no letters there, it is another encoding.</summary>
+    /// <summary>Whether Windows-1252 is plausible. Its accented letters occur singly among ASCII; runs or undefined bytes indicate another encoding.</summary>
     public bool FitsWindows1252 => !_undefined && (_beside < 3 || _beside * 3 < Bad);
 
-    /// <summary>Takes more bytes; returns how many at their end wait for those that follow.</summary>
+    /// <summary>Adds bytes and returns the length of any incomplete trailing sequence.</summary>
     public int Add(ReadOnlySpan<byte> bytes, bool ended)
     {
         Ended = ended;

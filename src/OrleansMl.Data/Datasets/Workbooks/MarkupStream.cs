@@ -3,7 +3,7 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>A part of a workbook that is refused where a single text or tag in it is longer than any real one: an XML reader holds each whole.</summary>
+/// <summary>Rejects a workbook part with an implausibly long text node or tag, which an XML reader would buffer whole.</summary>
 internal sealed class MarkupStream(Stream part, string name, int longest) : ForwardStream
 {
     private long _run;

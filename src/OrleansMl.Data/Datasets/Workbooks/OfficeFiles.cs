@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>Tells office documents from each other, most of which are archives of one kind.</summary>
+/// <summary>Distinguishes office document formats, most of which are ZIP archives.</summary>
 internal static class OfficeFiles
 {
     private const string SaveAsWorkbook =
@@ -25,7 +25,7 @@ internal static class OfficeFiles
         || name.StartsWith("xl/workbook", StringComparison.OrdinalIgnoreCase)
         || name.EndsWith(".iwa", StringComparison.Ordinal);
 
-    /// <summary>What another document is, and what to do with it; null of what is none.</summary>
+    /// <summary>Returns another office document's format and a remedy; null if the file is not one.</summary>
     public static (string What, string Remedy)? Find(
         DatasetSourceFile file,
         ReadOnlySpan<byte> first
@@ -51,7 +51,7 @@ internal static class OfficeFiles
             : ("a damaged ZIP archive or workbook", "download or save it again");
     }
 
-    // The old container of office documents names its streams in a directory, in UTF-16; where that is, stands in the header.
+    // The legacy compound file format lists its stream names in UTF-16, in a directory that the header points to.
     private static (string, string) OfCompound(string path)
     {
         using var file = File.OpenRead(path);

@@ -1,17 +1,16 @@
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>What a cell's format shows its number as.</summary>
+/// <summary>How a cell's format displays its number.</summary>
 internal enum SheetFormat
 {
-    /// <summary>A number.</summary>
     Number,
 
-    /// <summary>A day, with or without its time.</summary>
+    /// <summary>A date with an optional time.</summary>
     Date,
 
     /// <summary>A time of the day.</summary>
     Time,
 
-    /// <summary>Hours, minutes or seconds that may be more than a day's.</summary>
+    /// <summary>An elapsed time, which may exceed a day.</summary>
     Duration,
 }

@@ -3,7 +3,7 @@ using DocumentFormat.OpenXml.Spreadsheet;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>The formats of a workbook's cells, by the number that cells name them with.</summary>
+/// <summary>A workbook's cell formats by style index.</summary>
 internal sealed class SheetFormats
 {
     private static readonly SearchValues<char> UnitsOfTime = SearchValues.Create("hHmMsS");
@@ -40,7 +40,7 @@ internal sealed class SheetFormats
             _ => SheetFormat.Number,
         };
 
-    /// <summary>What a code such as <c>dd/mm/yyyy</c> or <c>[$-409]h:mm AM/PM</c> shows, by its first section's letters outside quotes and brackets.</summary>
+    /// <summary>Classifies a format code such as <c>dd/mm/yyyy</c> or <c>[$-409]h:mm AM/PM</c> by its first section's letters outside quotes and brackets.</summary>
     public static SheetFormat Of(string code)
     {
         var (day, time) = (false, false);
@@ -74,7 +74,7 @@ internal sealed class SheetFormats
                     when code.AsSpan(i).StartsWith("General", StringComparison.OrdinalIgnoreCase):
                     return SheetFormat.Number;
                 case 'm' or 'M' when !time:
-                    // Months, unless hours or seconds follow or went before.
+                    // 'm' means months unless combined with hours or seconds.
                     day |= !code.AsSpan(i).ContainsAny("hHsS");
                     time |= !day;
                     break;

@@ -2,15 +2,14 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>Numbers of cells as what their formats show: numbers, dates or times.</summary>
-/// <param name="formats">The workbook's formats.</param>
+/// <summary>Renders numeric cells as numbers, dates or times according to their format.</summary>
 /// <param name="from1904">Whether days count from 1904, as in workbooks of older Macs.</param>
 internal sealed class SheetNumbers(SheetFormats formats, bool from1904)
 {
     private const double DaysTo1904 = 1_462;
     private const double MillisecondsPerDay = 86_400_000;
 
-    // Excel has a 29th of February 1900: days before it count from one day later.
+    // Excel includes the nonexistent 29 February 1900, so earlier dates are offset by one day.
     private const double FirstOfMarch1900 = 61;
     private const double Days = 2_958_466;
 
@@ -21,7 +20,7 @@ internal sealed class SheetNumbers(SheetFormats formats, bool from1904)
         var format = formats[style];
         if (format == SheetFormat.Number || value < 0 || value >= Days)
             return new SheetCell(value.ToString("R"), IsNumber: true);
-        // Seconds and more exact than a double of days has them.
+        // Round to milliseconds, since fractional days in a double are inexact.
         var milliseconds = Math.Round(value * MillisecondsPerDay);
         if (format == SheetFormat.Duration || (format == SheetFormat.Time && value < 1))
         {

@@ -5,12 +5,12 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>Reads a sheet's rows that have cells, one after the other. Not thread-safe.</summary>
+/// <summary>Reads a sheet's non-empty rows sequentially. Not thread-safe.</summary>
 /// <param name="markup">The sheet's part.</param>
 /// <param name="place">The workbook and sheet, for messages.</param>
-/// <param name="texts">The workbook's shared texts.</param>
+/// <param name="texts">The workbook's shared strings.</param>
 /// <param name="values">Turns numbers into text.</param>
-/// <param name="merged">Cells merged over several rows of one column: each of these rows has the value.</param>
+/// <param name="merged">The vertically merged ranges, whose value is repeated in each row.</param>
 internal sealed class SheetReader(
     XmlReader markup,
     string place,
@@ -19,10 +19,10 @@ internal sealed class SheetReader(
     IReadOnlyList<MergedRows> merged
 ) : IDisposable
 {
-    /// <summary>Rows of a sheet, at the most that Excel has.</summary>
+    /// <summary>Excel's row limit.</summary>
     public const int MostRows = 1_048_576;
 
-    /// <summary>Columns of a sheet, at the most that Excel has.</summary>
+    /// <summary>Excel's column limit.</summary>
     public const int MostColumns = 16_384;
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -35,10 +35,10 @@ internal sealed class SheetReader(
     /// <summary>The current row, from 1.</summary>
     public int Row { get; private set; }
 
-    /// <summary>Its cells from the first column on, up to the last with a value.</summary>
+    /// <summary>The current row's cells, up to the last non-empty one.</summary>
     public IReadOnlyList<SheetCell> Cells => _cells;
 
-    /// <summary>Which cells of one column are merged: told behind the last row.</summary>
+    /// <summary>The vertically merged ranges, which the file lists after the last row.</summary>
     public List<MergedRows> Merged { get; } = [];
 
     /// <summary>The results of the formulas that were read so far.</summary>
@@ -168,7 +168,7 @@ internal sealed class SheetReader(
                 ),
             "str" => new SheetCell(value),
             "b" => new SheetCell(value.Trim() is "1" or "true" ? "true" : "false"),
-            // Whatever the error, there is no value.
+            // Every error cell is a missing value.
             "e" => new SheetCell("#N/A"),
             "d" => new SheetCell(
                 DatasetDates.TryParse(value, out var date) ? DatasetDates.Format(date) : value
@@ -178,7 +178,7 @@ internal sealed class SheetReader(
                 : new SheetCell(value),
         };
 
-    // Of merged cells the file has the first alone, though people see its value in each row.
+    // The file stores a merged range's value only in its first cell, but it applies to every row.
     private void Fill()
     {
         foreach (var (column, open) in _open.ToArray())
@@ -217,7 +217,7 @@ internal sealed class SheetReader(
     private InvalidInputException Damaged(string got) =>
         new($"{place}: the sheet is corrupt: {got}. Open the workbook and save it again.");
 
-    /// <summary>The column, from 0, of a cell's name such as <c>AB12</c>; null where it has none.</summary>
+    /// <summary>Returns the zero-based column of a cell reference such as <c>AB12</c>; null if it has none.</summary>
     public static int? ColumnOf(ReadOnlySpan<char> cell)
     {
         var column = 0;

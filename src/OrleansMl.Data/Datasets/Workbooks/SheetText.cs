@@ -5,8 +5,8 @@ namespace OrleansMl.Data.Datasets.Workbooks;
 
 /// <summary>A sheet's rows as text: row 7 of the sheet is line 7.</summary>
 /// <param name="sheet">The sheet's rows from the first.</param>
-/// <param name="width">The sheet's columns: each line has as many cells.</param>
-/// <param name="document">What the sheet is part of; disposed with this.</param>
+/// <param name="width">The number of cells in every line.</param>
+/// <param name="document">The containing document, which this instance disposes.</param>
 internal sealed class SheetText(SheetReader sheet, int width, IDisposable document) : RecordText
 {
     private long _line;

@@ -11,7 +11,7 @@ namespace OrleansMl.Data.Datasets.Workbooks;
 /// <summary>One sheet of an Excel workbook (.xlsx): found by its name, or the first visible one with a table; read as often as asked.</summary>
 internal sealed class Workbook : IForeignTable
 {
-    // Markup of the workbook itself: names of sheets, formats of cells.
+    // The size limit for workbook metadata: sheet names and cell formats.
     private const long MostOfItself = 64L << 20;
 
     private static readonly XmlReaderSettings Settings = new()
@@ -32,11 +32,9 @@ internal sealed class Workbook : IForeignTable
     private readonly int _width;
     private readonly List<MergedRows> _merged;
 
-    /// <summary>Opens a workbook and looks through its sheets up to the wanted one.</summary>
-    /// <param name="file">The file.</param>
+    /// <summary>Opens a workbook and scans its sheets up to the requested one.</summary>
     /// <param name="sheet">The sheet's name; null: the first visible one with a table.</param>
-    /// <param name="options">The limits.</param>
-    /// <exception cref="InvalidInputException">It is damaged or too large, or has no such sheet.</exception>
+    /// <exception cref="InvalidInputException">The workbook is corrupt or too large, or has no such sheet.</exception>
     public Workbook(DatasetSourceFile file, string? sheet, DataOptions options)
     {
         _file = file;
@@ -87,7 +85,7 @@ internal sealed class Workbook : IForeignTable
         return new SheetText(Rows(part, _sheet, _merged), _width, document);
     }
 
-    /// <summary>Whether an error tells of the file: the SDK's and the readers' of archives and markup.</summary>
+    /// <summary>Checks whether an exception from the SDK, archive reader or XML reader was caused by the file.</summary>
     public static bool IsFromFile(Exception e) =>
         e
             is OpenXmlPackageException
@@ -107,7 +105,7 @@ internal sealed class Workbook : IForeignTable
             new OpenSettings { MaxCharactersInPart = MostOfItself }
         );
 
-    // The archive's reader gives no part more bytes than are declared here.
+    // The archive reader never returns more than an entry's declared size.
     private void CheckSize()
     {
         using var archive = ZipFile.OpenRead(_file.Path);

@@ -4,13 +4,11 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Data.Datasets.Workbooks;
 
-/// <summary>The texts that a workbook keeps once for all cells.</summary>
+/// <summary>Reads a workbook's shared string table.</summary>
 internal static class WorkbookSharedStrings
 {
-    /// <summary>Reads them all.</summary>
     /// <param name="reader">The part's markup.</param>
-    /// <param name="name">The workbook's name.</param>
-    /// <param name="most">Bytes of memory that they may take.</param>
+    /// <param name="most">The memory limit in bytes.</param>
     public static List<string> Read(XmlReader reader, string name, long most)
     {
         var texts = new List<string>();
@@ -21,7 +19,7 @@ internal static class WorkbookSharedStrings
                 continue;
             var text = ReadText(reader);
             texts.Add(text);
-            // A string's own 22 bytes and its place in the list.
+            // Add 22 bytes of string overhead and the list slot.
             bytes += (2 * text.Length) + 30;
             if (bytes > most)
                 throw new InvalidInputException(
@@ -31,7 +29,7 @@ internal static class WorkbookSharedStrings
         return texts;
     }
 
-    /// <summary>The text of an element and its runs, without how it is pronounced; the reader ends at the element's end.</summary>
+    /// <summary>Reads the text of an element and its runs, skipping phonetic hints. Leaves the reader at the element's end.</summary>
     public static string ReadText(XmlReader reader)
     {
         if (reader.IsEmptyElement)
@@ -59,7 +57,7 @@ internal static class WorkbookSharedStrings
         return Unescape(runs?.ToString() ?? only ?? "");
     }
 
-    /// <summary>The text right in an element; the reader ends at its end.</summary>
+    /// <summary>Reads an element's direct text and leaves the reader at its end.</summary>
     public static string Content(XmlReader reader)
     {
         if (reader.IsEmptyElement)
@@ -78,7 +76,7 @@ internal static class WorkbookSharedStrings
         return text;
     }
 
-    // Letters that XML can't hold stand as _x000D_.
+    // Characters that XML cannot hold are escaped like _x000D_.
     private static string Unescape(string text) =>
         text.Contains("_x", StringComparison.Ordinal) ? XmlConvert.DecodeName(text) : text;
 

@@ -11,7 +11,6 @@ namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
 /// </summary>
 /// <param name="directory">The cache's folder.</param>
 /// <param name="maxBytes">Its size limit. A writer can exceed this by a sixteenth until it calls <see cref="Trim()"/>.</param>
-/// <param name="time">The clock.</param>
 internal sealed class EmbeddingCache(string directory, long maxBytes, TimeProvider time)
 {
     /// <summary>Increase this when a change to image decoding or tokenization changes the embeddings.</summary>

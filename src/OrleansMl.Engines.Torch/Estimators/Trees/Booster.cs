@@ -2,14 +2,13 @@ using System.Text;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>Trees that are being learnt, one iteration after the other.</summary>
+/// <summary>A LightGBM booster, trained one iteration at a time.</summary>
 internal sealed unsafe class Booster : IDisposable
 {
     private const int TypicalTextBytes = 4 << 20;
 
     private nint _handle;
 
-    /// <summary>Begins without trees.</summary>
     public Booster(TreeRows rows, string parameters) =>
         LightGbm.Check(LightGbm.LGBM_BoosterCreate(rows.Handle, parameters, out _handle));
 
@@ -18,7 +17,7 @@ internal sealed unsafe class Booster : IDisposable
     /// <summary>The threads for predictions. LightGBM keeps one thread count per process, so this also applies to the next iteration.</summary>
     public int PredictionThreads { get; set; } = 1;
 
-    /// <summary>The loss on the rows that are learnt from.</summary>
+    /// <summary>The training loss.</summary>
     public double Loss => LossOn(0);
 
     /// <summary>The loss on the rows of <see cref="Validate"/>.</summary>
@@ -28,7 +27,7 @@ internal sealed unsafe class Booster : IDisposable
     public void Validate(TreeRows rows) =>
         LightGbm.Check(LightGbm.LGBM_BoosterAddValidData(_handle, rows.Handle));
 
-    /// <summary>The answers to the rows that are learnt from, as probabilities or numbers: rows × classes.</summary>
+    /// <summary>Returns the predictions for the training rows, as probabilities or numbers: rows × classes.</summary>
     public float[] AnswerLearnt(int classes)
     {
         LightGbm.Check(LightGbm.LGBM_BoosterGetNumPredict(_handle, 0, out var count));
@@ -48,18 +47,18 @@ internal sealed unsafe class Booster : IDisposable
             LightGbm.Check(LightGbm.LGBM_BoosterGetPredict(_handle, 0, out _, result));
     }
 
-    /// <summary>Reads trees that were written.</summary>
+    /// <summary>Loads a booster from LightGBM's text format.</summary>
     public static Booster Read(string text)
     {
         LightGbm.Check(LightGbm.LGBM_BoosterLoadModelFromString(text, out _, out var handle));
         return new Booster(handle);
     }
 
-    /// <summary>Puts earlier trees before those that were learnt here.</summary>
+    /// <summary>Prepends an earlier booster's trees.</summary>
     public void Follow(Booster before) =>
         LightGbm.Check(LightGbm.LGBM_BoosterMerge(_handle, before._handle));
 
-    /// <summary>Learns the next trees; false when no decision is worth one any more.</summary>
+    /// <summary>Runs one boosting iteration. Returns false when no further split is worthwhile.</summary>
     public bool Learn()
     {
         LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIter(_handle, out var isFinished));
@@ -78,16 +77,16 @@ internal sealed unsafe class Booster : IDisposable
         return isFinished == 0;
     }
 
-    /// <summary>Changes parameters for the trees that come.</summary>
+    /// <summary>Changes the parameters for subsequent iterations.</summary>
     public void Change(string parameters) =>
         LightGbm.Check(LightGbm.LGBM_BoosterResetParameter(_handle, parameters));
 
-    /// <summary>Adds some iterations' answers, without what they begin with, to rows × classes.</summary>
-    /// <param name="features">Row after row.</param>
+    /// <summary>Adds the raw scores of a range of iterations, excluding the initial scores.</summary>
+    /// <param name="features">The features in row-major order.</param>
     /// <param name="width">Features of a row.</param>
     /// <param name="first">The first iteration.</param>
-    /// <param name="count">How many.</param>
-    /// <param name="scores">What they are added to.</param>
+    /// <param name="count">The number of iterations.</param>
+    /// <param name="scores">The rows × classes scores to add to.</param>
     public void Add(
         ReadOnlySpan<float> features,
         int width,
@@ -119,7 +118,7 @@ internal sealed unsafe class Booster : IDisposable
             scores[i] += answers[i];
     }
 
-    /// <summary>The first iterations in LightGBM's own text.</summary>
+    /// <summary>Serializes the first iterations in LightGBM's text format.</summary>
     public string Write(int iterations)
     {
         // Asking for the length alone would format the whole model once more.
@@ -132,7 +131,7 @@ internal sealed unsafe class Booster : IDisposable
 
     private double LossOn(int dataset)
     {
-        // As many as the parameters name metrics: one.
+        // LightGBM writes one value per configured metric, and there is only one.
         double loss;
         LightGbm.Check(LightGbm.LGBM_BoosterGetEval(_handle, dataset, out _, &loss));
         return loss;

@@ -8,7 +8,7 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>Trees that have learnt.</summary>
+/// <summary>A trained tree model.</summary>
 internal sealed class FittedTrees(
     ModelPlan plan,
     IReadOnlyList<HeadTrees> heads,
@@ -16,7 +16,7 @@ internal sealed class FittedTrees(
     IReadOnlyList<int> iterations
 ) : IFittedModel
 {
-    /// <summary>Rows that are answered at a time.</summary>
+    /// <summary>The number of rows predicted at a time.</summary>
     private const int ChunkRows = 1_024;
 
     public double Length => iterations.Average();
@@ -32,10 +32,10 @@ internal sealed class FittedTrees(
                 .ToDictionary(pair => pair.Name, pair => pair.Trees),
         };
 
-    /// <summary>The rows that it learnt from,</summary>
+    /// <summary>The training rows.</summary>
     public SplitTable? LearntRows { get; init; }
 
-    /// <summary>and its answers to them by output, where learning left them.</summary>
+    /// <summary>Each output's predictions for the training rows, if training produced them.</summary>
     public IReadOnlyList<HeadPrediction?> LearntAnswers { get; init; } = [];
 
     public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows) =>
@@ -59,7 +59,7 @@ internal sealed class FittedTrees(
             ),
         ];
 
-    /// <summary>Adds the answers of some iterations' trees to rows × classes.</summary>
+    /// <summary>Adds the raw scores of a range of iterations to a rows × classes array.</summary>
     public static void Add(
         Booster booster,
         SplitTable table,
@@ -90,7 +90,7 @@ internal sealed class FittedTrees(
         }
     }
 
-    /// <summary>What sums of trees say, as the exported graph says it.</summary>
+    /// <summary>Converts raw scores to predictions as the exported graph does.</summary>
     public static HeadPrediction Answer(HeadPlan head, double[] scores)
     {
         switch (head.Type)
@@ -125,7 +125,7 @@ internal sealed class FittedTrees(
         }
     }
 
-    /// <summary>What a booster says of the rows that it has just learnt from.</summary>
+    /// <summary>Returns a booster's predictions for its own training rows.</summary>
     public static HeadPrediction AnswerLearnt(HeadPlan head, Booster booster)
     {
         var answers = booster.AnswerLearnt(head.Classes.Count > 2 ? head.Classes.Count : 1);

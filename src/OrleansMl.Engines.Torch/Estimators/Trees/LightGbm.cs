@@ -4,7 +4,7 @@ using OrleansMl.Platform;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>The functions of LightGBM's native library that are used, by the names and types of its c_api.h. Each gives 0, or -1 after an error.</summary>
+/// <summary>Bindings for LightGBM's native library, with the names and types of c_api.h. Each function returns 0, or -1 on error.</summary>
 internal static unsafe partial class LightGbm
 {
     /// <summary>C_API_DTYPE_FLOAT32.</summary>
@@ -18,7 +18,7 @@ internal static unsafe partial class LightGbm
 
     private const string Library = "lib_lightgbm";
 
-    /// <summary>Says what to install where the library doesn't load.</summary>
+    /// <summary>Throws with installation instructions if the library cannot be loaded.</summary>
     public static void Require()
     {
         if (NativeLibrary.TryLoad(Library, typeof(LightGbm).Assembly, null, out _))

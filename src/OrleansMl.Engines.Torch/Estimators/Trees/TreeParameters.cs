@@ -8,19 +8,19 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>A configuration in LightGBM's words.</summary>
+/// <summary>Translates a configuration to LightGBM parameters.</summary>
 internal static class TreeParameters
 {
-    /// <summary>What the rows are put into bins by, and trees are learnt by.</summary>
+    /// <summary>Returns the binning and boosting parameters.</summary>
     public static string Of(ModelPlan plan, TrainerConfig trainer, int threads)
     {
         var trees = plan.Trees!;
         var text = new StringBuilder();
         Add("num_threads", threads);
         Add("seed", trainer.Seed & int.MaxValue);
-        // Which of the two is quicker the library would find out by the clock, and other bits would come of it.
+        // LightGBM would otherwise choose row-wise or column-wise histograms by timing, which changes the result's bits.
         text.Append("deterministic=true force_col_wise=true verbosity=-1 ");
-        // Of few rows no input may be worth a decision: that is a tree with one leaf, not an error.
+        // With few rows, no feature may be splittable. That should yield a single-leaf tree, not an error.
         text.Append("feature_pre_filter=false ");
         Add("learning_rate", trees.LearningRate);
         Add("num_leaves", trees.NumLeaves);
@@ -58,11 +58,11 @@ internal static class TreeParameters
             text.Append($"{key}={value.ToString(null, CultureInfo.InvariantCulture)} ");
     }
 
-    /// <summary>What one output is learnt by.</summary>
+    /// <summary>Returns an output's objective parameters.</summary>
     public static string Of(HeadPlan head) =>
         head.Loss switch
         {
-            // One of two is a yes or no: half the trees.
+            // Two classes use the binary objective, which needs half the trees.
             LossKind.CrossEntropy when head.Classes.Count > 2 =>
                 $"objective=multiclass metric=multi_logloss num_class={head.Classes.Count}",
             LossKind.CrossEntropy or LossKind.BinaryCrossEntropy =>
@@ -83,8 +83,8 @@ internal static class TreeParameters
         };
 
     /// <summary>
-    /// What is drawn for an iteration, as a function of its number alone: whoever goes on from a checkpoint draws the same. LightGBM draws
-    /// rows from a new seed only where their share changes; here it does by what is too little to matter.
+    /// Returns sampling parameters that depend only on the iteration number, so that a resumed run samples identically. LightGBM reseeds
+    /// bagging only when the fraction changes, so the fraction is perturbed negligibly.
     /// </summary>
     public static string? Drawn(TreesConfig trees, long seed, int iteration)
     {

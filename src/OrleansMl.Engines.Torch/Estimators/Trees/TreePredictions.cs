@@ -3,14 +3,14 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>What trees that were learnt before say of rows; a training that goes on begins with it.</summary>
+/// <summary>Computes the raw scores of existing trees, which continued training uses as initial scores.</summary>
 internal static class TreePredictions
 {
-    /// <summary>The sums for a table's rows: rows × classes.</summary>
+    /// <summary>Returns the raw scores of all rows: rows × classes.</summary>
     public static double[] Answer(this HeadTrees head, SplitTable table) =>
         head.Answer(table, 0, table.Rows);
 
-    /// <summary>The sums for some rows of a table: rows × classes.</summary>
+    /// <summary>Returns the raw scores of a range of rows: rows × classes.</summary>
     public static double[] Answer(this HeadTrees head, SplitTable table, int start, int rows)
     {
         var classes = head.Begin.Length;
@@ -20,14 +20,14 @@ internal static class TreePredictions
         {
             var here = scores.AsSpan(row * classes, classes);
             head.Begin.CopyTo(here);
-            // In the order in which they were learnt: so the same bits come of it.
+            // Sum in training order for bit-identical results.
             for (var i = 0; i < head.Trees.Count; i++)
                 here[i % classes] += head.Trees[i].Answer(features[start + row]);
         }
         return scores;
     }
 
-    /// <summary>The same as classes × rows.</summary>
+    /// <summary>Returns the raw scores as classes × rows.</summary>
     public static double[] AnswerByClass(this HeadTrees head, SplitTable table)
     {
         var scores = head.Answer(table);

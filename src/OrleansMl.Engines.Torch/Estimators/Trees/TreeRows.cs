@@ -2,14 +2,13 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>A table's rows as LightGBM learns from them: in bins.</summary>
+/// <summary>A table's rows as a binned LightGBM dataset.</summary>
 internal sealed unsafe class TreeRows : IDisposable
 {
     private nint _handle;
 
     /// <summary>Puts the rows into bins.</summary>
     /// <param name="table">One or more rows, all inputs in one column of features.</param>
-    /// <param name="parameters">Of the bins.</param>
     /// <param name="scores">The trees of one iteration: the number of classes, or 1.</param>
     /// <param name="reference">The training rows whose bins validation rows in memory take; null for training rows.</param>
     public TreeRows(SplitTable table, string parameters, int scores = 1, TreeRows? reference = null)
@@ -54,7 +53,7 @@ internal sealed unsafe class TreeRows : IDisposable
         }
     }
 
-    /// <summary>The native data set.</summary>
+    /// <summary>The native dataset.</summary>
     public nint Handle => _handle;
 
     /// <summary>Sets each row's target and weight.</summary>
@@ -65,7 +64,7 @@ internal sealed unsafe class TreeRows : IDisposable
             Set("weight", weights);
     }
 
-    /// <summary>Says what each row's answer begins with: by class, then by row.</summary>
+    /// <summary>Sets the initial scores, ordered by class, then row.</summary>
     public void SetBegin(ReadOnlySpan<double> scores)
     {
         fixed (double* data = scores)

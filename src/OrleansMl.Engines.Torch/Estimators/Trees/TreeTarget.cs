@@ -5,7 +5,7 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>What the trees of an output learn of each row, and what they begin with: the best answer that knows no input.</summary>
+/// <summary>An output's training targets and its initial score, the best constant prediction.</summary>
 internal sealed class TreeTarget
 {
     private const double Least = 1e-15;
@@ -35,10 +35,10 @@ internal sealed class TreeTarget
     /// <summary>A class, 0 or 1, or a scaled number.</summary>
     public float[] Values { get; }
 
-    /// <summary>How much each row counts; null: all alike.</summary>
+    /// <summary>The row weights; null if uniform.</summary>
     public float[]? Weights { get; }
 
-    /// <summary>A number for each class; one where there are two, or none.</summary>
+    /// <summary>The initial score per class; a single score for binary classification and regression.</summary>
     public double[] Begin { get; }
 
     private static double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
@@ -86,6 +86,6 @@ internal sealed class TreeTarget
         return sum / all;
     }
 
-    /// <summary>The value below which such a share lies.</summary>
+    /// <summary>Returns a quantile of the targets.</summary>
     private double At(float share) => OrderStatistics.Quantile(Values, share);
 }

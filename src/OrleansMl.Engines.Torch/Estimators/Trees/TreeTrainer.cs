@@ -7,11 +7,9 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>Learns the trees of each output, one after the other.</summary>
-/// <param name="plan">What is learnt, and how.</param>
-/// <param name="threads">That it may use.</param>
-/// <param name="state">Where an earlier attempt had got to.</param>
-/// <param name="start">By output, the trees of the version that it goes on from; null: it begins with nothing.</param>
+/// <summary>Trains each output's trees in turn.</summary>
+/// <param name="state">The progress of an earlier attempt.</param>
+/// <param name="start">The base version's trees by output; null to train from scratch.</param>
 internal sealed class TreeTrainer(
     TrainingPlan plan,
     int threads,
@@ -25,7 +23,7 @@ internal sealed class TreeTrainer(
     private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
     private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
 
-    /// <summary>Iterations of all outputs that are done here.</summary>
+    /// <summary>The iterations completed in this run, over all outputs.</summary>
     public int Done { get; private set; }
 
     /// <summary>Rows that are scored for the validation curve if there is no early stopping. They have no effect on the model.</summary>
@@ -37,11 +35,9 @@ internal sealed class TreeTrainer(
     /// </summary>
     public TableCache? Fold { get; init; }
 
-    /// <summary>Learns.</summary>
-    /// <param name="rows">Learnt from.</param>
-    /// <param name="judge">Rows that tell when it is enough; null: the configuration does.</param>
+    /// <param name="judge">The rows for early stopping; null to run the configured iterations.</param>
     /// <param name="next">Told after each iteration, with the losses where it was asked for; false: it is enough for now.</param>
-    /// <returns>The model, or null when <paramref name="next"/> ended it; the state has what was learnt.</returns>
+    /// <returns>The model, or null if <paramref name="next"/> stopped training; the state then holds the progress.</returns>
     public FittedTrees? Learn(
         SplitTable rows,
         SplitTable? judge,
@@ -137,7 +133,7 @@ internal sealed class TreeTrainer(
         }
         var judged = judge is null ? null : validationLoss;
 
-        // More trees must be better than those that are there.
+        // New trees must improve on the existing ones.
         if (isNew && first > 0)
             (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
         var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
@@ -218,13 +214,13 @@ internal sealed class TreeTrainer(
     private static int IterationsOf(HeadTrees trees) =>
         trees.Count / Math.Max(1, trees.Begin.Length);
 
-    /// <summary>Iterations that an output began with.</summary>
+    /// <summary>Returns the iterations that an output inherited from the base version.</summary>
     private int BegunOf(int index) =>
         start?.GetValueOrDefault(plan.Model.Heads[index].Name) is { } begun
             ? IterationsOf(begun)
             : 0;
 
-    /// <summary>The state with what was learnt since.</summary>
+    /// <summary>Returns the state including the newly trained trees.</summary>
     private TreesState Keep(Booster booster, Booster? earlier, HeadTrees before, int count)
     {
         var text = booster.Write(count);

@@ -4,7 +4,7 @@ using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>Answers rows that aren't learnt from, tree by tree, to tell when more of them make it no better.</summary>
+/// <summary>Scores held-out rows incrementally after each tree, for early stopping.</summary>
 internal sealed class TreeValidationScorer
 {
     private readonly HeadPlan _head;

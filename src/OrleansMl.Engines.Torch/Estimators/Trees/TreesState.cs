@@ -2,18 +2,18 @@ using OrleansMl.Core.Training.Trees;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>How far the trees of a model's outputs are learnt, one output after the other.</summary>
+/// <summary>The progress of tree training, which handles one output at a time.</summary>
 internal sealed class TreesState
 {
-    /// <summary>The outputs that are done, then the one under way.</summary>
+    /// <summary>The completed outputs, then the one in progress.</summary>
     public List<HeadTrees> Heads { get; init; } = [];
 
-    /// <summary>Whether the last of <see cref="Heads"/> is still being learnt.</summary>
+    /// <summary>Whether the last of <see cref="Heads"/> is still being trained.</summary>
     public bool IsUnderWay { get; set; }
 
-    /// <summary>Its best loss on rows that aren't learnt from.</summary>
+    /// <summary>The current output's best held-out loss.</summary>
     public double? Best { get; set; }
 
-    /// <summary>Its iterations up to there.</summary>
+    /// <summary>The iteration count at the best loss.</summary>
     public int BestIterations { get; set; }
 }

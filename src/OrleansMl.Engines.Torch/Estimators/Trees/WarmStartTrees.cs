@@ -9,7 +9,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>The version that a training of trees goes on from.</summary>
+/// <summary>The base version of a warm-started tree model.</summary>
 internal sealed class WarmStartTrees : IFittedModel
 {
     private readonly ModelPlan _plan;
@@ -17,7 +17,7 @@ internal sealed class WarmStartTrees : IFittedModel
     private WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees) =>
         (_plan, Trees) = (plan, trees);
 
-    /// <summary>Its trees by output, for rows as the new ones take them.</summary>
+    /// <summary>The base trees by output, remapped to the new feature layout.</summary>
     public IReadOnlyDictionary<string, HeadTrees> Trees { get; }
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ internal sealed class WarmStartTrees : IFittedModel
     /// <inheritdoc/>
     public TrainedModelParameters Trained => new(_plan, []) { Trees = Trees };
 
-    /// <summary>Reads it; null where the training begins with nothing.</summary>
+    /// <summary>Reads the base version; returns null when training from scratch.</summary>
     public static WarmStartTrees? Read(
         ModelPlan plan,
         Continuation? continuation,

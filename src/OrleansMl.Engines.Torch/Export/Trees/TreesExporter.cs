@@ -8,21 +8,20 @@ using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export.Trees;
 
-/// <summary>Writes boosted trees as ONNX's TreeEnsemble, in double precision: thresholds and sums are those of LightGBM, to the bit.</summary>
+/// <summary>Writes boosted trees as a double-precision ONNX TreeEnsemble whose thresholds and sums match LightGBM bit for bit.</summary>
 internal sealed class TreesExporter(GraphWriter graph)
 {
     private const byte UpTo = 0;
     private const byte Among = 6;
 
     /// <summary>Writes an output's trees; gives N × classes.</summary>
-    /// <param name="head">The trees.</param>
     /// <param name="width">Classes, or 1.</param>
     /// <param name="row">The features.</param>
     public string Write(HeadTrees head, int width, string row)
     {
         double[] begins = [.. new double[width - head.Begin.Length], .. head.Begin];
         var begin = graph.Doubles([1, width], begins);
-        // Without a tree that decides, the row still says how many answers there are.
+        // Without trees, the batch size must still be derived from the input.
         var sum =
             head.Trees.Count == 0
                 ? graph.Cast(
@@ -73,7 +72,7 @@ internal sealed class TreesExporter(GraphWriter graph)
                     tree.Leaves.Length
                 )
             );
-            // The operator knows no tree that is a single leaf: any decision leads to it.
+            // The operator does not support single-leaf trees, so add a dummy split.
             if (tree.Features.Length == 0)
             {
                 AddDecision(0, UpTo, 0, missingLeft: true);

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Artifacts;
 namespace OrleansMl.Gateway.Datasets.Inbox;
 
 /// <summary>A file that a version of the dataset imported.</summary>
-/// <param name="Version">The version.</param>
 /// <param name="Name">The file's name; empty if unknown.</param>
 /// <param name="Content">The SHA-256 of the imported bytes.</param>
 /// <param name="Bytes">Their number; null if unknown.</param>

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Artifacts;
 namespace OrleansMl.Gateway.Datasets.Inbox;
 
 /// <summary>A file of the inbox, and the part of it that is new.</summary>
-/// <param name="Path">Where it is.</param>
 /// <param name="Bytes">How many of its bytes are imported. The file may be longer by now.</param>
 /// <param name="Content">The SHA-256 of the file when it was examined.</param>
 internal sealed record InboxFile(string Path, long Bytes, ArtifactId Content)

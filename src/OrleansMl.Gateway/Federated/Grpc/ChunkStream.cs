@@ -3,7 +3,7 @@ using OrleansMl.Gateway.Federated.Grpc.Protocol;
 
 namespace OrleansMl.Gateway.Federated.Grpc;
 
-/// <summary>The data of an update's messages in a row, read as they come.</summary>
+/// <summary>Exposes an update's gRPC chunks as one stream.</summary>
 /// <param name="chunks">The messages; the first one was read already.</param>
 internal sealed class ChunkStream(IAsyncStreamReader<UpdateChunk> chunks) : Stream
 {

@@ -17,7 +17,7 @@ using OrleansMl.Gateway.Serving.Grpc;
 
 namespace OrleansMl.Gateway.Federated.Grpc;
 
-/// <summary>The devices' protocol over gRPC: the same answers and refusals as over HTTP, by the same code.</summary>
+/// <summary>The device protocol over gRPC. Shares its implementation, responses and errors with the HTTP endpoints.</summary>
 internal sealed class DeviceGrpcService(
     DeviceAccess access,
     DeviceRegistrar registrar,
@@ -33,7 +33,7 @@ internal sealed class DeviceGrpcService(
     TimeProvider time
 ) : DeviceService.DeviceServiceBase
 {
-    /// <summary>What the paths of all its calls begin with.</summary>
+    /// <summary>The path prefix of all the service's methods.</summary>
     public const string Path = "/oml.federated.v1.DeviceService";
 
     private const string ReasonTrailer = "error-reason";
@@ -321,7 +321,7 @@ internal sealed class DeviceGrpcService(
                 )
             ) > 0
         )
-            // Written out before the buffer is filled again.
+            // The write completes before the buffer is reused.
             await into.WriteAsync(
                 new Chunk { Data = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, read)) },
                 cancellationToken

@@ -118,7 +118,7 @@ internal static class ScheduleEndpoints
         var expected = QueryReading.OptionalInteger(context.Request, "expected", 0, int.MaxValue);
         var spec = await ReadAsync(context);
         var grain = Grain(schedule, context);
-        // Who may not use the model that a schedule has now may not take the schedule from it either.
+        // Replacing a schedule also requires access to its current model.
         if (await grain.GetAsync(context.RequestAborted) is { } known)
             Caller.RequireModel(context, known.Spec.Batch.Model);
 
@@ -146,7 +146,7 @@ internal static class ScheduleEndpoints
         Caller.Require(context, ResourceKind.Dataset, spec.Batch.Dataset);
 
         var now = time.GetUtcNow();
-        // The silos' own smallest gap is checked when it is set.
+        // The silos' configured minimum interval is checked when the schedule is saved.
         var problems = ScheduleChecks.Problems(
             "schedule",
             Timetable.Of(spec),
@@ -233,7 +233,7 @@ internal static class ScheduleEndpoints
         return spec;
     }
 
-    /// <summary>What can't be run now is told to who sets it, and not at night to nobody.</summary>
+    /// <summary>Validates the job when the schedule is saved, so that the user sees errors that would otherwise occur unattended.</summary>
     private static async Task RequireRunnableAsync(
         BatchAsk ask,
         ScoringPlanner planner,

@@ -3,10 +3,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace OrleansMl.Gateway.Security.Jwt;
 
-/// <summary>
-/// Reads an issuer's keys, from the addresses that the configuration names alone: nothing in a token leads to a request. No
-/// redirect is followed, and no answer of more than a megabyte is read.
-/// </summary>
+/// <summary>Reads an issuer's keys from configured addresses only, never from one in a token. Follows no redirects and limits responses to one megabyte.</summary>
 internal sealed class IssuerKeyReader : IDisposable
 {
     private const int MaxBytes = 1 << 20;
@@ -27,9 +24,9 @@ internal sealed class IssuerKeyReader : IDisposable
             MaxResponseContentBufferSize = MaxBytes,
         };
 
-    /// <summary>The key set's text.</summary>
-    /// <exception cref="InvalidDataException">What was read is wrong; the message says how.</exception>
-    /// <exception cref="HttpRequestException">The issuer did not answer well.</exception>
+    /// <summary>Reads the key set as text.</summary>
+    /// <exception cref="InvalidDataException">The content is invalid; the message gives details.</exception>
+    /// <exception cref="HttpRequestException">The request to the issuer failed.</exception>
     /// <exception cref="IOException">The file can't be read.</exception>
     public async Task<string> ReadAsync(
         JwtIssuerOptions issuer,
@@ -64,8 +61,8 @@ internal sealed class IssuerKeyReader : IDisposable
         return await _http.GetStringAsync(address, cancellationToken);
     }
 
-    /// <summary>The keys that can be used of a key set's text.</summary>
-    /// <exception cref="InvalidDataException">There is none, or the text is no key set.</exception>
+    /// <summary>Parses a key set and returns its usable keys.</summary>
+    /// <exception cref="InvalidDataException">The text is not a key set or has no usable key.</exception>
     public static IReadOnlyList<JsonWebKey> Read(string text)
     {
         JsonWebKeySet set;
@@ -90,7 +87,7 @@ internal sealed class IssuerKeyReader : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    // A shared secret among them (kty oct) would make whoever can read it an issuer.
+    // A symmetric key (kty oct) would let anyone who can read the set issue tokens.
     private static bool IsUsable(JsonWebKey key) =>
         key.Use is null or "" or "sig"
         && (

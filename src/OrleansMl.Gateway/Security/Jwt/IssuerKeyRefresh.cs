@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansMl.Gateway.Security.Jwt;
 
-/// <summary>Reads the issuers' keys when the silo has started and again and again, so that no request waits for it and a removed key ends in time.</summary>
+/// <summary>Reads the issuers' keys at startup and periodically, so that requests do not wait for them and removed keys expire promptly.</summary>
 internal sealed partial class IssuerKeyRefresh(
     JwtAuthenticator authenticator,
     TimeProvider time,

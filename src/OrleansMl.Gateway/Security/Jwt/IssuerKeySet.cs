@@ -2,11 +2,11 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace OrleansMl.Gateway.Security.Jwt;
 
-/// <summary>An issuer's keys at one moment. Immutable.</summary>
-/// <param name="Keys">Those that can be used: public keys for signatures, long enough.</param>
-/// <param name="ReadAt">When they were asked for, a timestamp of the clock.</param>
-/// <param name="Generation">Grows when they are others than before.</param>
-/// <param name="Text">What they were read from.</param>
+/// <summary>An immutable snapshot of an issuer's keys.</summary>
+/// <param name="Keys">The usable keys: public signing keys of sufficient length.</param>
+/// <param name="ReadAt">The clock timestamp at which the keys were requested.</param>
+/// <param name="Generation">Increases when the keys change.</param>
+/// <param name="Text">The source text.</param>
 internal sealed record IssuerKeySet(
     IReadOnlyList<JsonWebKey> Keys,
     long ReadAt,
@@ -14,7 +14,7 @@ internal sealed record IssuerKeySet(
     string Text
 )
 {
-    /// <summary>The keys that a token with this key id may be signed by: those of the id; without an id, those without one.</summary>
+    /// <summary>Returns the candidate signing keys for a key ID. Without an ID, returns the only key, or else the keys that have no ID.</summary>
     public IEnumerable<JsonWebKey> For(string? id) =>
         string.IsNullOrEmpty(id)
             ? Keys.Count == 1

@@ -13,12 +13,12 @@ using OrleansMl.Services.Limits;
 namespace OrleansMl.Gateway.Security.Jwt;
 
 /// <summary>
-/// Finds who asks by a token of a configured issuer. Good tokens are remembered by their digest until they expire or their
-/// issuer's keys change, so that most requests cost one look-up. Thread-safe.
+/// Authenticates tokens from configured issuers. Valid tokens are cached by digest until they expire or their issuer's keys change, so most
+/// requests cost one lookup. Thread-safe.
 /// </summary>
 internal sealed class JwtAuthenticator : IDisposable
 {
-    /// <summary>The longest token.</summary>
+    /// <summary>The maximum token length.</summary>
     public const int MaxLength = 16 * 1024;
 
     private readonly IssuerKeyReader _reader;
@@ -53,13 +53,12 @@ internal sealed class JwtAuthenticator : IDisposable
             .ToFrozenDictionary(issuer => issuer.Issuer, StringComparer.Ordinal);
     }
 
-    /// <summary>The issuers.</summary>
     public IReadOnlyCollection<JwtIssuer> Issuers => _issuers.Values;
 
-    /// <summary>Whether a bearer's text is for this to judge: three parts, as a signed token has, where an issuer is configured.</summary>
+    /// <summary>Checks that an issuer is configured and the bearer token has the three segments of a signed JWT.</summary>
     public bool Takes(ReadOnlySpan<char> text) => _issuers.Count > 0 && text.Count('.') == 2;
 
-    /// <summary>The caller of a token that was found good before; null: it must be checked.</summary>
+    /// <summary>Returns the cached caller for a token; null if it needs validation.</summary>
     public Caller? Recall(string token)
     {
         var digest = TokenDigest.Of(token);
@@ -75,8 +74,8 @@ internal sealed class JwtAuthenticator : IDisposable
         return null;
     }
 
-    /// <summary>The caller whom a token names.</summary>
-    /// <exception cref="RequestException">The token is not good: 401; the message says why.</exception>
+    /// <summary>Validates a token and returns its caller.</summary>
+    /// <exception cref="RequestException">401: the token is invalid; the message gives the reason.</exception>
     /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
     public async Task<Caller> ValidateAsync(string text, CancellationToken cancellationToken)
     {
@@ -93,7 +92,7 @@ internal sealed class JwtAuthenticator : IDisposable
         {
             throw RequestException.BadToken("The token is malformed.");
         }
-        // What is not signed yet only chooses among the configured issuers.
+        // The unverified claim only selects among the configured issuers.
         if (!_issuers.TryGetValue(token.Issuer, out var issuer))
             throw RequestException.BadToken(
                 "The token's issuer (iss) is not one of the configured issuers."

@@ -9,7 +9,7 @@ using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Security.Jwt;
 
-/// <summary>One issuer: its keys, and the check of its tokens. Thread-safe.</summary>
+/// <summary>Holds one issuer's keys and validates its tokens. Thread-safe.</summary>
 internal sealed partial class JwtIssuer(
     string name,
     JwtIssuerOptions options,
@@ -35,13 +35,13 @@ internal sealed partial class JwtIssuer(
     /// <summary>The issuer's name in the configuration.</summary>
     public string Name => name;
 
-    /// <summary>What <c>iss</c> must be.</summary>
+    /// <summary>The expected <c>iss</c> claim.</summary>
     public string Issuer => options.IssuerName;
 
     /// <summary>The keys as last read; null before that.</summary>
     public IssuerKeySet? Keys => Volatile.Read(ref _keys);
 
-    /// <summary>Whether the keys are too old to be believed, or there are none.</summary>
+    /// <summary>Whether the keys are missing or too old to trust.</summary>
     public bool IsStale =>
         Keys is not { } keys
         || time.GetElapsedTime(keys.ReadAt) > TimeSpan.FromSeconds(all.StaleSeconds);
@@ -60,8 +60,8 @@ internal sealed partial class JwtIssuer(
         }
     }
 
-    /// <summary>The caller whom a token names.</summary>
-    /// <exception cref="RequestException">The token is not good: 401.</exception>
+    /// <summary>Validates a token and returns its caller.</summary>
+    /// <exception cref="RequestException">401: the token is invalid.</exception>
     /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
     public async Task<(Caller Caller, DateTimeOffset Until, int Generation)> ValidateAsync(
         JsonWebToken token,
@@ -113,7 +113,7 @@ internal sealed partial class JwtIssuer(
                 ValidAlgorithms = options.Algorithms,
                 IssuerSigningKeys = candidates,
                 TryAllIssuerSigningKeys = true,
-                // The clock is the silo's, which tests set.
+                // Use the silo's clock, which tests control.
                 ValidateLifetime = true,
                 LifetimeValidator = (from, until, _, _) => IsAlive(from, until),
             }
@@ -157,7 +157,7 @@ internal sealed partial class JwtIssuer(
             throw RequestException.BadToken(
                 "The token's header contains 'crit', but critical extensions are not supported."
             );
-        // Other kinds of tokens are signed by the same keys: a logout or a proof of possession is no access.
+        // The same keys sign logout and proof-of-possession tokens, which must not grant access.
         if (
             token.Typ is { Length: > 0 } type
             && !type.Equals("JWT", StringComparison.OrdinalIgnoreCase)
@@ -294,7 +294,7 @@ internal sealed partial class JwtIssuer(
         await _reading.WaitAsync(cancellationToken);
         try
         {
-            // Who waited for another's reading takes that one's.
+            // Reuse a refresh that completed while this caller waited.
             if (
                 Keys == before
                 && (

@@ -86,7 +86,7 @@ public sealed class JwtIssuerOptions
     /// <value>The default is all.</value>
     public IList<string> Models { get; set; } = ["*"];
 
-    /// <summary>What <c>iss</c> must be.</summary>
+    /// <summary>The expected <c>iss</c> claim.</summary>
     internal string IssuerName => Issuer ?? Authority ?? "";
 
     /// <summary>Whether a role claim that is a single string is split at spaces.</summary>

@@ -6,7 +6,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>A file's columns as they were written, the model's answers beside them, and a last column with what is to be said about the row.</summary>
+/// <summary>Writes CSV with a file's original columns, the predictions, and a final column of per-row notes.</summary>
 internal sealed class CsvRows : IRowFormat
 {
     private const string Note = "note";

@@ -2,15 +2,14 @@ using System.Buffers;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>How a file's rows are answered.</summary>
+/// <summary>An output format for a file's predictions.</summary>
 internal interface IRowFormat
 {
-    /// <summary>The answer's media type.</summary>
+    /// <summary>The response's media type.</summary>
     string ContentType { get; }
 
-    /// <summary>Writes what stands before the rows.</summary>
+    /// <summary>Writes any header before the rows.</summary>
     void WriteHead(IBufferWriter<byte> target);
 
-    /// <summary>Writes some rows.</summary>
     void Write(IBufferWriter<byte> target, RowPredictions answers);
 }

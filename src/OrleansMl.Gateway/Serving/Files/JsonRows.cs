@@ -6,7 +6,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>A JSON object a line: the row's line in the file, its values as they were written, what is true where the file says it, and the answer or why there is none.</summary>
+/// <summary>Writes one JSON object per line: the row's line number, its original values, any ground truth, and the prediction or error.</summary>
 internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : IRowFormat
 {
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true };

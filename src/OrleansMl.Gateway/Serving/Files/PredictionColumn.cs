@@ -9,7 +9,7 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>One output of a model as a column of a table: a value as it is, the likeliest class of scores, the probability of the predicted class.</summary>
+/// <summary>A model output as a table column: a raw value, the most likely class, or that class's probability.</summary>
 internal sealed class PredictionColumn
 {
     private readonly string _output;
@@ -23,7 +23,6 @@ internal sealed class PredictionColumn
         bool isProbability
     ) => (Name, _output, _labels, _isProbability) = (name, output, labels, isProbability);
 
-    /// <summary>The column's name.</summary>
     public string Name { get; }
 
     /// <summary>The decision threshold of the class whose probability this column shows; null: the likeliest class is predicted.</summary>
@@ -49,7 +48,7 @@ internal sealed class PredictionColumn
             : null;
     }
 
-    /// <summary>The columns of a model's answers.</summary>
+    /// <summary>Returns a model's prediction columns.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
         signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
             is { } label
@@ -149,13 +148,13 @@ internal sealed class PredictionColumn
             ? column
             : output.Name;
 
-    /// <summary>The rows of its output.</summary>
+    /// <summary>Finds this column's output.</summary>
     public TensorRows? Find(IReadOnlyList<TensorRows> outputs) =>
         TakesLast
             ? outputs.LastOrDefault(output => output.Tensor.Name == _output)
             : outputs.FirstOrDefault(output => output.Tensor.Name == _output);
 
-    /// <summary>An example's value.</summary>
+    /// <summary>Formats one row's value.</summary>
     public string Text(TensorRows output, int row, PredictedClasses? classes)
     {
         if (ShowsClass && classes?.Read(row) is { } answer)
@@ -197,7 +196,7 @@ internal sealed class PredictionColumn
             _ => cursor.NextText(),
         };
 
-    // As many digits as the model gave.
+    // Format at the output's own precision.
     private static string Number(double value, string datatype) =>
         datatype == "FP64"
             ? value.ToString(CultureInfo.InvariantCulture)

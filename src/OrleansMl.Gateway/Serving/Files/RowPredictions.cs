@@ -6,11 +6,11 @@ using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>Some of a file's rows with their answers.</summary>
+/// <summary>A batch of a file's rows with their predictions.</summary>
 /// <param name="Batch">The file's rows.</param>
-/// <param name="Rows">Which of them, in the file's order.</param>
-/// <param name="Answered">Their answers, and why some have none.</param>
-/// <param name="Response">The answers as the model gave them; null where no row has one.</param>
+/// <param name="Rows">The row indices in file order.</param>
+/// <param name="Answered">The predictions and the reasons for rejected rows.</param>
+/// <param name="Response">The model's raw response; null if no row was scored.</param>
 internal sealed record RowPredictions(
     TableBatch Batch,
     int[] Rows,
@@ -25,7 +25,7 @@ internal sealed record RowPredictions(
     /// <summary>The ID for reporting the outcomes of these rows, each with its place among the predictions; null if there is none.</summary>
     public string? PredictionId { get; init; }
 
-    /// <summary>Goes through the rows: the row, its place among the answers or -1, and why it has none.</summary>
+    /// <summary>Enumerates each row with its prediction index, or -1 and its rejection reason.</summary>
     public IEnumerable<(int Row, int Answer, string? Refused)> Each()
     {
         _refused ??= Answered.Refused.DistinctBy(n => n.Row).ToDictionary(n => n.Row, n => n.Text);

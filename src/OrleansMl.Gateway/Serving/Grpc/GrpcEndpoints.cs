@@ -29,7 +29,7 @@ internal static class GrpcEndpoints
                 {
                     grpc.Interceptors.Add<GrpcErrorInterceptor>();
                     grpc.MaxReceiveMessageSize = (int)gateway.Value.MaxInferenceBytes;
-                    // Unknown calls are answered by the error middleware, which says what is not offered.
+                    // The error middleware handles unknown methods and reports what is unsupported.
                     grpc.IgnoreUnknownServices = true;
                 }
             );
@@ -72,7 +72,7 @@ internal static class GrpcEndpoints
                 await call(context);
                 context.RequestServices.GetRequiredService<GrpcErrors>().MendUnread(context);
             };
-        // Each message has its limit; the server's own of a whole body would end long streams and large messages.
+        // Messages are limited individually. The server's body limit would cut off long streams and large messages.
         endpoint.Metadata.Add(new UnlimitedBody());
     }
 

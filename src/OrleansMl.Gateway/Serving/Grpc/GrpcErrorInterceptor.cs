@@ -3,7 +3,7 @@ using Grpc.Core.Interceptors;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Gives what calls throw the one form of errors.</summary>
+/// <summary>Converts exceptions from gRPC calls to the standard error format.</summary>
 internal sealed class GrpcErrorInterceptor(GrpcErrors errors) : Interceptor
 {
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(

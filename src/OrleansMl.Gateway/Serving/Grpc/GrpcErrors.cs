@@ -9,7 +9,7 @@ using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Errors as gRPC has them: the status that belongs to HTTP's, the same text, and the code and the wait for a retry as trailers.</summary>
+/// <summary>Maps errors to gRPC: the status equivalent to the HTTP one, the same message, and the error code and retry delay as trailers.</summary>
 internal sealed partial class GrpcErrors(
     TimeProvider time,
     IOptions<GatewayOptions> options,
@@ -22,21 +22,21 @@ internal sealed partial class GrpcErrors(
     /// <summary>The trailer with the seconds after which a retry may succeed.</summary>
     public const string RetryTrailer = "retry-after";
 
-    /// <summary>The same in milliseconds, which gRPC clients with a retry policy obey.</summary>
+    /// <summary>The retry delay in milliseconds, which gRPC clients with a retry policy obey.</summary>
     public const string PushbackTrailer = "grpc-retry-pushback-ms";
 
     // The trailer is a 32-bit number.
     private const long MaxPushback = int.MaxValue;
 
-    // COR_E_IO: no error of the operating system.
+    // COR_E_IO: not an operating system error.
     private const int UnspecifiedIo = unchecked((int)0x80131620);
 
     private const string ContentType = "application/grpc";
 
-    // Statuses travel as headers, which clients take only so long.
+    // Statuses are sent as headers, whose size clients limit.
     private const int MaxDetail = 2048;
 
-    /// <summary>What a failed call is answered with. A defect of ours is logged in full.</summary>
+    /// <summary>Converts a call's failure to an RpcException. Internal errors are logged in full.</summary>
     public RpcException Describe(Exception error, ServerCallContext call)
     {
         var context = call.GetHttpContext();
@@ -80,8 +80,8 @@ internal sealed partial class GrpcErrors(
     }
 
     /// <summary>
-    /// Puts right what the framework makes of a message that it can't read, before any interceptor sees it: it blames the server, with
-    /// INTERNAL or UNKNOWN, or doesn't name the limit. Called when the call has ended.
+    /// Corrects the framework's status for an unreadable message, which fails before any interceptor. The framework reports INTERNAL or
+    /// UNKNOWN, or omits the limit. Called after the call ends.
     /// </summary>
     public void MendUnread(HttpContext context)
     {
@@ -93,7 +93,7 @@ internal sealed partial class GrpcErrors(
                 is not (StatusCode.Internal or StatusCode.Unknown or StatusCode.ResourceExhausted)
         )
             return;
-        // Of our own every status has its code: this one is the framework's, for a message over its limit.
+        // Our statuses always carry a code, so this is the framework's status for an oversized message.
         if (call.Status.StatusCode == StatusCode.ResourceExhausted)
         {
             Answer(
@@ -118,7 +118,7 @@ internal sealed partial class GrpcErrors(
             LogInternal(error, call.Method);
     }
 
-    // What reading a message throws; null for anything else. Of our own no call throws these.
+    // Maps exceptions from reading a message, which our own calls never throw; null for any other.
     private static RequestException? OfReading(Exception error) =>
         error switch
         {
@@ -145,7 +145,7 @@ internal sealed partial class GrpcErrors(
     public static bool IsCall(HttpRequest request) =>
         request.ContentType?.StartsWith(ContentType, StringComparison.OrdinalIgnoreCase) == true;
 
-    /// <summary>Answers a call that no service took: refused before it, or unknown.</summary>
+    /// <summary>Writes the error for a call that reached no service because it was rejected or unknown.</summary>
     public static void Answer(HttpContext context, ErrorResult answer)
     {
         var response = context.Response;
@@ -181,7 +181,7 @@ internal sealed partial class GrpcErrors(
             ? StatusCode.DeadlineExceeded
             : StatusOf(answer.Status);
 
-    /// <summary>The status that belongs to one of HTTP.</summary>
+    /// <summary>Maps an HTTP status to a gRPC status.</summary>
     public static StatusCode StatusOf(int status) =>
         status switch
         {

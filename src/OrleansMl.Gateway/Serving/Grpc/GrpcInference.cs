@@ -8,7 +8,7 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>From a message to a message: read, route, run, write.</summary>
+/// <summary>Handles a gRPC inference message: parse, route, run, serialize.</summary>
 internal sealed class GrpcInference(
     InferenceService service,
     AccessPolicy policy,
@@ -20,7 +20,7 @@ internal sealed class GrpcInference(
     public ValueTask ChargeMessageAsync(ServerCallContext call) =>
         limits.ChargeMessageAsync(call.GetHttpContext());
 
-    /// <summary>Answers a request; whoever sends the answer releases the response after it.</summary>
+    /// <summary>Runs a request. The caller releases the response after sending the message.</summary>
     public async ValueTask<(ModelInferResponse Message, InferenceResponse Response)> InferAsync(
         ModelInferRequest message,
         ServerCallContext call
@@ -51,12 +51,12 @@ internal sealed class GrpcInference(
             memory.Release();
             throw;
         }
-        // The model has answered. Of a request that was given up a batch may still read: its memory is left to the collector.
+        // Release only on success. A batch may still read an abandoned request's memory, so that is left to the GC.
         memory.Release();
         return (ModelInferWriter.Write(response, message, parsed.IsOutputBinary), response);
     }
 
-    // A call that can't be answered before its deadline is refused rather than run.
+    // A request that cannot finish before its deadline is rejected rather than run.
     private InferenceParameters Within(ServerCallContext call, InferenceParameters parameters)
     {
         if (call.Deadline == DateTime.MaxValue)

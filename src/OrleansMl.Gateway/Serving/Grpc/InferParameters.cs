@@ -7,17 +7,17 @@ using Choice = OrleansMl.Gateway.Serving.Grpc.Protocol.InferParameter.ParameterC
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Reads maps of parameters: those that have a meaning here; others are passed over.</summary>
+/// <summary>Reads known parameters from a gRPC parameter map and ignores the rest.</summary>
 internal static class InferParameters
 {
     private const string Where = "the request";
 
-    /// <summary>A request's.</summary>
-    /// <exception cref="InvalidInputException">One has another type or value than it must.</exception>
+    /// <summary>Reads a request's parameters.</summary>
+    /// <exception cref="InvalidInputException">A parameter has an invalid type or value.</exception>
     public static RequestParameters Read(MapField<string, InferParameter> parameters)
     {
         var inference = InferenceParameters.None;
-        // The protocol's answers over gRPC are raw unless a caller asks otherwise.
+        // gRPC outputs are raw by default.
         var isBinary = true;
         foreach (var (name, value) in parameters)
         {
@@ -55,8 +55,8 @@ internal static class InferParameters
         return new RequestParameters(inference, isBinary);
     }
 
-    /// <summary>An output's <c>classification</c>: how many of the best classes; 0: the tensor itself.</summary>
-    /// <exception cref="InvalidInputException">It is no number from 1.</exception>
+    /// <summary>Reads an output's <c>classification</c>: the number of top classes to return, or 0 for the raw tensor.</summary>
+    /// <exception cref="InvalidInputException">The value is not a positive integer.</exception>
     public static int Classes(string output, MapField<string, InferParameter> parameters)
     {
         if (!parameters.TryGetValue("classification", out var value))
@@ -69,8 +69,8 @@ internal static class InferParameters
             );
     }
 
-    /// <summary>Refuses tensors that are elsewhere than in the message.</summary>
-    /// <exception cref="RequestException">501: the tensor is said to be in shared memory.</exception>
+    /// <summary>Rejects tensors stored outside the message.</summary>
+    /// <exception cref="RequestException">501: the tensor is in shared memory.</exception>
     public static void RefuseSharedMemory(
         string tensor,
         MapField<string, InferParameter> parameters
@@ -111,7 +111,7 @@ internal static class InferParameters
                 $"{Where}: expected the parameter '{name}' to be a string."
             );
 
-    // Clients send 0 or an empty text with requests of no sequence.
+    // Clients send 0 or an empty string for requests outside a sequence.
     private static string? SequenceId(InferParameter value) =>
         value.ParameterChoiceCase switch
         {

@@ -60,7 +60,7 @@ internal sealed class InferenceGrpcService(
             await service.LoadAsync(request.Name, request.Version, http);
             return new ModelReadyResponse { Ready = true };
         }
-        // Clients ask again until a model is there, which ends with an error: so false for one that isn't registered yet, too.
+        // Clients poll until a model is ready and stop on errors, so return false for an unregistered model too.
         catch (Exception error) when (error is UnavailableException or NotFoundException)
         {
             return new ModelReadyResponse { Ready = false };

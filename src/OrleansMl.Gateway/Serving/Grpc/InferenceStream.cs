@@ -7,8 +7,8 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 namespace OrleansMl.Gateway.Serving.Grpc;
 
 /// <summary>
-/// One call of ModelStreamInfer. Requests run side by side up to a limit, beyond which none is read, so that a fast sender is held back;
-/// answers go out in the requests' order, each with its own error. Requests of one sequence run one after the other.
+/// Handles one ModelStreamInfer call. Requests run concurrently up to a limit, at which reading pauses for backpressure. Responses are sent in
+/// request order, each with its own error. Requests of one sequence run serially.
 /// </summary>
 internal sealed class InferenceStream(
     GrpcInference inference,
@@ -24,7 +24,7 @@ internal sealed class InferenceStream(
         Task<(ModelStreamInferResponse Message, InferenceResponse? Response)>
     >(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
 
-    // The last request of each sequence that is not answered yet.
+    // The last pending request of each sequence.
     private readonly Dictionary<string, Task> _sequences = [];
 
     public async Task RunAsync(
@@ -47,10 +47,10 @@ internal sealed class InferenceStream(
         }
         finally
         {
-            // A client that takes no answers any more has its requests read no further.
+            // Stop reading requests once the client stops accepting responses.
             await stop.CancelAsync();
             await reading;
-            // Requests under way still read the call's context, which the server gives to the next call once this one has ended.
+            // In-flight requests still use the call's context, which the server reuses after this call ends.
             while (_answers.Reader.TryRead(out var answer))
                 (await answer).Response?.Release();
         }
@@ -75,7 +75,7 @@ internal sealed class InferenceStream(
         }
         catch (Exception error)
         {
-            // The writing side ends the call with it, after the answers before.
+            // The writer fails the call with this error after sending the earlier responses.
             failure = error;
         }
         _answers.Writer.Complete(failure);
@@ -105,11 +105,11 @@ internal sealed class InferenceStream(
         Task before
     )
     {
-        // Never fails: a request's error is in its answer.
+        // Never throws: a request's error is part of its response.
         await before;
         try
         {
-            // A key that was revoked, or a token that expired, since the stream began is taken no more.
+            // Reject a key that was revoked, or a token that expired, since the stream began.
             if (authenticator.Authenticate(call.GetHttpContext(), out var token) is null)
                 await authenticator.ValidateAsync(token!, call.CancellationToken);
             await inference.ChargeMessageAsync(call);

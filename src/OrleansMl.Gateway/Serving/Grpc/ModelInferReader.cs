@@ -5,11 +5,10 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Reads a message of ModelInfer. Raw contents stay where the message has them; typed ones are copied into rented memory.</summary>
+/// <summary>Parses a ModelInfer message. Raw contents are used in place; typed contents are copied to rented memory.</summary>
 internal static class ModelInferReader
 {
-    /// <summary>Reads it.</summary>
-    /// <exception cref="InvalidInputException">A tensor's form is wrong; its values are checked by who runs the model.</exception>
+    /// <exception cref="InvalidInputException">A tensor is malformed. Values are validated later, when the model runs.</exception>
     public static ParsedInferenceRequest Read(ModelInferRequest message, TensorMemory memory)
     {
         if (message.Inputs.Count > InferenceRequestReader.MaxTensors)

@@ -4,7 +4,7 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Writes a model's answer as a message. Raw contents are the answer's own memory: it is released once the message is sent.</summary>
+/// <summary>Converts an inference response to a gRPC message. Raw contents share the response's memory, which is released after sending.</summary>
 internal static class ModelInferWriter
 {
     public static ModelInferResponse Write(

@@ -11,11 +11,11 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
-/// <summary>Turns a tensor's typed elements into bytes and back. Each datatype has its one field.</summary>
+/// <summary>Converts a tensor's typed contents to and from bytes. Each datatype uses one specific field.</summary>
 internal static class TypedContents
 {
     /// <summary>The elements as bytes in rented memory.</summary>
-    /// <exception cref="InvalidInputException">They are in another field, not as many as the shape says, or out of the type's range.</exception>
+    /// <exception cref="InvalidInputException">The elements are in the wrong field, do not match the shape, or are out of range.</exception>
     public static ReadOnlyMemory<byte> Read(
         string name,
         string datatype,
@@ -61,8 +61,8 @@ internal static class TypedContents
         };
     }
 
-    /// <summary>A tensor's elements in their field.</summary>
-    /// <exception cref="InvalidInputException">The datatype has none.</exception>
+    /// <summary>Writes a tensor's elements to their typed field.</summary>
+    /// <exception cref="InvalidInputException">The datatype has no typed field.</exception>
     public static InferTensorContents Write(InferenceTensor tensor)
     {
         var contents = new InferTensorContents();

@@ -3,12 +3,12 @@ using System.Globalization;
 namespace OrleansMl.Gateway.Serving.Json;
 
 /// <summary>
-/// JSON numbers to floating point, correctly rounded. Numbers of up to 15 or so digits, nearly all there are in requests, take
-/// Clinger's fast path: an exact integer times or over an exact power of ten rounds once. The rest goes to the runtime.
+/// Parses JSON numbers to correctly rounded floating point. Numbers of up to about 15 digits, nearly all in practice, take Clinger's fast path:
+/// an exact integer multiplied or divided by an exact power of ten rounds once. The runtime parses the rest.
 /// </summary>
 internal static class DecimalText
 {
-    /// <summary>More may not fit into 64 bits.</summary>
+    /// <summary>More digits may overflow 64 bits.</summary>
     public const int MaxDigits = 19;
 
     private const ulong MaxExactInteger = 1UL << 53;
@@ -50,11 +50,11 @@ internal static class DecimalText
             ? (float)value
             : float.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a double lies half-way between two floats: what it was rounded from decides then.</summary>
+    /// <summary>Checks whether a double is exactly halfway between two floats, in which case rounding depends on the original digits.</summary>
     public static bool IsHalfWay(double value) =>
         (BitConverter.DoubleToUInt64Bits(value) & FloatTail) == HalfWay;
 
-    /// <summary>An integer times a power of ten, where that is rounded once at most.</summary>
+    /// <summary>Multiplies an integer by a power of ten if that rounds at most once.</summary>
     public static bool TryScale(ulong mantissa, int exponent, bool isNegative, out double value)
     {
         value = 0;

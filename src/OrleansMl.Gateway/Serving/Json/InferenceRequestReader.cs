@@ -5,26 +5,25 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Reads a request of the Open Inference Protocol in one pass over its UTF-8.</summary>
+/// <summary>Parses an Open Inference Protocol request in one pass over its UTF-8 bytes.</summary>
 internal static class InferenceRequestReader
 {
     public const int MaxDepth = 100;
     public const int MaxRank = 64;
 
-    /// <summary>The most inputs, and the most outputs asked for: what takes more memory to read than to send must be bounded before it is checked.</summary>
+    /// <summary>Maximum number of inputs, and of requested outputs. Parsed tensors take more memory than their JSON, so they must be bounded before validation.</summary>
     public const int MaxTensors = 10_000;
 
     /// <summary>Reads a request without binary tensors.</summary>
     public static ParsedInferenceRequest Read(ReadOnlySpan<byte> utf8, TensorMemory memory) =>
         Read(utf8, default, memory);
 
-    /// <summary>Reads a request.</summary>
-    /// <param name="utf8">The JSON.</param>
-    /// <param name="binary">What follows it: the bytes of the tensors that say how many are theirs, one after the other.</param>
-    /// <param name="memory">Takes the tensors; of binary ones only those that stand where their elements can't be read.</param>
-    /// <param name="signature">The model's, whose datatypes numbers in JSON are read as, whatever the request calls them; null: as it says.</param>
-    /// <exception cref="InvalidInputException">The request is wrong.</exception>
-    /// <exception cref="JsonException">It is no JSON.</exception>
+    /// <summary>Reads a request with optional binary tensors.</summary>
+    /// <param name="binary">The bytes after the JSON: the concatenated data of the tensors that declare a binary size.</param>
+    /// <param name="memory">Allocates the tensor buffers. Binary tensors are copied only if their elements cannot be read in place.</param>
+    /// <param name="signature">If set, JSON numbers are parsed as the model's datatypes; if null, as the datatypes that the request declares.</param>
+    /// <exception cref="InvalidInputException">The request is invalid.</exception>
+    /// <exception cref="JsonException">The JSON is malformed.</exception>
     public static ParsedInferenceRequest Read(
         ReadOnlySpan<byte> utf8,
         ReadOnlyMemory<byte> binary,
@@ -39,7 +38,7 @@ internal static class InferenceRequestReader
         }
         catch (JsonException) when (cursor.HasSkipped)
         {
-            // Its position lacks what was passed over: the reader itself finds the true one.
+            // The error's position omits skipped bytes. Reparse to get the correct position.
             var reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = MaxDepth });
             while (reader.Read()) { }
             throw;
@@ -83,13 +82,13 @@ internal static class InferenceRequestReader
             }
             else
             {
-                // The protocol lets clients send more than a server knows.
+                // The protocol allows unknown properties.
                 reader.Skip();
             }
         }
         if (inputs is null)
             throw Invalid("'inputs' is missing: expected an array of tensors.");
-        // What comes after the object is refused by the reader.
+        // Makes the reader reject trailing content.
         reader.Read();
         binary.RequireEnd();
         return new ParsedInferenceRequest(
@@ -177,7 +176,7 @@ internal static class InferenceRequestReader
         return outputs;
     }
 
-    /// <summary>Reads a text or null.</summary>
+    /// <summary>Reads a string or null.</summary>
     public static string? ReadText(ref Utf8JsonReader reader, in JsonPlace where)
     {
         reader.Read();
@@ -203,7 +202,6 @@ internal static class InferenceRequestReader
             throw Invalid($"{where}: expected an array, got {reader.TokenType}.");
     }
 
-    /// <summary>The error for more tensors than are read.</summary>
     public static InvalidInputException TooMany(string what) =>
         new($"{what}: expected at most {MaxTensors} tensors.");
 

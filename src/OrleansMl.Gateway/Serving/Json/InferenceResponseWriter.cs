@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Writes a model's answer in the Open Inference Protocol's JSON, and says which bytes follow it.</summary>
+/// <summary>Writes an inference response as Open Inference Protocol JSON and returns the binary data that follows it.</summary>
 internal static class InferenceResponseWriter
 {
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true };
@@ -29,12 +29,10 @@ internal static class InferenceResponseWriter
     private static Utf8JsonWriter? _writer;
 
     /// <summary>Writes the JSON.</summary>
-    /// <param name="target">Takes it.</param>
-    /// <param name="response">What the model answered.</param>
-    /// <param name="requested">How outputs are wanted.</param>
-    /// <param name="labels">Names of the model's classes.</param>
-    /// <param name="id">The request's.</param>
-    /// <param name="isBinary">Whether outputs come in binary that do not say otherwise.</param>
+    /// <param name="requested">The requested outputs and their formats.</param>
+    /// <param name="labels">The model's class labels.</param>
+    /// <param name="id">The request ID.</param>
+    /// <param name="isBinary">Whether outputs are binary by default.</param>
     /// <returns>The bytes of the binary outputs, in the order of the JSON; null when there are none.</returns>
     public static List<ReadOnlyMemory<byte>>? Write(
         IBufferWriter<byte> target,

@@ -5,10 +5,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Reads one tensor of a request's <c>inputs</c>, whose members may come in any order.</summary>
+/// <summary>Parses one tensor of a request's <c>inputs</c>. Its properties may appear in any order.</summary>
 internal static class InputTensorReader
 {
-    /// <summary>Reads the object that the cursor stands at.</summary>
+    /// <summary>Reads the object at the cursor.</summary>
     public static InferenceTensor Read(
         ref JsonCursor cursor,
         int index,
@@ -27,7 +27,7 @@ internal static class InputTensorReader
         long? binarySize = null;
         ReadOnlyMemory<byte>? data = null;
         var firstNull = -1L;
-        // Data that stands before what tells how to read it is passed over and read at the end, from a copy of the cursor.
+        // If the data precedes the properties needed to parse it, skip it and parse it last, from a copy of the cursor.
         var later = default(JsonCursor);
         var isLater = false;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

@@ -8,7 +8,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>One input's values over the examples of a request. Each example gives as many as the signature's shape has past its first dimension.</summary>
+/// <summary>Collects one input's values across a request's instances. Each instance must fill the signature's shape without its first dimension.</summary>
 internal sealed class InstanceColumn
 {
     private const int MaxShown = 40;
@@ -40,10 +40,10 @@ internal sealed class InstanceColumn
 
     public string Name => _input.Signature.Name;
 
-    /// <summary>Reads the value that the cursor stands at, to its end.</summary>
-    /// <param name="cursor">Stands at a value or an array's beginning.</param>
-    /// <param name="index">The example's place.</param>
-    /// <param name="rows">How many examples there are, as far as can be told.</param>
+    /// <summary>Consumes and appends the value at the cursor.</summary>
+    /// <param name="cursor">Positioned at a value or the start of an array.</param>
+    /// <param name="index">The instance index.</param>
+    /// <param name="rows">The estimated number of instances.</param>
     public void Append(ref JsonCursor cursor, int index, int rows)
     {
         if (_inner is null)
@@ -75,7 +75,7 @@ internal sealed class InstanceColumn
             );
     }
 
-    /// <summary>Adds an example without a value. False: the input takes none.</summary>
+    /// <summary>Appends a missing value. Returns false if the input does not allow one.</summary>
     public bool TryAppendMissing(int rows)
     {
         if (_inner is null)
@@ -103,7 +103,7 @@ internal sealed class InstanceColumn
         {
             Name = Name,
             Datatype = _datatype,
-            // A model without a dimension to batch over takes one example, and its shape says so in the check to come.
+            // A model without a batch dimension accepts one instance; the later shape check enforces that.
             Shape = _input.Signature is { Shape.Count: 0, AnyRank: false }
                 ? []
                 : [count, .. _inner!],
@@ -115,7 +115,7 @@ internal sealed class InstanceColumn
         if (reader.TokenType == JsonTokenType.StartObject && TryAppendFile(ref reader, index))
             return;
 
-        // An escaped text is never longer than its escapes.
+        // Unescaping never makes a string longer.
         var length = reader.TokenType == JsonTokenType.String ? reader.ValueSpan.Length : 0;
         // One long string says nothing about the length of the others.
         var target = Room(
@@ -172,7 +172,7 @@ internal sealed class InstanceColumn
         return true;
     }
 
-    // What isn't written as the datatype is: 0 for false, "41" for 41, a number for a category.
+    // Coerces a token of another type: 0 to false, "41" to 41, a number to a category.
     private bool TryWriteOther(ref Utf8JsonReader reader, Span<byte> target, out int written)
     {
         written = 0;
@@ -201,7 +201,7 @@ internal sealed class InstanceColumn
                 }
                 catch (InvalidOperationException)
                 {
-                    // Broken UTF-8 or half a surrogate pair.
+                    // Invalid UTF-8 or an unpaired surrogate.
                     return false;
                 }
             default:
@@ -209,7 +209,7 @@ internal sealed class InstanceColumn
         }
     }
 
-    // Long vectors cost a fraction so; what isn't the usual is left to the reader.
+    // Fast path for long vectors. Unusual input falls back to the reader.
     private bool TryAppendNumbers(ref JsonCursor cursor, int rows)
     {
         if (
@@ -239,7 +239,7 @@ internal sealed class InstanceColumn
     {
         if (_data.Length - _length < bytes)
         {
-            // For a row's values as long as this one, as many times as there are rows.
+            // Reserve capacity for all rows, assuming that they are as long as this one.
             var row = Math.Max(
                 bytes,
                 (int)Math.Min(_expected * Math.Max(_size, 1), int.MaxValue / 2)
@@ -260,7 +260,7 @@ internal sealed class InstanceColumn
         return text.Length <= MaxShown ? text : $"{text[..MaxShown]}…";
     }
 
-    // Dimensions that the signature leaves open are those of the first example.
+    // Dynamic dimensions are taken from the first instance.
     private void Measure(Utf8JsonReader first)
     {
         var inner = _input.Signature.Shape.Skip(1).ToArray();

@@ -7,18 +7,15 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Reads examples by name, <c>{"instances":[{"age":41}]}</c>, into one tensor an input of the model, in one pass over their UTF-8.</summary>
+/// <summary>Parses instances with named inputs, <c>{"instances":[{"age":41}]}</c>, into one tensor per model input, in one pass over the UTF-8 bytes.</summary>
 internal static class InstanceReader
 {
     public const string Instances = "instances";
 
-    /// <summary>Reads the examples, and whether their answers are to be explained.</summary>
-    /// <param name="utf8">The body.</param>
-    /// <param name="signature">The model's.</param>
-    /// <param name="maxInstances">The most examples.</param>
-    /// <param name="memory">Takes the tensors.</param>
-    /// <exception cref="InvalidInputException">An example is wrong; the message names its place.</exception>
-    /// <exception cref="JsonException">It is no JSON.</exception>
+    /// <summary>Reads the instances and the optional explanation request.</summary>
+    /// <param name="memory">Allocates the tensor buffers.</param>
+    /// <exception cref="InvalidInputException">An instance is invalid; the message gives its location.</exception>
+    /// <exception cref="JsonException">The JSON is malformed.</exception>
     public static ParsedInstances Read(
         ReadOnlySpan<byte> utf8,
         ModelSignature signature,
@@ -48,19 +45,19 @@ internal static class InstanceReader
         }
         catch (JsonException) when (cursor.HasSkipped)
         {
-            // Its position lacks what was passed over: the reader itself finds the true one.
+            // The error's position omits skipped bytes. Reparse to get the correct position.
             var reader = NewReader(utf8);
             while (reader.Read()) { }
             throw;
         }
-        // Too many examples are named before what is wrong with one of them.
+        // Exceeding the instance limit takes precedence over an error in one instance.
         catch (InvalidInputException) when (Count(utf8) is var count && count > maxInstances)
         {
             throw WrongCount(count, maxInstances);
         }
     }
 
-    /// <summary>The error for no examples, or too many.</summary>
+    /// <summary>Creates the error for zero or too many instances.</summary>
     public static InvalidInputException WrongCount(int count, int maxInstances) =>
         new($"{Instances}: expected 1 to {maxInstances} examples, got {count}.");
 
@@ -90,7 +87,7 @@ internal static class InstanceReader
                 cursor.Reader.Skip();
             }
         }
-        // What comes after the object is refused by the reader.
+        // Makes the reader reject trailing content.
         cursor.Reader.Read();
         return new ParsedInstances(inputs ?? throw Expected(), explain, table.Unseen);
     }

@@ -5,7 +5,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>The examples of a request, a column an input. A name costs one comparison where examples have theirs in one order, else one look-up.</summary>
+/// <summary>
+/// Holds a request's instances, one column per input. Resolving a property name costs one comparison if instances share a property order,
+/// otherwise one lookup.
+/// </summary>
 internal sealed class InstanceTable
 {
     private const int MaxNamed = 20;
@@ -15,11 +18,11 @@ internal sealed class InstanceTable
     private readonly InstanceColumn[] _columns;
     private readonly List<CellNote> _unseen = [];
 
-    // Which input the example before had in each place, under which name: the next one most likely has it there, too.
+    // The input and name at each property position of the previous instance. The next instance most likely has the same order.
     private readonly int[] _order;
     private readonly byte[][] _names;
 
-    // The newest example, from 1, that gave each input, and where its value begins.
+    // Per input: the last instance (1-based) that supplied it, and the offset of its value.
     private readonly int[] _given;
     private readonly int[] _starts;
 
@@ -40,10 +43,10 @@ internal sealed class InstanceTable
         }
     }
 
-    /// <summary>Categories that training never saw.</summary>
+    /// <summary>Categories not seen in training.</summary>
     public IReadOnlyList<CellNote> Unseen => _unseen;
 
-    /// <summary>Reads the array that the cursor stands at, to its end.</summary>
+    /// <summary>Consumes the array at the cursor.</summary>
     public IReadOnlyList<InferenceTensor> Read(ref JsonCursor cursor)
     {
         var count = 0;
@@ -61,7 +64,7 @@ internal sealed class InstanceTable
                 throw new InvalidInputException(
                     $"{InstanceReader.Instances}[{count}]: expected an object with {Names()}, got {cursor.Reader.TokenType}."
                 );
-            // The first example tells how many of its size the body has: columns grow to that at once.
+            // Estimate the row count from the first instance's size, so that columns grow in one step.
             if (++count == 1)
                 rows = Math.Min(
                     _maxInstances,
@@ -124,7 +127,7 @@ internal sealed class InstanceTable
 
     private int Find(ref Utf8JsonReader reader, int place, int index, bool byInputName)
     {
-        // Read first where it is escaped: it throws where it is no valid text.
+        // Decode escaped names first, which throws on an invalid string.
         var key = reader.ValueIsEscaped
             ? System.Text.Encoding.UTF8.GetBytes(reader.GetString()!)
             : reader.ValueSpan;
@@ -142,7 +145,7 @@ internal sealed class InstanceTable
         return input;
     }
 
-    // Inputs of one column share its value; the rest is missing.
+    // Inputs backed by the same column share its value. Other absent inputs are missing values.
     private void FillIn(ref JsonCursor cursor, int index, int rows)
     {
         for (var i = 0; i < _columns.Length; i++)

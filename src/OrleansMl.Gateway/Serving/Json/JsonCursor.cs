@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>A JSON reader that can go on behind what was read past it.</summary>
+/// <summary>A JSON reader that can resume after bytes that were parsed without it.</summary>
 internal ref struct JsonCursor
 {
     private readonly ReadOnlySpan<byte> _utf8;
@@ -14,26 +14,26 @@ internal ref struct JsonCursor
         Reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = maxDepth });
     }
 
-    /// <summary>The reader; its positions count from where the cursor last went on.</summary>
+    /// <summary>The underlying reader. Its positions are relative to where the cursor last resumed.</summary>
     public Utf8JsonReader Reader;
 
-    /// <summary>Where the current token begins.</summary>
+    /// <summary>The offset of the current token.</summary>
     public readonly int TokenStart => _start + (int)Reader.TokenStartIndex;
 
-    /// <summary>Another cursor, before the value that begins there.</summary>
+    /// <summary>Creates a cursor positioned before the value at the given offset.</summary>
     public readonly JsonCursor At(int start) =>
         new(_utf8[start..], Reader.CurrentState.Options.MaxDepth);
 
-    /// <summary>What comes after the current token.</summary>
+    /// <summary>The bytes after the current token.</summary>
     public readonly ReadOnlySpan<byte> Rest => _utf8[(_start + (int)Reader.BytesConsumed)..];
 
-    /// <summary>All that is read.</summary>
+    /// <summary>The total input length in bytes.</summary>
     public readonly int Length => _utf8.Length;
 
-    /// <summary>Whether anything was passed over: an error's position does not count it then.</summary>
+    /// <summary>Whether any bytes were skipped. Error positions do not count them.</summary>
     public bool HasSkipped { get; private set; }
 
-    /// <summary>Passes over so many bytes of <see cref="Rest"/>, which must be whole values of the array that the reader is in.</summary>
+    /// <summary>Skips bytes of <see cref="Rest"/>, which must be complete values of the current array.</summary>
     public void Skip(int bytes)
     {
         _start += (int)Reader.BytesConsumed + bytes;

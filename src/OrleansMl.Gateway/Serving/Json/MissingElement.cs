@@ -1,7 +1,7 @@
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>A null among a tensor's values: where the model's signature has yet to say whether it may be left out.</summary>
+/// <summary>A null tensor element that has not yet been validated against the model's signature.</summary>
 /// <param name="Tensor">The input's name.</param>
-/// <param name="Datatype">Its datatype as sent.</param>
-/// <param name="Index">The first null's place, row-major, from 0.</param>
+/// <param name="Datatype">The datatype declared in the request.</param>
+/// <param name="Index">The zero-based, row-major index of the first null.</param>
 internal sealed record MissingElement(string Tensor, string Datatype, long Index);

@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace OrleansMl.Gateway.Serving.Json;
 
 /// <summary>
-/// Reads an array of JSON numbers, flat or nested, without a reader's work for each token: most of what a request of JSON costs.
-/// It knows the usual only. Whatever is not so (null, a wrong shape, a number out of range, a syntax error) it leaves to
-/// <see cref="TensorJsonReader"/>, which reads it again and says what is wrong.
+/// Fast path for flat or nested arrays of JSON numbers. Avoids the per-token reader overhead that dominates the cost of a JSON request.
+/// Anything unusual (null, a wrong shape, a number out of range, a syntax error) falls back to <see cref="TensorJsonReader"/>, which reparses
+/// the array and reports any error.
 /// </summary>
 internal ref struct NumberArray
 {
@@ -22,13 +22,12 @@ internal ref struct NumberArray
         _shape = shape;
     }
 
-    /// <summary>Reads as many numbers as the target holds, from behind the outermost bracket.</summary>
-    /// <param name="utf8">Begins behind the bracket that opens the array.</param>
-    /// <param name="shape">Of the tensor.</param>
+    /// <summary>Reads enough numbers to fill the target.</summary>
+    /// <param name="utf8">The input after the array's opening bracket.</param>
     /// <param name="target">Little-endian values of <paramref name="size"/> bytes.</param>
     /// <param name="size">4: FP32, 8: FP64.</param>
-    /// <param name="consumed">Where the bracket that closes the array stands.</param>
-    /// <returns>False: not the usual; nothing is known but that.</returns>
+    /// <param name="consumed">The offset of the array's closing bracket.</param>
+    /// <returns>False if the fast path does not apply; the outputs are then undefined.</returns>
     public static bool TryRead(
         ReadOnlySpan<byte> utf8,
         ReadOnlySpan<long> shape,
@@ -95,7 +94,7 @@ internal ref struct NumberArray
         }
     }
 
-    // The next byte that is no white space, which it stands at then; 0 at the end.
+    // Advances to the next non-whitespace byte and returns it, or 0 at the end.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Peek()
     {
@@ -136,7 +135,7 @@ internal ref struct NumberArray
         return double.IsFinite(value);
     }
 
-    /// <summary>Passes over a number. True: its value is exact to the last bit. False with the place unmoved: it is no number.</summary>
+    /// <summary>Consumes a number. Returns true if the value is bit-exact. Returns false without advancing if there is no number.</summary>
     private bool TryReadExact(out double value)
     {
         value = 0;
@@ -150,7 +149,7 @@ internal ref struct NumberArray
         while (at < utf8.Length && IsDigit(utf8[at]))
             mantissa = mantissa * 10 + (uint)(utf8[at++] - '0');
         var digits = at - whole;
-        // JSON has no number without a digit before the point, and none but 0 that begins with 0.
+        // JSON requires a digit before the decimal point and forbids leading zeros.
         if (digits == 0 || (digits > 1 && utf8[whole] == '0'))
             return false;
         var exponent = 0;
@@ -198,7 +197,7 @@ internal ref struct NumberArray
         (eight & 0xF0F0F0F0F0F0F0F0) == 0x3030303030303030
         && ((eight + 0x0606060606060606) & 0xF0F0F0F0F0F0F0F0) == 0x3030303030303030;
 
-    // Pairs of digits become numbers of two, those of four, those of eight digits, side by side in one word.
+    // SWAR: combines adjacent digits into 2-, 4- and finally 8-digit numbers within one word.
     private static uint EightDigits(ulong eight)
     {
         const ulong Pairs = 0x000000FF000000FF;

@@ -3,15 +3,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Numbers in JSON have no datatype of their own: they are read as what the model takes, so that none is rounded on the way to it.</summary>
+/// <summary>JSON numbers are untyped, so they are parsed directly as the model's datatype to avoid intermediate rounding.</summary>
 internal static class NumberTypes
 {
-    /// <summary>Whether an input of numbers came under another datatype than the model's.</summary>
+    /// <summary>Checks whether any numeric input declares a datatype other than the model's.</summary>
     public static bool Differ(IReadOnlyList<InferenceTensor> inputs, ModelSignature signature)
     {
         for (var i = 0; i < inputs.Count; i++)
         {
-            // Most requests name a model's inputs in its own order.
+            // Most requests list inputs in the model's order.
             if (
                 i < signature.Inputs.Count
                 && signature.Inputs[i].Name == inputs[i].Name
@@ -24,7 +24,7 @@ internal static class NumberTypes
         return false;
     }
 
-    /// <summary>The datatype that numbers of an input are read as: the model's, where both are numbers.</summary>
+    /// <summary>Returns the datatype to parse an input as: the model's, if both it and the declared one are numeric.</summary>
     public static string Of(ModelSignature? signature, string name, string datatype)
     {
         if (signature is null || !IsNumber(datatype))

@@ -7,16 +7,14 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Writes a model's answer as one <see cref="Prediction"/> an example.</summary>
+/// <summary>Writes an inference response as one <see cref="Prediction"/> per instance.</summary>
 internal static class PredictionWriter
 {
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true };
 
-    /// <summary>Writes the answer.</summary>
-    /// <param name="target">Takes it.</param>
-    /// <param name="response">The model's.</param>
-    /// <param name="signature">Of the version that answered.</param>
-    /// <param name="unseen">Categories that training never saw, in the examples' order.</param>
+    /// <summary>Writes the response body.</summary>
+    /// <param name="signature">The signature of the version that served the request.</param>
+    /// <param name="unseen">Categories not seen in training, in instance order.</param>
     /// <param name="predictionId">The ID for reporting outcomes; null if there is none.</param>
     public static void Write(
         IBufferWriter<byte> target,
@@ -58,7 +56,7 @@ internal static class PredictionWriter
         writer.WriteEndObject();
     }
 
-    /// <summary>What is said of a category that training never saw.</summary>
+    /// <summary>Formats the warning for a category not seen in training.</summary>
     public static string Unseen(CellNote note) =>
         $"training never saw '{note.Text}' in '{note.Column}'";
 }

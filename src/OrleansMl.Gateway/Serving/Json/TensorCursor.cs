@@ -8,8 +8,8 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Gateway.Serving.Json;
 
 /// <summary>
-/// Reads a tensor's elements one after the other and writes them as JSON. Values that JSON lacks (NaN, infinities) become null; bytes that
-/// are no text are refused with an <see cref="InvalidInputException"/>.
+/// Reads a tensor's elements sequentially and writes them as JSON. NaN and infinities become null; invalid UTF-8 throws an
+/// <see cref="InvalidInputException"/>.
 /// </summary>
 internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, string name)
 {
@@ -22,7 +22,6 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
 
     public readonly bool AtEnd => _rest.IsEmpty;
 
-    /// <summary>Writes the next element.</summary>
     public void WriteNext(Utf8JsonWriter writer)
     {
         switch (_datatype)
@@ -63,7 +62,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         }
     }
 
-    /// <summary>The next element of a floating-point tensor.</summary>
+    /// <summary>Reads the next element of a floating-point tensor.</summary>
     public double NextNumber()
     {
         double value;
@@ -95,7 +94,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         return value;
     }
 
-    /// <summary>The next element as text: of BYTES, BOOL or a whole number.</summary>
+    /// <summary>Reads the next BYTES, BOOL or integer element as a string.</summary>
     public string NextText()
     {
         switch (_datatype)
@@ -111,7 +110,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         }
     }
 
-    // A float without its lower half.
+    // bfloat16 is the upper half of a float32.
     private float NextBrain()
     {
         var bits = (uint)BinaryPrimitives.ReadUInt16LittleEndian(_rest) << 16;
@@ -146,7 +145,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
         return bytes;
     }
 
-    // Another text in its place would be a wrong answer.
+    // Substituting replacement characters would corrupt the prediction.
     private ReadOnlySpan<byte> NextUtf8()
     {
         var text = NextBytes();

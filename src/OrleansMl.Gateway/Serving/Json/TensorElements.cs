@@ -5,12 +5,12 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Elements of tensors from JSON tokens to little-endian bytes.</summary>
+/// <summary>Converts tensor elements from JSON tokens to little-endian bytes.</summary>
 internal static class TensorElements
 {
     private const int MaxShown = 40;
 
-    /// <summary>Bytes an element takes, 0 for BYTES; null for a datatype that JSON can't carry.</summary>
+    /// <summary>Returns the element size in bytes: 0 for BYTES, null for a datatype that JSON cannot represent.</summary>
     public static int? SizeOf(string datatype) =>
         datatype switch
         {
@@ -25,7 +25,7 @@ internal static class TensorElements
     public static string AllNames =>
         "BOOL, UINT8, UINT16, UINT32, UINT64, INT8, INT16, INT32, INT64, FP16, FP32, FP64 or BYTES";
 
-    /// <summary>Writes the reader's current token; false when it is no value of the datatype.</summary>
+    /// <summary>Writes the current token. Returns false if it is invalid for the datatype.</summary>
     public static bool TryWrite(ref Utf8JsonReader token, string datatype, Span<byte> target)
     {
         if (datatype == "BOOL")
@@ -85,7 +85,10 @@ internal static class TensorElements
         }
     }
 
-    /// <summary>Writes a text token as a BYTES element; the target has 4 bytes more than the token's raw text. Returns the bytes written, or null when it is no text.</summary>
+    /// <summary>
+    /// Writes a string token as a BYTES element. The target must be 4 bytes longer than the raw token. Returns the bytes written, or null if
+    /// the token is not a valid string.
+    /// </summary>
     public static int? TryWriteText(ref Utf8JsonReader token, Span<byte> target)
     {
         if (token.TokenType != JsonTokenType.String)
@@ -97,14 +100,14 @@ internal static class TensorElements
         }
         catch (InvalidOperationException)
         {
-            // Broken UTF-8 or half a surrogate pair: no text either.
+            // Invalid UTF-8 or an unpaired surrogate.
             return null;
         }
         BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)length);
         return sizeof(uint) + length;
     }
 
-    /// <summary>Writes what stands for a missing value; returns the bytes written, or null for a datatype that has no such value.</summary>
+    /// <summary>Writes the missing-value sentinel. Returns the bytes written, or null if the datatype has no sentinel.</summary>
     public static int? TryWriteMissing(string datatype, Span<byte> target)
     {
         switch (datatype)
@@ -119,7 +122,7 @@ internal static class TensorElements
                 BinaryPrimitives.WriteInt64LittleEndian(target, long.MinValue);
                 return sizeof(long);
             case "BYTES":
-                // An empty text is its length alone.
+                // An empty string is just a length prefix.
                 BinaryPrimitives.WriteUInt32LittleEndian(target, 0);
                 return sizeof(uint);
             default:
@@ -127,13 +130,13 @@ internal static class TensorElements
         }
     }
 
-    /// <summary>Checks that a request leaves out only what the model's signature allows to.</summary>
-    /// <exception cref="InvalidInputException">A null stands where a value must.</exception>
+    /// <summary>Checks that missing values occur only where the model's signature allows them.</summary>
+    /// <exception cref="InvalidInputException">A required value is null.</exception>
     public static void CheckMissing(ModelSignature signature, IReadOnlyList<MissingElement> missing)
     {
         foreach (var (tensor, datatype, index) in missing)
         {
-            // An input that the model lacks is refused by name where all names are checked.
+            // Unknown inputs are rejected by name validation.
             if (
                 signature.Inputs.FirstOrDefault(i => i.Name == tensor) is
                 { AllowsMissing: false } input
@@ -144,13 +147,13 @@ internal static class TensorElements
         }
     }
 
-    /// <summary>Why an input of the datatype takes no missing value.</summary>
+    /// <summary>Explains why an input of this datatype rejects missing values.</summary>
     public static string NoMissing(string datatype) =>
         datatype is "FP32" or "FP64" or "INT64" or "BYTES"
             ? "the model was trained without missing values in this input"
             : $"{datatype} cannot represent a missing value, so provide a value";
 
-    /// <summary>The error for a token that is no value of the datatype.</summary>
+    /// <summary>Creates the error for a token that is invalid for the datatype.</summary>
     public static InvalidInputException Refuse(
         ref Utf8JsonReader token,
         string tensor,

@@ -4,10 +4,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
-/// <summary>Reads a tensor's <c>data</c>, flat or nested as its shape says, straight from UTF-8 into pooled bytes.</summary>
+/// <summary>Parses a tensor's <c>data</c>, flat or nested to match its shape, directly from UTF-8 into a pooled buffer.</summary>
 internal ref struct TensorJsonReader
 {
-    // A first guess at the bytes of a text element; the buffer grows.
+    // Initial estimate of bytes per string element; the buffer grows as needed.
     private const int TextGuess = 12;
 
     private readonly string _name;
@@ -47,7 +47,7 @@ internal ref struct TensorJsonReader
                 throw new InvalidInputException(
                     $"input '{name}': expected dimensions of 0 or more, got shape {Write(shape)}."
                 );
-            // An element takes a byte and a comma at least: what is larger than the body can't be there, and is not allocated.
+            // Each element needs at least one byte and a comma. Reject shapes that cannot fit in the body before allocating.
             if (dimension > 0 && _expected > (bodyBytes / 2 + 1) / dimension)
                 throw new InvalidInputException(
                     $"input '{name}': shape {Write(shape)} requires more elements than the request body contains."
@@ -63,8 +63,8 @@ internal ref struct TensorJsonReader
     }
 
     /// <summary>
-    /// Reads the value that the cursor stands at, an array; leaves it at the array's end. Where it has null, the data has what stands
-    /// for a missing value: whether the model takes that is for the caller to check.
+    /// Reads the array at the cursor and leaves the cursor at its end. Nulls become missing-value sentinels; the caller must check that the
+    /// model allows them.
     /// </summary>
     public static ReadOnlyMemory<byte> Read(
         ref JsonCursor cursor,
@@ -123,7 +123,7 @@ internal ref struct TensorJsonReader
                     children[level] = 0;
                     break;
                 case JsonTokenType.EndArray:
-                    // Inner arrays are there only when data is nested; the outermost one's count follows from the whole.
+                    // Only nested data has inner arrays. The outermost length follows from the total element count.
                     if (level > 0 && children[level] != _shape[level])
                         throw Misshapen(
                             $"{children[level]} values at nesting level {level + 1} instead of {_shape[level]}"
@@ -144,7 +144,7 @@ internal ref struct TensorJsonReader
                     break;
             }
         }
-        // Unreachable for whole JSON: the reader itself throws at a cut.
+        // Unreachable: the reader throws on truncated JSON.
         throw Misshapen("an unterminated array");
     }
 

@@ -3,21 +3,21 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>A model's answer in the Open Inference Protocol.</summary>
-// For the description: InferenceResponseWriter writes it.
+/// <summary>An Open Inference Protocol inference response.</summary>
+// For OpenAPI only; InferenceResponseWriter writes the response.
 internal sealed record InferAnswer
 {
-    /// <summary>The model.</summary>
+    /// <summary>The model name.</summary>
     [JsonPropertyName("model_name")]
     public required string ModelName { get; init; }
 
-    /// <summary>The version that answered.</summary>
+    /// <summary>The version that served the request.</summary>
     [JsonPropertyName("model_version")]
     public required string ModelVersion { get; init; }
 
-    /// <summary>The request's.</summary>
+    /// <summary>The request ID.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The outputs.</summary>
+    /// <summary>The output tensors.</summary>
     public required IReadOnlyList<InferOutput> Outputs { get; init; }
 }

@@ -3,19 +3,22 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>A request of the Open Inference Protocol.</summary>
-// For the description: InferenceRequestReader reads it, without making one of these.
+/// <summary>An Open Inference Protocol inference request.</summary>
+// For OpenAPI only; InferenceRequestReader parses the request without instantiating this type.
 internal sealed record InferBody
 {
-    /// <summary>Echoed in the answer.</summary>
+    /// <summary>A request ID, echoed in the response.</summary>
     public string? Id { get; init; }
 
-    /// <summary>binary_data_output, priority, timeout (in microseconds), sequence_id, sequence_start, sequence_end, explain; others are passed over.</summary>
+    /// <summary>
+    /// Supported parameters: binary_data_output, priority, timeout (in microseconds), sequence_id, sequence_start, sequence_end and explain.
+    /// Others are ignored.
+    /// </summary>
     public IReadOnlyDictionary<string, JsonElement>? Parameters { get; init; }
 
     /// <summary>The model's inputs, in any order.</summary>
     public required IReadOnlyList<InferInput> Inputs { get; init; }
 
-    /// <summary>The outputs that are wanted; left out: all.</summary>
+    /// <summary>The outputs to return. Defaults to all.</summary>
     public IReadOnlyList<InferWantedOutput>? Outputs { get; init; }
 }

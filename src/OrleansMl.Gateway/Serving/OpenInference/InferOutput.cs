@@ -2,21 +2,21 @@ using System.Text.Json;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>An output with its values.</summary>
+/// <summary>An output tensor.</summary>
 internal sealed record InferOutput
 {
-    /// <summary>Its name in the model.</summary>
+    /// <summary>The output name in the model.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What its values are.</summary>
+    /// <summary>The element type.</summary>
     public required string Datatype { get; init; }
 
-    /// <summary>Its dimensions.</summary>
+    /// <summary>The tensor dimensions.</summary>
     public required IReadOnlyList<long> Shape { get; init; }
 
-    /// <summary>binary_data_size, where its values follow the JSON in binary.</summary>
+    /// <summary>Contains binary_data_size if the values follow the JSON as binary data.</summary>
     public IReadOnlyDictionary<string, JsonElement>? Parameters { get; init; }
 
-    /// <summary>Its values, row by row; null is a number that JSON lacks.</summary>
+    /// <summary>The values in row-major order. NaN and infinities are null.</summary>
     public IReadOnlyList<JsonElement>? Data { get; init; }
 }

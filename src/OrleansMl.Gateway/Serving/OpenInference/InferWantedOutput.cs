@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>How an output is wanted.</summary>
+/// <summary>A requested output and its format.</summary>
 internal sealed record InferWantedOutput
 {
-    /// <summary>Its name in the model.</summary>
+    /// <summary>The output name in the model.</summary>
     public required string Name { get; init; }
 
-    /// <summary>binary_data; classification: how many of the best classes.</summary>
+    /// <summary>Supported parameters: binary_data, and classification (the number of top classes to return).</summary>
     public IReadOnlyDictionary<string, JsonElement>? Parameters { get; init; }
 }

@@ -1,20 +1,20 @@
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>What a version of a model takes and gives.</summary>
+/// <summary>The inputs and outputs of a model version.</summary>
 internal sealed record ModelMetadata
 {
-    /// <summary>The model.</summary>
+    /// <summary>The model name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The version.</summary>
+    /// <summary>The model version.</summary>
     public required IReadOnlyList<string> Versions { get; init; }
 
-    /// <summary>What runs it.</summary>
+    /// <summary>The runtime that executes the model.</summary>
     public required string Platform { get; init; }
 
-    /// <summary>Its inputs.</summary>
+    /// <summary>The input tensors.</summary>
     public required IReadOnlyList<TensorMetadata> Inputs { get; init; }
 
-    /// <summary>Its outputs.</summary>
+    /// <summary>The output tensors.</summary>
     public required IReadOnlyList<TensorMetadata> Outputs { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>That a version is loaded.</summary>
+/// <summary>Confirms that a model version is loaded.</summary>
 internal sealed record ModelReadiness
 {
-    /// <summary>The model.</summary>
+    /// <summary>The model name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Always true: one that can't be loaded is an error.</summary>
+    /// <summary>Always true. A version that cannot be loaded returns an error.</summary>
     public bool Ready { get; init; }
 }

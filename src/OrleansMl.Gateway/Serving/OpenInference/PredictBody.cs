@@ -3,11 +3,11 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>Examples to predict for.</summary>
-// For the description: InstanceReader reads them.
+/// <summary>A prediction request.</summary>
+// For OpenAPI only; InstanceReader parses the request.
 internal sealed record PredictBody
 {
-    /// <summary>One an example: an object with a member for each input, or, where the model has one input, its value.</summary>
+    /// <summary>One entry per example: an object with a property for each input or, for a single-input model, the value itself.</summary>
     public required IReadOnlyList<JsonElement> Instances { get; init; }
 
     /// <summary>explain: what explains the answers (docs/guides/serving/explanations.md).</summary>

@@ -1,17 +1,17 @@
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>A version in the index.</summary>
+/// <summary>A model version in the repository index.</summary>
 internal sealed record RepositoryItem
 {
-    /// <summary>The model.</summary>
+    /// <summary>The model name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The version.</summary>
+    /// <summary>The model version.</summary>
     public required string Version { get; init; }
 
     /// <summary>READY or UNAVAILABLE.</summary>
     public required string State { get; init; }
 
-    /// <summary>Why it is unavailable; else empty.</summary>
+    /// <summary>The reason the version is unavailable; otherwise empty.</summary>
     public required string Reason { get; init; }
 }

@@ -1,14 +1,14 @@
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
-/// <summary>What the server is.</summary>
+/// <summary>Describes the inference server.</summary>
 internal sealed record ServerMetadata
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The server name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Its version.</summary>
+    /// <summary>The server version.</summary>
     public required string Version { get; init; }
 
-    /// <summary>What it offers beyond the protocol's core.</summary>
+    /// <summary>The supported protocol extensions.</summary>
     public required IReadOnlyList<string> Extensions { get; init; }
 }

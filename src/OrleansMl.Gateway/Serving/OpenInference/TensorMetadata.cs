@@ -5,13 +5,13 @@ namespace OrleansMl.Gateway.Serving.OpenInference;
 /// <summary>An input or output of a model.</summary>
 internal sealed record TensorMetadata
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The tensor name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What its values are.</summary>
+    /// <summary>The element type.</summary>
     public required string Datatype { get; init; }
 
-    /// <summary>Its dimensions; -1 is any.</summary>
+    /// <summary>The tensor dimensions; -1 marks a dynamic dimension.</summary>
     public required IReadOnlyList<long> Shape { get; init; }
 
     /// <summary>Present only for an input that takes image files, with the <c>content_type</c> <c>image/*</c>.</summary>

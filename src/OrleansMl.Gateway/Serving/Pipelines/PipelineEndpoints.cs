@@ -14,12 +14,12 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Pipelines;
 
-/// <summary>Save, check, list and show pipelines. They are called as models are.</summary>
+/// <summary>Endpoints to save, validate, list and get pipelines. Pipelines are invoked like models.</summary>
 internal static class PipelineEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        // A pipeline runs and tells of every model that it names.
+        // A pipeline runs, and exposes information about, every model that it references.
         var pipelines = routes
             .MapGroup("/api/v1/pipelines")
             .InArea("Pipelines")

@@ -10,7 +10,7 @@ using OrleansMl.Services.Serving.Pipelines;
 
 namespace OrleansMl.Gateway.Serving.Pipelines;
 
-/// <summary>From a document to a registered version. Nothing is saved that doesn't fit its models as they are now.</summary>
+/// <summary>Registers a pipeline document as a version, after validating it against the current state of its models.</summary>
 internal sealed class PipelineSaving(
     PipelinePlans plans,
     IArtifactStore artifacts,

@@ -5,13 +5,11 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Repository;
 
-/// <summary>A version's configuration in the protocol's words: full shapes, so that its largest batch is 0, and how calls are run together.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Signature">What it takes and gives.</param>
-/// <param name="Batching">How calls are run together; null: never.</param>
-/// <param name="Unbatched">Why they never are, where that was found out; empty: nothing was found.</param>
-/// <param name="Sequences">How sequences are kept; null: not at all.</param>
-/// <param name="IsCached">Whether answers are kept for equal calls.</param>
+/// <summary>A version's configuration in the protocol's format, including batching. Shapes are complete, so the maximum batch size is reported as 0.</summary>
+/// <param name="Batching">The batching policy, or null if requests are never batched.</param>
+/// <param name="Unbatched">The detected reason why requests cannot be batched, or empty.</param>
+/// <param name="Sequences">The sequence policy, or null if sequences are disabled.</param>
+/// <param name="IsCached">Whether responses to identical requests are cached.</param>
 internal sealed record ModelConfiguration(
     ModelVersionId Version,
     ModelSignature Signature,
@@ -24,7 +22,7 @@ internal sealed record ModelConfiguration(
     public const string Platform = "onnxruntime_onnx";
     public const string Backend = "onnxruntime";
 
-    /// <summary>The parameters that clients may show: how the model's outputs are read, and why its calls run one by one.</summary>
+    /// <summary>Informational parameters for clients: how to interpret the outputs, and why requests are not batched.</summary>
     public IReadOnlyDictionary<string, string> Parameters
     {
         get
@@ -38,15 +36,18 @@ internal sealed record ModelConfiguration(
         }
     }
 
-    /// <summary>A shape in the protocol's words, which have none for "any number of dimensions": one of any length is allowed, too.</summary>
+    /// <summary>
+    /// Converts a shape to the protocol's format. The protocol cannot express an arbitrary rank, so that is reported as one dynamic dimension,
+    /// which is also valid.
+    /// </summary>
     public static IReadOnlyList<long> ShapeOf(TensorSignature tensor) =>
         tensor.AnyRank ? [-1] : tensor.Shape;
 
-    /// <summary>A datatype as configurations name it.</summary>
+    /// <summary>Returns a datatype's name in model configurations.</summary>
     public static string TypeName(string datatype) =>
         datatype == "BYTES" ? "TYPE_STRING" : $"TYPE_{datatype}";
 
-    /// <summary>Puts it together from a route's snapshot.</summary>
+    /// <summary>Builds the configuration from a route snapshot.</summary>
     public static ModelConfiguration Of(ModelVersionSnapshot version, RouteSnapshot snapshot)
     {
         var policy = snapshot.Serving.Policy;
@@ -66,7 +67,7 @@ internal sealed record ModelConfiguration(
         );
     }
 
-    /// <summary>The pieces of a sequence's state with the inputs that take them; those that this version lacks are left out.</summary>
+    /// <summary>The sequence states paired with their inputs, omitting those that this version lacks.</summary>
     public IEnumerable<(SequenceStateSpec State, TensorSignature Input)> States =>
         from state in Sequences?.States ?? []
         join input in Signature.Inputs on state.Input equals input.Name

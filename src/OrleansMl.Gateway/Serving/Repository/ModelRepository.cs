@@ -11,7 +11,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Repository;
 
-/// <summary>The protocol's model repository: the registry, and what serving silos have loaded of it.</summary>
+/// <summary>The protocol's model repository: the model registry plus the load state on serving silos.</summary>
 internal sealed class ModelRepository(
     ICatalog catalog,
     AccessPolicy policy,
@@ -23,9 +23,10 @@ internal sealed class ModelRepository(
     private const int Page = 1000;
 
     /// <summary>
-    /// Every version with its state, by name and number. READY: loaded on a silo, or loaded by the first call; UNAVAILABLE: unloaded by an operator, or its last load failed everywhere.
+    /// Lists every version with its state, ordered by name and number. READY: loaded on a silo, or loaded on first request. UNAVAILABLE:
+    /// unloaded by an operator, or its last load failed on every silo.
     /// </summary>
-    /// <exception cref="InvalidInputException">There are more than a list may have.</exception>
+    /// <exception cref="InvalidInputException">The number of versions exceeds the list limit.</exception>
     public async Task<IReadOnlyList<RepositoryEntry>> IndexAsync(
         bool readyOnly,
         Caller caller,
@@ -46,7 +47,7 @@ internal sealed class ModelRepository(
         return entries;
     }
 
-    /// <summary>Loads the served version, or the one named, on every serving silo and allows it again.</summary>
+    /// <summary>Loads the served or specified version on every serving silo and re-enables it.</summary>
     public async Task<ModelVersionId> LoadAsync(
         string model,
         string reference,
@@ -58,7 +59,7 @@ internal sealed class ModelRepository(
         return version;
     }
 
-    /// <summary>Lets the served version, or the one named, go everywhere and has it refused until it is loaded again.</summary>
+    /// <summary>Unloads the served or specified version from all silos. Its requests are rejected until it is loaded again.</summary>
     public async Task<ModelVersionId> UnloadAsync(
         string model,
         string reference,
@@ -70,8 +71,8 @@ internal sealed class ModelRepository(
         return version;
     }
 
-    /// <summary>Refuses a parameter that no repository operation here takes. Clients send <c>unload_dependents</c> = false with every unload.</summary>
-    /// <exception cref="InvalidInputException">It is one: files and configurations come from no request, and nothing is unloaded but what is named.</exception>
+    /// <summary>Rejects unsupported repository parameters. Clients send <c>unload_dependents</c> = false with every unload.</summary>
+    /// <exception cref="InvalidInputException">The parameter is unsupported. Requests cannot supply files or configurations, or unload dependents.</exception>
     public static void RequireKnown(string parameter, bool isFalse)
     {
         if (parameter is not "version" && !(parameter is "unload_dependents" && isFalse))

@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Serving.OpenInference;
 
 namespace OrleansMl.Gateway.Serving.Repository;
 
-/// <summary>The protocol's additions over HTTP: repository, configuration, statistics. Names are the protocol's, in snake_case.</summary>
+/// <summary>HTTP endpoints for the protocol's repository, configuration and statistics extensions, with the protocol's snake_case names.</summary>
 internal static class RepositoryEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -185,7 +185,7 @@ internal static class RepositoryEndpoints
                     }
                     : null,
                 response_cache = new { enable = configuration.IsCached },
-                // The protocol knows one kind of scheduling a model; here calls of sequences are run together, too.
+                // The protocol allows one scheduler per model, although this server also batches sequence requests.
                 dynamic_batching = configuration is { Sequences: null, Batching: { } batching }
                     ? new
                     {
@@ -256,7 +256,7 @@ internal static class RepositoryEndpoints
     private static object Describe(DurationStatistics duration) =>
         new { count = duration.Count, ns = duration.Nanoseconds };
 
-    // Requests can't have the server read anything by path, nor bring a model's files: only the version may be said.
+    // Only the version may be specified. Requests cannot make the server read a path, or supply model files.
     private static async Task<string> VersionAsync(HttpContext context, long limit)
     {
         using var body = await ReadAsync(context, limit);
@@ -289,7 +289,7 @@ internal static class RepositoryEndpoints
         );
         if (body.Memory.Length == 0)
             return null;
-        // The document outlives the pooled body: it gets a copy.
+        // Copy, because the document outlives the pooled body.
         var document = JsonDocument.Parse(body.Memory.ToArray());
         if (document.RootElement.ValueKind == JsonValueKind.Object)
             return document;

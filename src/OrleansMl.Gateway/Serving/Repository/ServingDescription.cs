@@ -9,7 +9,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Repository;
 
-/// <summary>What the protocol tells of models beside their tensors: configuration and statistics.</summary>
+/// <summary>Provides model configuration and statistics for the protocol's extensions.</summary>
 internal sealed class ServingDescription(
     ModelRoutes routes,
     IModelSource source,
@@ -17,7 +17,6 @@ internal sealed class ServingDescription(
     IServingStatistics statistics
 )
 {
-    /// <summary>A version's configuration.</summary>
     public async Task<ModelConfiguration> ConfigurationAsync(
         string model,
         string reference,
@@ -33,7 +32,10 @@ internal sealed class ServingDescription(
         );
     }
 
-    /// <summary>Of a version; of the versions of a model that were called, or of its served one when none was; or, without a model, of all that were called.</summary>
+    /// <summary>
+    /// Gets statistics for one version, for a model's versions that received requests (or its served version if none did), or, without a model,
+    /// for all versions that received requests.
+    /// </summary>
     public async Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string model,
         string reference,

@@ -19,7 +19,6 @@ internal sealed class SiloDeviceQuotas(int target)
     public int Of(string silo) => _silos.GetValueOrDefault(silo).Share;
 
     /// <summary>Assigns a new silo its initial quota.</summary>
-    /// <param name="silo">The silo.</param>
     /// <param name="silos">The number of silos; at least 1.</param>
     /// <returns>True if the silo was new.</returns>
     public bool Join(string silo, int silos) => _silos.TryAdd(silo, (Block(target, 2 * silos), 0));

@@ -92,11 +92,11 @@ internal sealed record FederatedJobState
     [Id(19)]
     public RoundRecord? LastRound { get; init; }
 
-    /// <summary>Rounds that succeeded.</summary>
+    /// <summary>The number of successful rounds.</summary>
     [Id(20)]
     public int Succeeded { get; init; }
 
-    /// <summary>Rounds that failed since the last one that succeeded.</summary>
+    /// <summary>The number of failed rounds since the last success.</summary>
     [Id(21)]
     public int FailedRounds { get; init; }
 

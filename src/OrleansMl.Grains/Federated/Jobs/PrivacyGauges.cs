@@ -44,7 +44,7 @@ internal sealed class PrivacyGauges : IDisposable
         }
     }
 
-    /// <summary>Ends a job's series.</summary>
+    /// <summary>Removes a job's time series.</summary>
     public void Remove(string job)
     {
         lock (_gate)

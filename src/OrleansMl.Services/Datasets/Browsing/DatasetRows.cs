@@ -26,7 +26,6 @@ public sealed class DatasetRows(
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Counts the matching rows, and returns one page of them.</summary>
-    /// <param name="version">The version.</param>
     /// <param name="filter">The conditions.</param>
     /// <param name="from">The position of the first row to search.</param>
     /// <param name="offset">The number of matches before the page.</param>

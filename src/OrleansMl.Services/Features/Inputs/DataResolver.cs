@@ -15,7 +15,6 @@ namespace OrleansMl.Services.Features.Inputs;
 /// Decides a model's <see cref="DataRequirement"/>: from a configuration for everything that trains, and from a version for everything
 /// that scores.
 /// </summary>
-/// <param name="grains">The cluster.</param>
 /// <param name="joins">Joins training rows with features; null on a host without feature views.</param>
 public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = null)
 {
@@ -75,7 +74,6 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
     }
 
     /// <summary>Derives the requirement of a version that was imported, or trained by release 0.2.0 or earlier.</summary>
-    /// <param name="version">The version.</param>
     /// <param name="rows">The dataset version of its lineage; null: it has none.</param>
     public static DataRequirement Derive(ModelVersionSnapshot version, DatasetManifest? rows)
     {

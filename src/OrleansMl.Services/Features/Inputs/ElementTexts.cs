@@ -8,11 +8,11 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Services.Features.Inputs;
 
-/// <summary>A tensor's elements as keys are spelt.</summary>
+/// <summary>Formats tensor elements as entity key strings.</summary>
 internal static class ElementTexts
 {
-    /// <summary>Each element's text; null: it stands for a missing value.</summary>
-    /// <exception cref="InvalidInputException">Nobody is found by such elements.</exception>
+    /// <summary>Returns each element as a string, or null for a missing value.</summary>
+    /// <exception cref="InvalidInputException">The datatype cannot be used as a key.</exception>
     public static string?[] Of(InferenceTensor tensor, bool areDates)
     {
         var data = tensor.Data.Span;

@@ -180,7 +180,7 @@ internal sealed class InputFeatures(
             tensors[input.Name] = answer with
             {
                 Name = input.Name,
-                // One number a row is [rows] of an output, and [rows, 1] of an input.
+                // A scalar per row has shape [rows] as an output and [rows, 1] as an input.
                 Shape =
                     answer.Shape.Count < input.Shape.Count ? [.. answer.Shape, 1] : answer.Shape,
                 Data = answer.Data.ToArray(),

@@ -6,10 +6,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Features.Inputs;
 
-/// <summary>Elements that stand for missing values: NaN, the least INT64, an empty text.</summary>
+/// <summary>Handles missing-value sentinels: NaN, the minimum INT64 and the empty string.</summary>
 internal static class MissingElements
 {
-    /// <summary>Whether a tensor has any.</summary>
+    /// <summary>Checks whether a tensor has missing values.</summary>
     public static bool Any(InferenceTensor tensor)
     {
         foreach (var isMissing in Of(tensor))
@@ -20,7 +20,7 @@ internal static class MissingElements
         return false;
     }
 
-    /// <summary>What was sent, with what was found in place of missing elements.</summary>
+    /// <summary>Replaces the missing elements of a request tensor with looked-up values.</summary>
     public static InferenceTensor Fill(InferenceTensor sent, InferenceTensor found)
     {
         var size = TensorDatatypes.SizeOf(sent.Datatype) ?? 0;

@@ -6,26 +6,26 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Services.Federated.Aggregation;
 
 /// <summary>
-/// The first weights of several models, made of one model's. Equal ones would stay equal: every device would choose the first. So each
-/// weight is changed by a few percent of itself, and by changes that cancel out over the models: to the first order, the models then
-/// differ for a device by what its own examples ask for, and not by how good they are for everybody.
+/// Derives the initial weights of several cluster models from one model. Identical models would never diverge, because every device would pick
+/// the first. Each weight is therefore perturbed by a few percent, with perturbations that sum to zero across models. To first order, a
+/// device's choice then depends on its own data rather than on the models' overall quality.
 /// </summary>
 public static class ClusterStarts
 {
-    /// <summary>The changes' deviation before they are made to cancel out, as a share of the weight.</summary>
+    /// <summary>The standard deviation of the perturbations before centering, relative to the weight.</summary>
     private const double Spread = 0.1;
 
-    /// <summary>Half the width of an even distribution whose deviation is 1.</summary>
+    /// <summary>The half-width of a uniform distribution with unit variance.</summary>
     private const double HalfWidth = 1.7320508075688772;
 
-    /// <summary>Writes them.</summary>
-    /// <param name="from">The one model's weights.</param>
-    /// <param name="one">Its shared tensors; others of the file are copied once.</param>
-    /// <param name="clusters">Models, 2 or more.</param>
+    /// <summary>Writes the perturbed weights of all models.</summary>
+    /// <param name="from">The source model's weights file.</param>
+    /// <param name="one">The source model's shared tensors. Other tensors are copied once.</param>
+    /// <param name="clusters">The number of models, at least 2.</param>
     /// <param name="seed">The same seed gives the same file on every machine.</param>
     /// <param name="to">The file to write.</param>
     /// <param name="statistics">The tensors that all models get unchanged.</param>
-    /// <exception cref="InvalidDataException">All weights are 0, so that no share of them makes a difference.</exception>
+    /// <exception cref="InvalidDataException">All weights are 0, so relative perturbations have no effect.</exception>
     public static void Write(
         string from,
         UpdateLayout one,
@@ -87,7 +87,7 @@ public static class ClusterStarts
             );
     }
 
-    /// <summary>A window of each model. Sums and products alone: the same bits everywhere.</summary>
+    /// <summary>Perturbs one window for each model. Uses only addition and multiplication, so results are bit-identical across machines.</summary>
     private static float[][] Change(float[] begun, SplitMix64[] randoms)
     {
         var changed = new float[randoms.Length][];

@@ -1,7 +1,10 @@
 namespace OrleansMl.Services.Federated.Aggregation;
 
-/// <summary>What a round's end gave.</summary>
-/// <param name="Base">The file with the next weights: arrays, order and metadata are the old one's, so that equal weights have an equal hash. With SCAFFOLD it has <c>control/NAME</c> beside them.</param>
-/// <param name="State">The file with what the strategy keeps; null when it keeps nothing.</param>
-/// <param name="UpdateNorm">The Euclidean length of the change of the weights.</param>
+/// <summary>The result of aggregating a round.</summary>
+/// <param name="Base">
+/// The new weights file. It keeps the old file's tensors, order and metadata, so equal weights have equal hashes. With SCAFFOLD it also
+/// contains <c>control/NAME</c>.
+/// </param>
+/// <param name="State">The strategy's state file, or null if it is stateless.</param>
+/// <param name="UpdateNorm">The L2 norm of the weight change.</param>
 public sealed record CombinedWeights(string Base, string? State, double UpdateNorm);

@@ -6,9 +6,8 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Services.Federated.Aggregation;
 
 /// <summary>
-/// What a leaf made of its updates: a sum for each set of their tensors, in units of the round's scale. As a file it is safetensors
-/// with 64-bit integers <c>sum</c> and, with a second set, <c>sum2</c>; equal sums are equal bytes. Reads may come from several
-/// threads at once.
+/// A leaf's fixed-point sums of updates, one per tensor set, at the round's scale. Stored as safetensors with the 64-bit integer tensor
+/// <c>sum</c>, plus <c>sum2</c> for a second set. Equal sums produce identical bytes. Supports concurrent reads.
 /// </summary>
 public sealed class PartialSum : IDisposable
 {
@@ -25,14 +24,14 @@ public sealed class PartialSum : IDisposable
         Sets = file?.Header.Entries.Count ?? sums.Count;
     }
 
-    /// <summary>Of each set.</summary>
+    /// <summary>The number of elements per set.</summary>
     public long Elements { get; }
 
-    /// <summary>Sets, 1 or 2.</summary>
+    /// <summary>The number of sets, 1 or 2.</summary>
     public int Sets { get; }
 
-    /// <summary>Sums in memory, which stay their owner's.</summary>
-    /// <param name="sums">One a set, all of the same length.</param>
+    /// <summary>Wraps in-memory sums without taking ownership.</summary>
+    /// <param name="sums">One sum per set, all of equal length.</param>
     public static PartialSum Of(IReadOnlyList<FixedPointSum> sums)
     {
         Check(sums);
@@ -40,7 +39,7 @@ public sealed class PartialSum : IDisposable
     }
 
     /// <summary>Opens a file that <see cref="Write"/> wrote.</summary>
-    /// <exception cref="InvalidDataException">It is no such file; the message names it and says why.</exception>
+    /// <exception cref="InvalidDataException">The file is not a partial sum; the message gives the path and reason.</exception>
     public static PartialSum Open(string path)
     {
         var file = SafetensorsSource.Open(path);
@@ -65,8 +64,7 @@ public sealed class PartialSum : IDisposable
     }
 
     /// <summary>Writes sums to a stream.</summary>
-    /// <param name="stream">Gets the file's bytes.</param>
-    /// <param name="sums">One a set, all of the same length.</param>
+    /// <param name="sums">One sum per set, all of equal length.</param>
     public static void Write(Stream stream, IReadOnlyList<FixedPointSum> sums)
     {
         ArgumentNullException.ThrowIfNull(stream);
@@ -88,9 +86,9 @@ public sealed class PartialSum : IDisposable
     }
 
     /// <summary>Reads a window of a set.</summary>
-    /// <param name="set">From 0.</param>
-    /// <param name="offset">Its first element.</param>
-    /// <param name="into">Filled whole.</param>
+    /// <param name="set">The zero-based set index.</param>
+    /// <param name="offset">The window's first element.</param>
+    /// <param name="into">The buffer, which is filled completely.</param>
     public void Read(int set, long offset, Span<long> into)
     {
         if (_file is null)
@@ -103,7 +101,6 @@ public sealed class PartialSum : IDisposable
             );
     }
 
-    /// <summary>Closes the file, if there is one.</summary>
     public void Dispose() => _file?.Dispose();
 
     private static void Check(IReadOnlyList<FixedPointSum> sums)

@@ -11,19 +11,18 @@ using OrleansMl.Updates.Noise;
 namespace OrleansMl.Services.Federated.Aggregation;
 
 /// <summary>
-/// The end of a round: partial sums, noise, the server's step, the next weights; or a robust rule in the place of the first two.
-/// Window by window, so that memory doesn't grow with the model. Without noise the same input gives the same files, byte for byte.
+/// Aggregates a round: adds the partial sums and noise (or applies a robust rule instead), then takes the server optimizer step. Works window
+/// by window, so memory is independent of model size. Without noise, the output is byte-for-byte deterministic.
 /// </summary>
 public static class RoundCombiner
 {
-    /// <summary>Combines.</summary>
-    /// <param name="input">Files on this machine.</param>
-    /// <param name="strategy">The server's step.</param>
-    /// <param name="rule">Combines the updates one by one; null: their weighted mean.</param>
-    /// <param name="noise">Added to the sums; null: none.</param>
-    /// <param name="workers">Run the loops.</param>
-    /// <exception cref="ArgumentException">Sums, updates and strategy don't fit each other.</exception>
-    /// <exception cref="InvalidDataException">A file isn't what the layout says, or the step gave a weight that is no finite number; the message says which.</exception>
+    /// <summary>Computes the next global weights.</summary>
+    /// <param name="input">The local input files.</param>
+    /// <param name="strategy">The server optimizer.</param>
+    /// <param name="rule">A robust aggregation rule over individual updates, or null for the weighted mean.</param>
+    /// <param name="noise">Noise to add to the sums, or null.</param>
+    /// <exception cref="ArgumentException">The sums, updates and strategy are incompatible.</exception>
+    /// <exception cref="InvalidDataException">A file does not match the layout, or the step produced a non-finite weight.</exception>
     public static CombinedWeights Combine(
         RoundInput input,
         IServerStrategy strategy,
@@ -115,7 +114,7 @@ public static class RoundCombiner
                         sums[i] = unchecked(sums[i] + leaf[i]);
                 }
                 noise?.Add(sums);
-                // The scale is a power of two: the product is the factor's rounding alone.
+                // The scale is a power of two, so it adds no rounding error beyond the factor's.
                 var factor =
                     strategy.Factor(set, input.Totals) / FixedPointScale.Unit(input.ScaleBits);
                 var delta = deltas.AsSpan(set * count, count);
@@ -143,7 +142,7 @@ public static class RoundCombiner
         }
     }
 
-    /// <summary>The server's step, on windows that come from several threads and in any order.</summary>
+    /// <summary>Applies the server step to windows that arrive concurrently and in any order.</summary>
     private sealed class Step(RoundInput input, IServerStrategy strategy, StepFiles files)
         : IWindowSink
     {
@@ -186,7 +185,7 @@ public static class RoundCombiner
             }
         }
 
-        /// <summary>Added up by place: the order in which windows were done doesn't show.</summary>
+        /// <summary>Sums in offset order, so the result does not depend on completion order.</summary>
         public double Norm() =>
             Math.Sqrt(_changes.OrderBy(static c => c.Offset).Sum(static c => c.Squares));
 

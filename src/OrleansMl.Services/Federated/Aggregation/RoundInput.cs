@@ -4,34 +4,33 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Aggregation;
 
-/// <summary>What a round's end is computed from: files on this machine.</summary>
+/// <summary>The local files that a round is aggregated from.</summary>
 public sealed record RoundInput
 {
-    /// <summary>The weights that the round began with, safetensors. Tensors that aren't in the layout stay as they are.</summary>
+    /// <summary>The round's initial weights, as safetensors. Tensors outside the layout are left unchanged.</summary>
     public required string Base { get; init; }
 
     /// <summary>The shared tensors.</summary>
     public required UpdateLayout Layout { get; init; }
 
-    /// <summary>What the leaves made of the updates, in any order. Not read where a robust rule combines them.</summary>
+    /// <summary>The leaves' partial sums, in any order. Unused with a robust rule.</summary>
     public IReadOnlyList<PartialSum> Sums { get; init; } = [];
 
     /// <summary>The scale of the sums: units of <c>2^−bits</c>.</summary>
     public int ScaleBits { get; init; }
 
-    /// <summary>The updates one by one, for a robust rule.</summary>
+    /// <summary>The individual updates, for a robust rule.</summary>
     public IUpdateWindows? Updates { get; init; }
 
-    /// <summary>The strategy's state after the last round, safetensors; null in the first one, and where it keeps none.</summary>
+    /// <summary>The strategy's state after the previous round, as safetensors. Null in the first round or for a stateless strategy.</summary>
     public string? State { get; init; }
 
-    /// <summary>The round in numbers.</summary>
     public required RoundTotals Totals { get; init; }
 
-    /// <summary>Where the layout has several models: the share of the round's weight that came from the devices of each. Empty: the mean is over all devices.</summary>
+    /// <summary>For a multi-model layout, the fraction of the round's total weight from each model's devices. If empty, the mean is over all devices.</summary>
     public IReadOnlyList<double> Shares { get; init; } = [];
 
-    /// <summary>An existing folder that gets the results.</summary>
+    /// <summary>The output directory, which must exist.</summary>
     public required string Folder { get; init; }
 
     /// <summary>The tensors that bypass the strategy's optimizer, or null if there are none.</summary>

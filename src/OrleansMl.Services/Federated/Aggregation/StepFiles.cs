@@ -4,7 +4,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Aggregation;
 
-/// <summary>The files that the server's step reads and writes, window by window: weights, and what the strategy keeps.</summary>
+/// <summary>The weights and strategy state files that the server step reads and writes, window by window.</summary>
 internal sealed class StepFiles : IDisposable
 {
     private const string BaseName = "base.safetensors";
@@ -69,10 +69,10 @@ internal sealed class StepFiles : IDisposable
     /// <summary>Path of the new weights.</summary>
     public string Base { get; }
 
-    /// <summary>Path of the strategy's new state; null when it keeps none.</summary>
+    /// <summary>Path of the strategy's new state, or null if it is stateless.</summary>
     public string? State { get; }
 
-    /// <summary>Reads a window of the weights, and of the slots one after the other.</summary>
+    /// <summary>Reads a window of the weights, and the same window of each state slot, concatenated.</summary>
     public void Read(long offset, Span<float> weights, Span<double> slots)
     {
         WeightsFile.Read(_oldBase, _oldWeights, _layout, offset, weights);
@@ -86,7 +86,7 @@ internal sealed class StepFiles : IDisposable
         }
     }
 
-    /// <summary>Writes a window; <paramref name="weights"/> is overwritten after it was written.</summary>
+    /// <summary>Writes a window, then reuses <paramref name="weights"/> as scratch space.</summary>
     public void Write(long offset, Span<float> weights, ReadOnlySpan<double> slots)
     {
         WeightsFile.Write<float>(_newBase, _newWeights, _layout, offset, weights);
@@ -134,7 +134,7 @@ internal sealed class StepFiles : IDisposable
         );
     }
 
-    /// <summary>Arrays that the step doesn't write: those that stay on the devices, counts of batches and the like.</summary>
+    /// <summary>Copies the tensors that the step does not write, such as device-local tensors and batch counters.</summary>
     private void CopyOthers()
     {
         var written = _newWeights.Concat(_forDevices).ToHashSet();

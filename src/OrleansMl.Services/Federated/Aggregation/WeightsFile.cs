@@ -5,13 +5,13 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Aggregation;
 
-/// <summary>A weights file seen through a layout: its shared tensors flat, whatever else is in it.</summary>
+/// <summary>Accesses a weights file's shared tensors as one flat vector, ignoring its other contents.</summary>
 public static class WeightsFile
 {
-    /// <summary>Writes a model's own weights: without what SCAFFOLD's devices get beside them, and without those of the job's other models.</summary>
-    /// <param name="from">A round's base.</param>
+    /// <summary>Extracts one model's weights, without SCAFFOLD control variates or the job's other models.</summary>
+    /// <param name="from">A round's global weights file.</param>
     /// <param name="to">The file to write.</param>
-    /// <param name="cluster">Which of the job's models, from 0.</param>
+    /// <param name="cluster">The zero-based model index.</param>
     public static void WriteModel(string from, string to, int cluster = 0)
     {
         using var source = SafetensorsSource.Open(from);
@@ -38,8 +38,8 @@ public static class WeightsFile
             );
     }
 
-    /// <summary>The entries of the layout's tensors, with a prefix before their names.</summary>
-    /// <exception cref="InvalidDataException">One is missing, or has another type or shape.</exception>
+    /// <summary>Finds the entries of the layout's tensors under a name prefix.</summary>
+    /// <exception cref="InvalidDataException">A tensor is missing or has the wrong type or shape.</exception>
     internal static SafetensorsEntry[] Find(
         SafetensorsHeader header,
         UpdateLayout layout,

@@ -2,24 +2,24 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Services.Federated.Devices;
 
-/// <summary>What one gateway or leaf counted of a round's devices.</summary>
+/// <summary>One gateway's or leaf's device counters for a round.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DeviceCounts")]
 internal sealed record DeviceCounts
 {
-    /// <summary>Devices that came to a step, by <see cref="RoundSteps"/>.</summary>
+    /// <summary>The number of devices that reached each step, keyed by <see cref="RoundSteps"/>.</summary>
     [Id(0)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>Updates that were refused, by <see cref="UpdateRefusals"/>.</summary>
+    /// <summary>Rejected updates, keyed by <see cref="UpdateRefusals"/>.</summary>
     [Id(1)]
     public IReadOnlyDictionary<string, int> Refused { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>Bytes that devices got.</summary>
+    /// <summary>Bytes downloaded by devices.</summary>
     [Id(2)]
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes that devices sent.</summary>
+    /// <summary>Bytes uploaded by devices.</summary>
     [Id(3)]
     public long BytesUp { get; init; }
 

@@ -5,8 +5,8 @@ using OrleansMl.Core.Federated.Rounds.Screening;
 namespace OrleansMl.Services.Federated.Devices;
 
 /// <summary>
-/// Reports what this silo learnt of devices: how much they got and sent, and whose updates were refused for what they hold, once a device and
-/// round, as an app that sends the same again is no worse for it. Written once a second; what can't be written waits. Thread-safe.
+/// Reports this silo's device activity: bytes transferred, and updates rejected for their content. A rejection counts once per device and
+/// round, so retries are not penalized. Flushes every second and retains data after a failed write. Thread-safe.
 /// </summary>
 internal sealed partial class DeviceNotes(
     IDeviceRegistry devices,
@@ -14,7 +14,7 @@ internal sealed partial class DeviceNotes(
     ILogger<DeviceNotes> logger
 ) : IDisposable
 {
-    /// <summary>Refusals that are known, some 50 bytes each; when there are so many, all are forgotten.</summary>
+    /// <summary>Capacity of the rejection deduplication set (about 50 bytes per entry), which is cleared when full.</summary>
     private const int MostKept = 100_000;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -26,10 +26,10 @@ internal sealed partial class DeviceNotes(
     private ITimer? _timer;
     private bool _disposed;
 
-    /// <summary>Notes a refusal, if it speaks against the device.</summary>
-    /// <param name="task">What the device sent its update for.</param>
+    /// <summary>Records a rejection if it counts against the device's reputation.</summary>
+    /// <param name="task">The task that the update belongs to.</param>
     /// <param name="refusal">One of <see cref="Contracts.Federated.UpdateRefusals"/>.</param>
-    /// <param name="quarantineAfter">Refusals within 30 days with which the job has a device quarantined.</param>
+    /// <param name="quarantineAfter">The number of rejections within 30 days at which the job quarantines a device.</param>
     public void Add(TaskClaims task, string refusal, int quarantineAfter)
     {
         if (!Reputation.Counts(refusal))
@@ -52,7 +52,7 @@ internal sealed partial class DeviceNotes(
         }
     }
 
-    /// <summary>Notes what a device got and sent.</summary>
+    /// <summary>Records a device's downloaded and uploaded bytes.</summary>
     public void Moved(long device, long down, long up)
     {
         lock (_gate)

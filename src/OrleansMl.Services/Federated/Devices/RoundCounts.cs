@@ -5,8 +5,8 @@ using OrleansMl.Services.Federated.Rounds;
 namespace OrleansMl.Services.Federated.Devices;
 
 /// <summary>
-/// Counts the devices of open rounds that come to this silo's gateway, and the updates that it refuses, and tells their jobs at most once a
-/// second. It tells totals, again whenever the open rounds are heard of: a job whose grain moved has them within seconds. Thread-safe.
+/// Counts devices and rejected updates per open round at this silo's gateway, and reports to the jobs at most once a second. Reports are
+/// cumulative and resent with each update of the open rounds, so a job whose grain moved recovers them within seconds. Thread-safe.
 /// </summary>
 internal sealed class RoundCounts(
     IGrainFactory grains,
@@ -44,14 +44,12 @@ internal sealed class RoundCounts(
     public void Declined(string job, int round, string requirement) =>
         Change(job, round, tally => Add(tally.Declined, requirement));
 
-    /// <summary>Counts a refused update.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="round">The round for which it came.</param>
+    /// <summary>Counts a rejected update.</summary>
     /// <param name="reason">One of <see cref="UpdateRefusals"/>.</param>
     public void Refused(string job, int round, string reason) =>
         Change(job, round, tally => Add(tally.Refused, reason));
 
-    /// <summary>Tells all counts at once, so that those of a round that closed are there before its record is made, and forgets such rounds.</summary>
+    /// <summary>Flushes all counts, so that a closed round's counts arrive before its record is written, then drops closed rounds.</summary>
     /// <param name="book">The rounds that are open.</param>
     public void Settle(OfferBook book)
     {

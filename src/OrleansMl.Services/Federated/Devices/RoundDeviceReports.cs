@@ -5,29 +5,29 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Services.Federated.Devices;
 
-/// <summary>What a job was told of the devices of its newest round, in any order and any number of times.</summary>
+/// <summary>Merges the device reports of a job's latest round. Tolerates reordering and duplicates.</summary>
 internal sealed class RoundDeviceReports
 {
     private readonly Dictionary<string, DeviceCounts> _from = [];
 
-    /// <summary>Refused updates by reason.</summary>
+    /// <summary>Rejected updates by reason.</summary>
     public IReadOnlyDictionary<string, int> Refused => Sum(static counts => counts.Refused);
 
     /// <summary>Declined check-ins by the unmet requirement, or null if there were none.</summary>
     public IReadOnlyDictionary<string, int>? Declined =>
         Sum(DeclinedOf) is { Count: > 0 } declined ? declined : null;
 
-    /// <summary>Bytes that devices got.</summary>
+    /// <summary>Bytes downloaded by devices.</summary>
     public long BytesDown => _from.Values.Sum(static counts => counts.BytesDown);
 
-    /// <summary>Bytes that devices sent.</summary>
+    /// <summary>Bytes uploaded by devices.</summary>
     public long BytesUp => _from.Values.Sum(static counts => counts.BytesUp);
 
-    /// <summary>The name under which a leaf counts.</summary>
+    /// <summary>Returns a leaf's reporter name.</summary>
     public static string Leaf(int leaf) =>
         string.Create(CultureInfo.InvariantCulture, $"leaf {leaf}");
 
-    /// <summary>Takes the counts of a gateway or a leaf; they only grow.</summary>
+    /// <summary>Merges a gateway's or leaf's counts, which are monotonic.</summary>
     public void Take(string from, DeviceCounts counts)
     {
         var before = _from.GetValueOrDefault(from) ?? new DeviceCounts();
@@ -41,10 +41,10 @@ internal sealed class RoundDeviceReports
         };
     }
 
-    /// <summary>Devices at each step, in the steps' order. Who came to a later step was at those before it, whatever was told of them.</summary>
+    /// <summary>Returns the device count at each step, in order. A device that reached a step also counts for all earlier steps, regardless of reports.</summary>
     /// <param name="selected">Devices that got the task, as far as the directory knows.</param>
-    /// <param name="accepted">Updates that count.</param>
-    /// <param name="leaves">Those that are sealed.</param>
+    /// <param name="accepted">The number of accepted updates.</param>
+    /// <param name="leaves">The sealed leaves.</param>
     public IReadOnlyDictionary<string, int> Steps(
         int selected,
         int accepted,
@@ -70,7 +70,7 @@ internal sealed class RoundDeviceReports
             .ToDictionary(static step => step.Step, static step => step.Devices);
     }
 
-    /// <summary>Begins anew for the next round.</summary>
+    /// <summary>Resets for the next round.</summary>
     public void Clear() => _from.Clear();
 
     private Dictionary<string, int> Sum(

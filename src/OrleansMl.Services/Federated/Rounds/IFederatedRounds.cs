@@ -8,53 +8,55 @@ using OrleansMl.Services.Federated.Updates;
 namespace OrleansMl.Services.Federated.Rounds;
 
 /// <summary>
-/// A job by its name, as its leaves, gateways and long work see it; implemented by the job's grain. Every report names its
-/// round: one that comes late or twice does nothing.
+/// The job grain's interface for leaves, gateways and background work, keyed by job name. Every report names its round, so late or duplicate
+/// reports have no effect.
 /// </summary>
 [Alias("oml.IFederatedRounds")]
 internal interface IFederatedRounds : IGrainWithStringKey
 {
-    /// <summary>A round while it lasts, 0: the one that is open now; null when it is over or there is none.</summary>
+    /// <summary>Gets an active round; 0 selects the open one. Returns null if it has ended or does not exist.</summary>
     [AlwaysInterleave]
     [Alias("GetRound")]
     Task<RoundBrief?> GetRoundAsync(int round, CancellationToken cancellationToken);
 
-    /// <summary>Tells how many updates a leaf has taken since the round opened: at most ten times a second, and at once when it has its share of the round's size.</summary>
+    /// <summary>Reports a leaf's total accepted updates for the round. Called at most ten times a second, and immediately when the leaf reaches its quota.</summary>
     [AlwaysInterleave, OneWay]
     [Alias("Count")]
     Task CountAsync(int round, int leaf, int accepted);
 
-    /// <summary>Tells what a gateway or a leaf has counted of a round's devices since it opened: at most once a second, and at its end. For the record alone.</summary>
-    /// <param name="round">The round.</param>
-    /// <param name="from">Who counted.</param>
-    /// <param name="counts">All of its counts.</param>
+    /// <summary>Reports a gateway's or leaf's device counts for the round. Called at most once a second and at the round's end. Informational only.</summary>
+    /// <param name="from">The reporter's name.</param>
+    /// <param name="counts">The cumulative counts.</param>
     [AlwaysInterleave, OneWay]
     [Alias("CountDevices")]
     Task CountDevicesAsync(int round, string from, DeviceCounts counts);
 
-    /// <summary>A leaf's devices are through the steps of secure aggregation, well or not: it takes no more updates.</summary>
+    /// <summary>Reports that a leaf has finished secure aggregation, successfully or not, and accepts no more updates.</summary>
     [AlwaysInterleave, OneWay]
     [Alias("Through")]
     Task ThroughAsync(int round, int leaf);
 
-    /// <summary>The start is read.</summary>
+    /// <summary>Reports that the initial model is prepared.</summary>
     [Alias("Prepared")]
     Task PreparedAsync(PreparedModel model, CancellationToken cancellationToken);
 
-    /// <summary>A leaf is sealed; its result is in the ledger.</summary>
+    /// <summary>Reports that a leaf is sealed and its result is in the ledger.</summary>
     [Alias("Sealed")]
     Task SealedAsync(int round, LeafResult leaf, CancellationToken cancellationToken);
 
-    /// <summary>The next weights are made; their artifacts are in the store.</summary>
+    /// <summary>Reports that the next weights are computed and stored.</summary>
     [Alias("Combined")]
     Task CombinedAsync(int round, CombinedRound result, CancellationToken cancellationToken);
 
-    /// <summary>The end of a round, or for 0 the reading of the start, waits for something that is away or full. It is tried again; this is for operators alone.</summary>
+    /// <summary>
+    /// Reports that aggregation (or model preparation, for round 0) is blocked on an unavailable or full resource and will be retried.
+    /// Informational, for operators.
+    /// </summary>
     [AlwaysInterleave, OneWay]
     [Alias("HeldUp")]
     Task HeldUpAsync(int round, string reason);
 
-    /// <summary>Long work failed: of a round, or for 0 the reading of the start. Unless it may be tried again, the round fails, or the job.</summary>
+    /// <summary>Reports that a round's background work (or model preparation, for round 0) failed. Unless it is retryable, the round or job fails.</summary>
     [Alias("RoundWorkFailed")]
     Task RoundWorkFailedAsync(
         int round,

@@ -3,17 +3,23 @@ using OrleansMl.Services.Federated.Submission;
 namespace OrleansMl.Services.Federated.Rounds;
 
 /// <summary>
-/// A silo's long work for jobs, on threads of its own. It tells the job's <see cref="IFederatedRounds"/> how it went. The job
-/// asks again every few seconds until it has heard: what is under way here isn't begun twice.
+/// Runs long-running federated work on dedicated threads and reports to the job's <see cref="IFederatedRounds"/>. The job repeats its request
+/// every few seconds until it gets a result; work in progress on this silo is not started twice.
 /// </summary>
 internal interface IRoundWork
 {
-    /// <summary>Begins to read a job's start and returns at once; ends in <see cref="IFederatedRounds.PreparedAsync"/>, or in <see cref="IFederatedRounds.RoundWorkFailedAsync"/> for round 0.</summary>
+    /// <summary>
+    /// Starts preparing a job's initial model and returns immediately. Reports through <see cref="IFederatedRounds.PreparedAsync"/>, or
+    /// <see cref="IFederatedRounds.RoundWorkFailedAsync"/> with round 0.
+    /// </summary>
     void Prepare(PreparationSpec ask);
 
-    /// <summary>Begins to make a round's next weights and returns at once; ends in <see cref="IFederatedRounds.CombinedAsync"/> or <see cref="IFederatedRounds.RoundWorkFailedAsync"/>.</summary>
+    /// <summary>
+    /// Starts computing a round's next weights and returns immediately. Reports through <see cref="IFederatedRounds.CombinedAsync"/> or
+    /// <see cref="IFederatedRounds.RoundWorkFailedAsync"/>.
+    /// </summary>
     void Combine(CombineRound ask);
 
-    /// <summary>Gives up what is under way for a job; nothing is reported.</summary>
+    /// <summary>Cancels a job's work in progress without reporting.</summary>
     void Abandon(string job);
 }

@@ -5,7 +5,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>By what the last round changed the weights: updates that point elsewhere are suspicious. Read window by window from its two files.</summary>
+/// <summary>The previous round's weight change, used to flag updates that point in another direction. Read window by window from two weights files.</summary>
 internal sealed class PreviousRoundDelta : IDisposable
 {
     private readonly UpdateLayout _layout;
@@ -15,8 +15,8 @@ internal sealed class PreviousRoundDelta : IDisposable
 
     /// <summary>Opens the files.</summary>
     /// <param name="layout">The shared tensors.</param>
-    /// <param name="after">The weights that the open round begins with.</param>
-    /// <param name="before">Those that the round before it began with.</param>
+    /// <param name="after">The current round's initial weights.</param>
+    /// <param name="before">The previous round's initial weights.</param>
     /// <param name="leases">Kept until this is disposed.</param>
     public PreviousRoundDelta(
         UpdateLayout layout,
@@ -30,7 +30,7 @@ internal sealed class PreviousRoundDelta : IDisposable
         _before = SafetensorsSource.Open(before);
     }
 
-    /// <summary>The cosine of the angle between an update and the step; null when one of them is 0 everywhere and has no direction.</summary>
+    /// <summary>Returns the cosine similarity of an update and the previous change, or null if either is the zero vector.</summary>
     public double? Cosine(UpdateFile update)
     {
         var size = (int)Math.Min(RoundWindow.Elements, _layout.Elements);

@@ -19,21 +19,21 @@ internal sealed class RoundEvaluation(
     IRoundEvaluator? evaluator = null
 )
 {
-    /// <summary>Refuses a job whose weights can't be scored, before its first round.</summary>
-    /// <param name="start">The job's start.</param>
-    /// <param name="central">Dataset and split; the dataset is given.</param>
-    /// <exception cref="InvalidInputException">It is so; the message says why.</exception>
+    /// <summary>Checks before the first round that the job's weights can be evaluated.</summary>
+    /// <param name="start">The job's initial version.</param>
+    /// <param name="central">The dataset, which must be set, and the split.</param>
+    /// <exception cref="InvalidInputException">The weights cannot be evaluated; the message says why.</exception>
     public Task CheckAsync(
         ModelVersionSnapshot start,
         FederatedEvaluationSpec central,
         CancellationToken cancellationToken
     ) => FindAsync(start, central, cancellationToken);
 
-    /// <summary>Scores them.</summary>
-    /// <param name="start">The job's start, whose configuration says what the outputs are.</param>
+    /// <summary>Evaluates a model file on the central dataset.</summary>
+    /// <param name="start">The job's initial version, whose configuration defines the outputs.</param>
     /// <param name="model">The path of the model file with the weights.</param>
-    /// <param name="central">Dataset and split; the dataset is given.</param>
-    /// <exception cref="InvalidInputException">The dataset isn't there, or can't judge this model.</exception>
+    /// <param name="central">The dataset, which must be set, and the split.</param>
+    /// <exception cref="InvalidInputException">The dataset does not exist or is incompatible with the model.</exception>
     public async Task<Evaluation> ScoreAsync(
         ModelVersionSnapshot start,
         string model,
@@ -52,7 +52,7 @@ internal sealed class RoundEvaluation(
         );
     }
 
-    /// <summary>As <see cref="ScoreAsync"/>, in one number: the sum over all outputs of the mean log loss, or squared error.</summary>
+    /// <summary>Reduces the result of <see cref="ScoreAsync"/> to one loss: the mean log loss or squared error, summed over outputs.</summary>
     public async Task<double> FindLossAsync(
         ModelVersionSnapshot start,
         string model,
@@ -64,7 +64,7 @@ internal sealed class RoundEvaluation(
         return (await FindLossesAsync(start, [score], central, cancellationToken))[0];
     }
 
-    /// <summary>The same number of models that were scored already.</summary>
+    /// <summary>Computes the summed loss for models that are already evaluated.</summary>
     public async Task<IReadOnlyList<double>> FindLossesAsync(
         ModelVersionSnapshot start,
         IReadOnlyList<Evaluation> scores,

@@ -6,7 +6,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>Files of rounds: artifacts on this machine, folders for what is being made, and its way into the store. Thread-safe.</summary>
+/// <summary>Manages round files: local artifact copies, scratch space and uploads to the store. Thread-safe.</summary>
 internal sealed class RoundFiles(
     IArtifactStore store,
     ILocalArtifacts artifacts,
@@ -16,14 +16,14 @@ internal sealed class RoundFiles(
     private const int MostMemoryBytes = 1 << 20;
     private const int BufferBytes = 1 << 16;
 
-    /// <summary>Who refers to what a round needs while it lasts, the ledger's updates included.</summary>
+    /// <summary>Returns the owner ID that references an active round's artifacts, including the ledger's updates.</summary>
     public static string Owner(string job, int round) => $"federated/{job}/{round}";
 
-    /// <summary>A file on this machine with an artifact's bytes, until the lease is disposed.</summary>
+    /// <summary>Gets a local file for an artifact, valid until the lease is disposed.</summary>
     public Task<IArtifactLease> AcquireAsync(ArtifactId id, CancellationToken cancellationToken) =>
         artifacts.AcquireAsync(id, cancellationToken);
 
-    /// <summary>Opens an update where it is nearest: in its ledger row, in this silo's memory, else as a file.</summary>
+    /// <summary>Opens an update from the nearest source: its ledger row, this silo's memory, or a file.</summary>
     public async Task<HeldUpdate> OpenAsync(
         RoundForm form,
         UpdateEntry update,
@@ -38,7 +38,7 @@ internal sealed class RoundFiles(
         return Open(lease, () => form.Open(File.OpenHandle(lease.Path)));
     }
 
-    /// <summary>What the last round did to the weights; null where the job doesn't compare directions, or there was none.</summary>
+    /// <summary>Opens the previous round's weight change. Returns null if cosine screening is off or there is no previous round.</summary>
     public async Task<PreviousRoundDelta?> OpenLastStepAsync(
         RoundForm form,
         CancellationToken cancellationToken
@@ -61,8 +61,8 @@ internal sealed class RoundFiles(
         }
     }
 
-    /// <summary>Something to write that is then stored: in memory when it is small, else a file that goes with it.</summary>
-    /// <param name="bytes">About how many will be written.</param>
+    /// <summary>Creates a spool stream: in memory for small data, otherwise a temporary file that is deleted on close.</summary>
+    /// <param name="bytes">The estimated size.</param>
     public static Stream Spool(long bytes) =>
         bytes <= MostMemoryBytes
             ? new MemoryStream((int)bytes)
@@ -75,7 +75,7 @@ internal sealed class RoundFiles(
                 FileOptions.DeleteOnClose
             );
 
-    /// <summary>Stores all that was written to a stream.</summary>
+    /// <summary>Stores a stream's entire contents.</summary>
     public async Task<ArtifactInfo> PutAsync(Stream written, CancellationToken cancellationToken)
     {
         written.Position = 0;

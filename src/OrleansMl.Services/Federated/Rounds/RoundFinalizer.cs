@@ -11,7 +11,7 @@ using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>Makes a round's next weights of what its leaves summed: as files, which then go into the store.</summary>
+/// <summary>Computes a round's next weights from its leaves' sums and stores the resulting files.</summary>
 internal sealed class RoundFinalizer(
     RoundFiles files,
     IUpdateLedger ledger,
@@ -19,8 +19,8 @@ internal sealed class RoundFinalizer(
     CustomStrategies custom
 )
 {
-    /// <summary>Makes them. Repeating gives the same hashes.</summary>
-    /// <exception cref="InvalidDataException">The step gave no finite weights, or a file isn't what it should be.</exception>
+    /// <summary>Aggregates the round. Repeating it yields the same hashes.</summary>
+    /// <exception cref="InvalidDataException">The step produced non-finite weights, or a file is invalid.</exception>
     /// <exception cref="InvalidOperationException">The rule needs more updates than there are.</exception>
     public async Task<CombinedRound> CombineAsync(
         CombineRound ask,
@@ -38,7 +38,7 @@ internal sealed class RoundFinalizer(
         );
         if (ask.Made is { } newest)
             return await ReleaseAsync(newest, ask, form, cancellationToken);
-        // First of all: what would pass the budget is never made.
+        // Check privacy first, so that weights exceeding the budget are never computed.
         var privacy = RoundPrivacy.Of(ask);
         using var folder = new RoundFolder();
         var made = await StepAsync(ask, form, privacy, folder, cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class RoundFinalizer(
             UpdateNorm = made.UpdateNorm,
             ClipNorm =
                 privacy?.NextClip(LeafTotals.CountWhole(ask.Leaves), updates) ?? round.ClipNorm,
-            // Exact means would tell what the noise hides.
+            // Exact means would leak what the noise protects.
             DeviceMetrics = privacy is { IsCentral: true }
                 ? new Dictionary<string, double>()
                 : await MetricsAsync(ask, cancellationToken),
@@ -64,7 +64,7 @@ internal sealed class RoundFinalizer(
             : result;
     }
 
-    /// <summary>Makes the model files of weights that are there already, with the scores that they got.</summary>
+    /// <summary>Builds model files from existing weights, keeping their scores.</summary>
     private async Task<CombinedRound> ReleaseAsync(
         CombinedRound made,
         CombineRound ask,
@@ -85,7 +85,7 @@ internal sealed class RoundFinalizer(
         return result with { Evaluations = made.Evaluations };
     }
 
-    /// <summary>What devices told, and the median of their updates' norms where the next round's are compared with it.</summary>
+    /// <summary>Returns the device-reported metrics, plus the median update norm if the next round screens for outliers.</summary>
     private async Task<IReadOnlyDictionary<string, double>> MetricsAsync(
         CombineRound ask,
         CancellationToken cancellationToken
@@ -121,7 +121,7 @@ internal sealed class RoundFinalizer(
     )
     {
         var round = ask.Round;
-        // In the reverse order of their opening: a file is closed before its lease ends.
+        // Dispose in reverse order, so that each file closes before its lease ends.
         var held = new Stack<IDisposable>();
         try
         {

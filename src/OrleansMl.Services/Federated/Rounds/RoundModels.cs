@@ -9,7 +9,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>Makes model files of a round's next weights, scores them, and stores those that may become versions.</summary>
+/// <summary>Builds and evaluates model files from a round's new weights, and stores those that may become versions.</summary>
 internal sealed class RoundModels(
     RoundFiles files,
     StartModel models,
@@ -17,12 +17,11 @@ internal sealed class RoundModels(
     IProjects projects
 )
 {
-    /// <summary>Adds to a round's result what is asked for: model files, weights of their own, scores.</summary>
-    /// <param name="result">With the next weights alone.</param>
-    /// <param name="ask">The round; a version is due, or a score.</param>
-    /// <param name="form">Of the round.</param>
+    /// <summary>Adds the requested model files, per-model weights and scores to a round's result.</summary>
+    /// <param name="result">The result, containing only the new weights.</param>
+    /// <param name="ask">The request, for a round that is due for registration or evaluation.</param>
     /// <param name="weights">The path of the next weights.</param>
-    /// <param name="folder">For the files.</param>
+    /// <param name="folder">The scratch directory.</param>
     public async Task<CombinedRound> AddAsync(
         CombinedRound result,
         CombineRound ask,
@@ -59,7 +58,7 @@ internal sealed class RoundModels(
     {
         var start = await models.FindAsync(ask.Start, ask.Template, cancellationToken);
         var own = weights;
-        // Without what only the job's devices need.
+        // Strip the tensors that only the job's devices need.
         if (form.Strategy.Sums > 1 || form.Clusters > 1)
         {
             own = folder.File($"weights-{cluster}.safetensors");
@@ -96,7 +95,7 @@ internal sealed class RoundModels(
         };
     }
 
-    /// <summary>The model with the least loss on the central dataset; the first where they weren't scored.</summary>
+    /// <summary>Returns the model with the lowest loss on the central dataset, or the first if they were not evaluated.</summary>
     private async Task<ClusterModel> FindBestAsync(
         CombineRound ask,
         List<ClusterModel> made,

@@ -8,12 +8,12 @@ using OrleansMl.Updates.Noise;
 namespace OrleansMl.Services.Federated.Rounds;
 
 /// <summary>
-/// What differential privacy asks of a round's end (McMahan et al. 2018, arXiv 1710.06963): every update counts alike and is clipped
-/// when it comes, the sum gets noise, and it is divided by a number that doesn't depend on who came.
+/// Applies differential privacy to aggregation (McMahan et al. 2018, arXiv 1710.06963). Updates are weighted equally and clipped on arrival;
+/// the sum is noised and divided by a denominator that is independent of participation.
 /// </summary>
 internal sealed class RoundPrivacy
 {
-    /// <summary>The count of whole updates is summed in units of 2 to minus this: its noise isn't whole.</summary>
+    /// <summary>Fractional bits for the count of unclipped updates, whose noise is not an integer.</summary>
     private const int CountBits = 20;
 
     private readonly PrivacySpec _privacy;
@@ -32,22 +32,21 @@ internal sealed class RoundPrivacy
         Spent = Charge(ask.Privacy, ask.Population);
     }
 
-    /// <summary>What the sum is divided by.</summary>
     public double Denominator { get; }
 
-    /// <summary>What is spent when the round's weights are told.</summary>
+    /// <summary>The budget spent once the round's weights are released.</summary>
     public PrivacySpent Spent { get; }
 
-    /// <summary>Whether the server hides the sum: it then tells nothing else of what devices said.</summary>
+    /// <summary>Whether central DP applies, in which case the server releases no other device-reported data.</summary>
     public bool IsCentral => _privacy.Type is PrivacyKind.Central;
 
-    /// <summary>A round's privacy; null when the job has none.</summary>
-    /// <exception cref="InvalidOperationException">The round would pass the budget: its weights must not be told.</exception>
+    /// <summary>Returns a round's privacy settings, or null if the job has none.</summary>
+    /// <exception cref="InvalidOperationException">The round would exceed the budget, so its weights must not be released.</exception>
     public static RoundPrivacy? Of(CombineRound ask) =>
         ask.Spec.Privacy is { } privacy ? new RoundPrivacy(ask, privacy) : null;
 
-    /// <summary>Refuses an ask with which devices would add no noise, and the account be wrong.</summary>
-    /// <exception cref="InvalidInputException">It is so.</exception>
+    /// <summary>Rejects a local DP spec without noise, which would invalidate the privacy accounting.</summary>
+    /// <exception cref="InvalidInputException">Local DP is configured without noise.</exception>
     public static void Check(FederatedSpec spec)
     {
         if (spec.Privacy is { Type: PrivacyKind.Local, Noise: <= 0 })
@@ -56,11 +55,11 @@ internal sealed class RoundPrivacy
             );
     }
 
-    /// <summary>The noise on the sums; null where devices added it.</summary>
-    /// <param name="elements">Of an update.</param>
+    /// <summary>Returns the noise to add to the sums, or null if devices added it.</summary>
+    /// <param name="elements">The number of elements per update.</param>
     public ISumNoise? Noise(long elements)
     {
-        // Under masks devices draw it, so that nobody sees the sum without.
+        // With secure aggregation, devices add the noise, so that no party sees the exact sum.
         if (!IsCentral || _spec.Secure is not null)
             return null;
         var noise = _privacy.Adaptive is { } adaptive
@@ -71,8 +70,8 @@ internal sealed class RoundPrivacy
         );
     }
 
-    /// <summary>The norm to which the next round's updates are clipped.</summary>
-    /// <param name="whole">Updates of this round that were not longer than its own.</param>
+    /// <summary>Computes the next round's clipping norm.</summary>
+    /// <param name="whole">The number of updates within this round's clipping norm.</param>
     /// <param name="updates">All updates of this round.</param>
     public double NextClip(int whole, int updates)
     {

@@ -2,7 +2,7 @@ using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
-/// <summary>Gaussian noise of one deviation on all of a round's sums.</summary>
+/// <summary>Adds Gaussian noise with the same standard deviation to all of a round's sums.</summary>
 /// <param name="deviation">In units of the sums.</param>
 internal sealed class SumNoise(double deviation) : ISumNoise
 {

@@ -1,8 +1,8 @@
 namespace OrleansMl.Services.Federated.Selection;
 
-/// <summary>Who may take part in a round.</summary>
-/// <param name="LabelSets">The label sets that are eligible; null: all.</param>
-/// <param name="Members">The drawn devices, sorted; null where the first to come are taken.</param>
+/// <summary>The devices allowed to participate in a round.</summary>
+/// <param name="LabelSets">The eligible label sets, or null for all.</param>
+/// <param name="Members">The sampled devices, sorted; null for first come, first served.</param>
 /// <param name="Population">Eligible devices.</param>
 internal sealed record Cohort(
     IReadOnlyList<int>? LabelSets,

@@ -8,13 +8,11 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Federated.Selection;
 
-/// <summary>Finds out who may take part in a round.</summary>
+/// <summary>Samples round cohorts.</summary>
 internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
 {
     /// <summary>Draws a round's cohort. The same registry and seed give the same one.</summary>
-    /// <param name="job">The job's ask.</param>
-    /// <param name="seed">Of the draw.</param>
-    /// <param name="resting">Devices that sit out.</param>
+    /// <param name="resting">Devices excluded from this round.</param>
     public async Task<Cohort> DrawAsync(
         FederatedSpec job,
         long seed,
@@ -88,13 +86,13 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             ? devices.EndReservationsAsync(job.Name, round, refund: true, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>How many of so many devices are drawn when each has its own chance: by the gaps between them, so that it costs as much as there are drawn.</summary>
+    /// <summary>Draws the cohort size under Poisson sampling. Uses geometric skips, so the cost is proportional to the number drawn.</summary>
     internal static int CountDrawn(long population, double rate, SplitMix64 random)
     {
         if (rate >= 1)
             return (int)Math.Min(population, int.MaxValue);
         var drawn = 0;
-        // 1 − the number: from above 0 to 1, so that its logarithm is finite.
+        // 1 − u lies in (0, 1], so its logarithm is finite.
         var stay = Math.Log(1 - rate);
         for (
             var at = Math.Floor(Math.Log(1 - random.NextDouble()) / stay);

@@ -9,7 +9,10 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Selection;
 
-/// <summary>Feeds this silo's selector, if devices come to it: a call waits at the directory for the next book, and another follows at once when the selector runs short of a share.</summary>
+/// <summary>
+/// Long-polls the directory for offer books on gateway silos and passes them to the selector. Polls again immediately when the selector runs
+/// low on quota.
+/// </summary>
 internal sealed partial class OfferFeed(
     IEnumerable<IOfferSink> sinks,
     IGrainFactory grains,
@@ -20,14 +23,14 @@ internal sealed partial class OfferFeed(
     ILogger<OfferFeed> logger
 ) : BackgroundService
 {
-    // Bounds the calls of a silo that sends away one device after the other.
+    // Throttles polling when a silo keeps turning devices away.
     private static readonly TimeSpan ShortageGap = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan FailureGap = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Every silo has the services of a gateway; a share of a round must not go where no device asks for it.
+        // Every silo registers the gateway services, but quota must go only to silos that devices contact.
         if (
             sinks.LastOrDefault() is not { } sink
             || !SiloTags.Contain(
@@ -52,7 +55,7 @@ internal sealed partial class OfferFeed(
             }
             catch (Exception error)
             {
-                // While the silo starts there is nobody to ask yet; the selector goes on with its last book.
+                // The directory is unreachable during startup. The selector keeps using its last book.
                 if (failed && !stoppingToken.IsCancellationRequested)
                     LogFailed(error);
                 failed = true;
@@ -61,7 +64,7 @@ internal sealed partial class OfferFeed(
         }
     }
 
-    /// <summary>The next book; null when the selector ran short meanwhile and should report again.</summary>
+    /// <summary>Waits for the next book. Returns null if the selector ran low on quota and should report again.</summary>
     private async Task<OfferBook?> AskAsync(
         IOfferSink sink,
         long seen,
@@ -89,7 +92,7 @@ internal sealed partial class OfferFeed(
         {
             await answered.CancelAsync();
         }
-        // The directory ends this call when the next one comes; what it would have said, that one says.
+        // The directory completes this call when the next one arrives, which returns the same information.
         _ = book.ContinueWith(
             static task => task.Exception,
             CancellationToken.None,
@@ -108,7 +111,7 @@ internal sealed partial class OfferFeed(
         }
         catch (OperationCanceledException)
         {
-            // The book came first.
+            // The book arrived first.
         }
     }
 

@@ -3,7 +3,10 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Services.Federated.Selection;
 
-/// <summary>Tells the directory what a job has open, beside the job's other calls: a directory that is away holds no round up. One call at a time, so that the last word stays the last.</summary>
+/// <summary>
+/// Publishes a job's open round in the background, so that an unavailable directory does not block rounds. Sends one call at a time to preserve
+/// ordering.
+/// </summary>
 internal sealed partial class OfferPublisher(
     IFederatedDirectoryGrain directory,
     string job,
@@ -18,16 +21,15 @@ internal sealed partial class OfferPublisher(
     private DateTimeOffset _toldAt;
     private Task _telling = Task.CompletedTask;
 
-    /// <summary>Devices that got the open round's task, as far as silos have told.</summary>
+    /// <summary>The number of devices assigned the open round's task, as reported by silos.</summary>
     public int Selected { get; private set; }
 
-    /// <summary>Whether something is offered.</summary>
     public bool IsOpen => _offer is not null;
 
     /// <summary>Whether the directory knows that nothing is open.</summary>
     public bool IsWithdrawn => _offer is null && _told;
 
-    /// <summary>Publishes an offer, or null: nothing is open.</summary>
+    /// <summary>Publishes an offer, or null to withdraw it.</summary>
     public void Publish(RoundOffer? offer)
     {
         if (offer?.Round.Round != _offer?.Round.Round && offer is not null)
@@ -38,7 +40,7 @@ internal sealed partial class OfferPublisher(
         Begin();
     }
 
-    /// <summary>Repeats what is due: offers every two seconds, and whatever failed.</summary>
+    /// <summary>Republishes open offers every two seconds and retries failed calls.</summary>
     public void Repeat()
     {
         if (!_told || (_offer is not null && time.GetUtcNow() - _toldAt >= Period))

@@ -4,12 +4,11 @@ using OrleansMl.Core.Federated.Selection;
 namespace OrleansMl.Services.Federated.Selection;
 
 /// <summary>
-/// Devices that wait for work, first come, first served. Who takes one out of the line answers it, so that a place is never given to
-/// a device that has just been told something else. Thread-safe.
+/// A FIFO queue of devices waiting for tasks. The thread that dequeues a device completes its request, so a slot is never assigned to a device
+/// that already got another response. Thread-safe.
 /// </summary>
-/// <param name="select">Asks for a device once more; under this line's lock.</param>
-/// <param name="time">The clock.</param>
-/// <param name="most">Devices at a time.</param>
+/// <param name="select">Retries selection for a device. Called under the queue's lock.</param>
+/// <param name="most">The queue's capacity.</param>
 internal sealed class WaitingDevices(
     Func<DeviceRequest, SelectionResult> select,
     TimeProvider time,
@@ -28,7 +27,7 @@ internal sealed class WaitingDevices(
         }
     }
 
-    /// <summary>Waits until there is work or the time is over.</summary>
+    /// <summary>Waits for a task or the timeout.</summary>
     public async Task<SelectionResult> WaitAsync(
         DeviceRequest ask,
         TimeSpan longest,
@@ -38,7 +37,7 @@ internal sealed class WaitingDevices(
         LinkedListNode<WaitingDevice> place;
         lock (_gate)
         {
-            // A book that came since the device was refused woke only those in line.
+            // Retry first: a book that arrived since the rejection woke only devices already queued.
             var answer = select(ask);
             if (answer.IsAccepted || _line.Count >= most)
                 return answer;
@@ -59,7 +58,7 @@ internal sealed class WaitingDevices(
         return found;
     }
 
-    /// <summary>Gives work to those for whom there is some.</summary>
+    /// <summary>Assigns available tasks to waiting devices.</summary>
     public void Wake()
     {
         lock (_gate)
@@ -85,7 +84,7 @@ internal sealed class WaitingDevices(
             if (place.List is null)
                 return;
             _line.Remove(place);
-            // Who is gone must not take a place.
+            // A disconnected device must not take a slot.
             place.Value.SetResult(isGone ? default : select(place.Value.Ask));
         }
     }

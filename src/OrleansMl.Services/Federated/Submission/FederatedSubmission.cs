@@ -15,9 +15,8 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>From a definition to a federated job, whoever submits it: read, find what it refers to, submit.</summary>
-/// <param name="grains">The cluster.</param>
-/// <param name="runs">Checks the run that makes the first weights.</param>
+/// <summary>Parses, resolves and submits federated job definitions for all callers.</summary>
+/// <param name="runs">Validates the run that produces the initial weights.</param>
 /// <param name="projects">Determines which resources a job may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="strategies">Validates a host's strategy.</param>
@@ -31,11 +30,11 @@ public sealed class FederatedSubmission(
     CustomStrategies? strategies = null
 )
 {
-    /// <summary>Submits a job. One of the same name and definition is the same job, whatever its aliases point at since.</summary>
+    /// <summary>Submits a job. Idempotent for the same name and definition, even if its aliases have moved.</summary>
     /// <param name="text">The definition, YAML or JSON.</param>
-    /// <param name="require">Throws where the caller may not touch a model.</param>
-    /// <param name="by">Who asks.</param>
-    /// <param name="name">The name that it must have; null: any.</param>
+    /// <param name="require">Throws if the caller may not access a model.</param>
+    /// <param name="by">The caller's identity.</param>
+    /// <param name="name">The required job name, or null for any.</param>
     public async Task<FederatedJobSnapshot> SubmitAsync(
         string text,
         Action<string> require,
@@ -63,11 +62,11 @@ public sealed class FederatedSubmission(
         );
     }
 
-    /// <summary>What a definition asks for, with all versions found; nothing changes.</summary>
+    /// <summary>Resolves a definition and its versions into a spec, without side effects.</summary>
     /// <param name="text">The definition.</param>
-    /// <param name="known">The job that it is to change; null: none.</param>
-    /// <param name="require">Throws where the caller may not touch a model.</param>
-    /// <param name="by">Who asks.</param>
+    /// <param name="known">The spec of the job being updated, or null.</param>
+    /// <param name="require">Throws if the caller may not access a model.</param>
+    /// <param name="by">The caller's identity.</param>
     public Task<FederatedSpec> PlanAsync(
         string text,
         FederatedSpec? known,
@@ -93,7 +92,7 @@ public sealed class FederatedSubmission(
     {
         projects.Require(document.Name, document.GetUses());
 
-        // The same words mean the versions that they meant first: an alias may have moved since.
+        // Unchanged references keep their original versions, even if an alias has moved.
         var before = known is null ? null : Read(known.Config);
         var start =
             before is not null && before.Start == document.Start
@@ -136,7 +135,7 @@ public sealed class FederatedSubmission(
         return ModelRoutes.Resolve(model, start.Reference);
     }
 
-    /// <summary>The run that makes the first weights is refused with the job, not after it; its errors stand at the key that holds it.</summary>
+    /// <summary>Validates the initial training run at job submission. Its errors are reported at the key that contains it.</summary>
     private async Task RequireTrainableAsync(
         FederatedDocument document,
         string config,

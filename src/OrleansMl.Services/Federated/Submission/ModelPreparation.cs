@@ -23,7 +23,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>Reads a job's start: which tensors its devices share, the first weights, and whether later ones fit into the model file.</summary>
+/// <summary>Prepares a job's initial model: determines the shared tensors and initial weights, and checks that later weights can be written into the model file.</summary>
 internal sealed class ModelPreparation(
     RoundFiles files,
     StartModel models,
@@ -36,10 +36,10 @@ internal sealed class ModelPreparation(
 {
     private const int CopyBytes = 1 << 20;
 
-    /// <summary>Reads it. The same start gives the same hashes.</summary>
+    /// <summary>Prepares the model. The same initial version yields the same hashes.</summary>
     /// <exception cref="NotFoundException">There is no such version.</exception>
-    /// <exception cref="InvalidInputException">It can't be trained by devices; the message says why.</exception>
-    /// <exception cref="InvalidDataException">Its files don't fit each other.</exception>
+    /// <exception cref="InvalidInputException">Devices cannot train the model; the message says why.</exception>
+    /// <exception cref="InvalidDataException">The model's files are inconsistent.</exception>
     public async Task<PreparedModel> PrepareAsync(
         PreparationSpec ask,
         CancellationToken cancellationToken
@@ -191,7 +191,7 @@ internal sealed class ModelPreparation(
     private static DeviceTensor Describe(ParameterSpec tensor) =>
         new() { Name = tensor.Name, Shape = tensor.Shape };
 
-    /// <summary>Refuses a job whose updates no gateway would take.</summary>
+    /// <summary>Rejects a job whose updates would be too large for the gateways.</summary>
     private void CheckSize(FederatedSpec spec, UpdateLayout layout)
     {
         if (spec.Secure is not null)
@@ -234,7 +234,7 @@ internal sealed class ModelPreparation(
             );
     }
 
-    /// <summary>The first weights with SCAFFOLD's control beside them, all 0.</summary>
+    /// <summary>Writes the initial weights with zeroed SCAFFOLD control variates.</summary>
     private static void AddControl(string weights, UpdateLayout layout, string path)
     {
         using var source = SafetensorsSource.Open(weights);

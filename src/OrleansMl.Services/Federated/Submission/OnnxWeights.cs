@@ -4,18 +4,18 @@ using OrleansMl.Updates.Safetensors;
 namespace OrleansMl.Services.Federated.Submission;
 
 /// <summary>
-/// Puts other weights into an ONNX file without a tensor library: floats of the same shape have the same length, so that their
-/// bytes are overwritten where they lie and nothing else moves. The exporter names constants as the weights file does.
+/// Replaces weights in an ONNX file without a tensor library. Float tensors of the same shape have the same length, so they are overwritten in
+/// place. The exporter gives initializers the same names as the weights file.
 /// </summary>
 public static class OnnxWeights
 {
     private const int BlockBytes = 1 << 20;
 
-    /// <summary>Finds the constants that <see cref="Write"/> would overwrite.</summary>
+    /// <summary>Finds the initializers that <see cref="Write"/> would overwrite.</summary>
     /// <param name="model">An ONNX file.</param>
     /// <param name="parameters">Parameters whose names and shapes the graph must have.</param>
-    /// <returns>One for each parameter, in their order.</returns>
-    /// <exception cref="InvalidDataException">It is no ONNX file, or lacks one of them; the message says which, what was expected and what came.</exception>
+    /// <returns>One initializer per parameter, in order.</returns>
+    /// <exception cref="InvalidDataException">The file is not ONNX or lacks a parameter; the message gives the expected and actual values.</exception>
     public static IReadOnlyList<OnnxInitializer> Find(
         string model,
         IReadOnlyList<ParameterSpec> parameters
@@ -56,11 +56,11 @@ public static class OnnxWeights
     }
 
     /// <summary>Writes a copy of a model with other weights.</summary>
-    /// <param name="model">The ONNX file; stays as it is.</param>
+    /// <param name="model">The source ONNX file, which is not modified.</param>
     /// <param name="weights">A safetensors file with the parameters, 32-bit floats.</param>
-    /// <param name="parameters">What is replaced; all other constants stay.</param>
-    /// <param name="to">The file to write; replaced when it is there.</param>
-    /// <exception cref="InvalidDataException">A file isn't what was expected; the message says how.</exception>
+    /// <param name="parameters">The parameters to replace. Other initializers are kept.</param>
+    /// <param name="to">The output file, overwritten if it exists.</param>
+    /// <exception cref="InvalidDataException">A file is invalid; the message says why.</exception>
     public static void Write(
         string model,
         string weights,

@@ -6,7 +6,7 @@ using OrleansMl.Services.Federated.Aggregation;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>A job's start as its rounds need it; the artifacts are in the store. The same start gives the same hashes.</summary>
+/// <summary>A job's prepared initial model, whose artifacts are in the store. The same initial version yields the same hashes.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PreparedModel")]
 internal sealed record PreparedModel
@@ -14,7 +14,7 @@ internal sealed record PreparedModel
     // The SDKs run a full batch in parts of at most this many examples.
     private const int FullBatchPart = 33;
 
-    /// <summary>The version it was made of.</summary>
+    /// <summary>The source version.</summary>
     [Id(0)]
     public required ModelVersionId Start { get; init; }
 
@@ -30,11 +30,11 @@ internal sealed record PreparedModel
     [Id(3)]
     public required ArtifactId Layout { get; init; }
 
-    /// <summary>The same for devices, with the network where it is one of dense layers.</summary>
+    /// <summary>The layout as sent to devices, including the architecture for dense networks.</summary>
     [Id(4)]
     public required DevicePlanModel Model { get; init; }
 
-    /// <summary>Values in all shared tensors.</summary>
+    /// <summary>The total number of elements in the shared tensors.</summary>
     [Id(5)]
     public required long Elements { get; init; }
 

@@ -11,7 +11,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>The version that a job began with: later weights are written into a copy of its model file, which keeps all else.</summary>
+/// <summary>A job's initial version. Later weights are written into an otherwise unchanged copy of its model file.</summary>
 internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInferenceEngine engine)
 {
     /// <summary>Returns the version's record, with the files and signature of the template if there is one.</summary>
@@ -43,11 +43,10 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         };
     }
 
-    /// <summary>Refuses a model file that doesn't hold its version's weights as they are: with the same weights written into it, it must stay the same file.</summary>
-    /// <param name="version">The version.</param>
-    /// <param name="weights">Its weights' file.</param>
-    /// <param name="layout">What is going to be replaced.</param>
-    /// <exception cref="InvalidDataException">A constant is missing, has another shape, or holds something else.</exception>
+    /// <summary>Checks that the model file stores the version's weights verbatim: writing the same weights into it must leave it unchanged.</summary>
+    /// <param name="weights">The version's weights file.</param>
+    /// <param name="layout">The tensors to replace.</param>
+    /// <exception cref="InvalidDataException">An initializer is missing or has a different shape or values.</exception>
     public async Task CheckAsync(
         ModelVersionSnapshot version,
         string weights,
@@ -74,13 +73,13 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
     }
 
     /// <summary>Writes a model file with other weights and runs it once in the engine that will serve it.</summary>
-    /// <param name="version">The job's start.</param>
+    /// <param name="version">The job's initial version.</param>
     /// <param name="template">The package that the version was found with, if any.</param>
     /// <param name="weights">The file with the weights.</param>
-    /// <param name="layout">What is replaced.</param>
+    /// <param name="layout">The tensors to replace.</param>
     /// <param name="to">The file to write.</param>
     /// <returns>The path of the weights file to register with the model file.</returns>
-    /// <exception cref="InvalidInputException">The engine refuses the file.</exception>
+    /// <exception cref="InvalidInputException">The engine rejects the file.</exception>
     public async Task<string> WriteAsync(
         ModelVersionSnapshot version,
         DevicePackage? template,

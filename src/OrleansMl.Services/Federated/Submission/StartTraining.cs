@@ -5,14 +5,13 @@ using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>The training run that makes a job's start of its configuration: a central warm-up, as long as the configuration says.</summary>
+/// <summary>Manages the central warm-up run that trains a job's initial model from its configuration.</summary>
 internal static class StartTraining
 {
-    /// <summary>The run's id.</summary>
     public static string Run(string job) => $"{job}-start";
 
-    /// <summary>Submits the run unless it is there; its version, or null while it trains.</summary>
-    /// <exception cref="InvalidInputException">It ended without a version, or its name is another run's.</exception>
+    /// <summary>Submits the run if it does not exist. Returns its model version, or null while it is training.</summary>
+    /// <exception cref="InvalidInputException">The run ended without a version, or another run has its ID.</exception>
     public static async Task<ModelVersionId?> AdvanceAsync(
         IGrainFactory grains,
         RunSubmission runs,
@@ -24,7 +23,7 @@ internal static class StartTraining
         var grain = grains.GetGrain<ITrainingRunGrain>(Run(job));
         var run =
             await grain.GetAsync(cancellationToken)
-            // Who submitted the job was asked for its model.
+            // Access to the model was checked when the job was submitted.
             ?? await runs.SubmitAsync(
                 config,
                 Run(job),
@@ -52,7 +51,7 @@ internal static class StartTraining
         };
     }
 
-    /// <summary>Queues the run again, if it is this job's and made no version.</summary>
+    /// <summary>Requeues the run if it belongs to this job and produced no version.</summary>
     public static async Task ResumeAsync(
         IGrainFactory grains,
         string job,
@@ -69,7 +68,7 @@ internal static class StartTraining
             await grain.ResumeAsync(cancellationToken);
     }
 
-    /// <summary>Cancels the run, if it is this job's and there.</summary>
+    /// <summary>Cancels the run if it exists and belongs to this job.</summary>
     public static async Task CancelAsync(
         IGrainFactory grains,
         string job,

@@ -1,14 +1,14 @@
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>Work that waits for one of the folding threads, first come, first served. Thread-safe.</summary>
+/// <summary>A FIFO work queue for the aggregation threads. Thread-safe.</summary>
 internal sealed class FoldingQueue
 {
-    // Threads wait on it; a Lock has no such thing.
+    // A plain object, because Lock does not support Monitor.Wait.
     private readonly object _gate = new();
     private readonly Queue<Action> _work = new();
     private bool _closed;
 
-    /// <summary>Adds work; it must not throw.</summary>
+    /// <summary>Enqueues work, which must not throw.</summary>
     /// <returns>False when the queue is closed.</returns>
     public bool Add(Action work)
     {
@@ -37,7 +37,7 @@ internal sealed class FoldingQueue
         }
     }
 
-    /// <summary>Takes no more; what is there is still done.</summary>
+    /// <summary>Stops accepting work. Queued work still runs.</summary>
     public void Close()
     {
         lock (_gate)

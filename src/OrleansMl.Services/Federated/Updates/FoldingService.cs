@@ -5,12 +5,12 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>
-/// The silo's threads for loops over updates: they are checked here when they come and folded into their leaf's sum. Such loops
-/// never run on the pool, where the silo's calls would wait behind them. Started with the first work, ended with the silo.
+/// Dedicated threads that validate incoming updates and add them to their leaf's sum. These loops stay off the thread pool, where they would
+/// delay grain calls. The threads start on first use and stop with the silo.
 /// </summary>
 internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisposable
 {
-    /// <summary>Models below this are done with sooner than a thread is woken: the caller does their loops.</summary>
+    /// <summary>Smaller models are processed inline, which is faster than waking a thread.</summary>
     public const long LeastElements = 16_384;
 
     private readonly FoldingQueue _queue = new();
@@ -18,10 +18,9 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
     private bool _started;
     private int _checks;
 
-    /// <summary>Runs a check of an update that its device waits for.</summary>
-    /// <param name="elements">Of the update.</param>
-    /// <param name="check">The loop.</param>
-    /// <exception cref="OverloadedException">Too many wait.</exception>
+    /// <summary>Validates an update while its device waits.</summary>
+    /// <param name="elements">The update's element count.</param>
+    /// <exception cref="OverloadedException">The queue is full.</exception>
     public Task<T> CheckAsync<T>(long elements, Func<T> check)
     {
         var most = options.Value.FoldingQueue;
@@ -45,8 +44,7 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
     }
 
     /// <summary>Runs a loop over a model's elements.</summary>
-    /// <param name="elements">How many.</param>
-    /// <param name="loop">Its exception is the task's.</param>
+    /// <param name="loop">The loop to run. An exception faults the returned task.</param>
     public Task<T> RunAsync<T>(long elements, Func<T> loop)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,9 +67,9 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
         }
     }
 
-    /// <summary>Gives work to the threads.</summary>
+    /// <summary>Queues work for the threads.</summary>
     /// <param name="work">Must not throw.</param>
-    /// <exception cref="UnavailableException">The silo stops.</exception>
+    /// <exception cref="UnavailableException">The silo is stopping.</exception>
     public void Enqueue(Action work)
     {
         lock (_gate)
@@ -83,7 +81,7 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
             throw new UnavailableException("This silo is stopping; send the update again.");
     }
 
-    /// <summary>The threads end when nothing waits any more.</summary>
+    /// <summary>Lets the threads exit once the queue is drained.</summary>
     public void Dispose() => _queue.Close();
 
     private void Start()

@@ -2,7 +2,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>An update that can be read, and what keeps its bytes there until this is disposed.</summary>
+/// <summary>An open update and the resource that keeps its bytes available until disposal.</summary>
 internal sealed record HeldUpdate(UpdateFile File, IDisposable? Keeper) : IDisposable
 {
     public void Dispose()

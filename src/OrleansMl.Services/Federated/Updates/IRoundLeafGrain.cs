@@ -4,24 +4,30 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>A part of a round's updates, by <see cref="RoundLeaves.Key"/>: writes them into the ledger and sums them.</summary>
+/// <summary>Writes one shard of a round's updates to the ledger and sums them. Keyed by <see cref="RoundLeaves.Key"/>.</summary>
 [Alias("oml.IRoundLeafGrain")]
 internal interface IRoundLeafGrain : IGrainWithStringKey
 {
-    /// <summary>Takes an update; when this returns an acceptance, it counts whatever dies. The same again gets the same answer.</summary>
-    /// <exception cref="Contracts.OverloadedException">Too many wait to be summed.</exception>
-    /// <exception cref="Contracts.UnavailableException">The database is away.</exception>
+    /// <summary>Submits an update. An accepted update is durable. Retries get the same response.</summary>
+    /// <exception cref="Contracts.OverloadedException">The aggregation queue is full.</exception>
+    /// <exception cref="Contracts.UnavailableException">The database is unavailable.</exception>
     [AlwaysInterleave]
     [Alias("Accept")]
     Task<UpdateAnswer> AcceptAsync(UpdateEntry update, CancellationToken cancellationToken);
 
-    /// <summary>Begins to close the leaf and returns; the result goes to <see cref="Rounds.IFederatedRounds.SealedAsync"/>. Repeated until it came: a sealed leaf tells its result again.</summary>
+    /// <summary>
+    /// Starts sealing the leaf and returns; the result is sent to <see cref="Rounds.IFederatedRounds.SealedAsync"/>. The caller retries until
+    /// it arrives, and a sealed leaf resends it.
+    /// </summary>
     [AlwaysInterleave]
     [Alias("Seal")]
     Task SealAsync(CancellationToken cancellationToken);
 
-    /// <summary>Takes a device's message for a step of secure aggregation (<see cref="OrleansMl.Updates.Secure.SecureStep"/>); when this returns an acceptance, it is durable. The same again gets the same answer.</summary>
-    /// <exception cref="Contracts.UnavailableException">The database is away.</exception>
+    /// <summary>
+    /// Submits a device's message for a secure aggregation step (<see cref="OrleansMl.Updates.Secure.SecureStep"/>). An accepted message is
+    /// durable. Retries get the same response.
+    /// </summary>
+    /// <exception cref="Contracts.UnavailableException">The database is unavailable.</exception>
     [AlwaysInterleave]
     [Alias("Step")]
     Task<UpdateAnswer> StepAsync(
@@ -31,13 +37,16 @@ internal interface IRoundLeafGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>What a device needs for a step; null when the one before is still open after some 15 s.</summary>
+    /// <summary>Waits for a device's input to a step. Returns null if the previous step is still open after about 15 s.</summary>
     /// <exception cref="Contracts.ConflictException">The device missed a step, or the round failed.</exception>
     [AlwaysInterleave]
     [Alias("WaitStep")]
     Task<byte[]?> WaitStepAsync(int step, long device, CancellationToken cancellationToken);
 
-    /// <summary>Goes on with the steps where they were: a leaf that died with its silo wakes by this though no device calls. Tells <see cref="Rounds.IFederatedRounds.ThroughAsync"/> when none is open.</summary>
+    /// <summary>
+    /// Resumes the protocol, reactivating the leaf after a silo failure even if no device calls. Calls
+    /// <see cref="Rounds.IFederatedRounds.ThroughAsync"/> when no step is open.
+    /// </summary>
     [AlwaysInterleave, OneWay]
     [Alias("Continue")]
     Task ContinueAsync();

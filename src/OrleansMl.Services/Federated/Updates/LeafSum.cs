@@ -7,12 +7,12 @@ using OrleansMl.Services.Federated.Aggregation;
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>
-/// The running sum of a leaf's updates: two models of memory, whatever their number. It is a cache of the ledger's rows, made anew
-/// when it is lost. One thread at a time folds, several updates at once when they wait. Thread-safe.
+/// The running sum of a leaf's updates. Uses twice the model's size in memory, regardless of the update count, and is rebuilt from the ledger
+/// if lost. One thread at a time adds updates, batching those that are queued. Thread-safe.
 /// </summary>
 internal sealed class LeafSum : IDisposable
 {
-    /// <summary>Updates that are folded together: a window of each is in memory.</summary>
+    /// <summary>Maximum updates per batch. One window of each is held in memory.</summary>
     private const int MostTogether = 16;
 
     private readonly Lock _gate = new();
@@ -25,7 +25,7 @@ internal sealed class LeafSum : IDisposable
     private bool _disposed;
     private Exception? _broken;
 
-    /// <summary>A sum of nothing.</summary>
+    /// <summary>Creates an empty sum.</summary>
     public LeafSum(RoundForm form, FoldingService threads)
     {
         _threads = threads;
@@ -36,7 +36,7 @@ internal sealed class LeafSum : IDisposable
             _sums[i] = new FixedPointSum(_elements);
     }
 
-    /// <summary>Whether a fold failed half way: the sum is of no use any more.</summary>
+    /// <summary>Whether an addition failed partway and corrupted the sum.</summary>
     public bool Broken
     {
         get
@@ -46,9 +46,9 @@ internal sealed class LeafSum : IDisposable
         }
     }
 
-    /// <summary>Folds an update; ends when it is in the sum.</summary>
-    /// <param name="update">Stays the caller's; read until the task ends.</param>
-    /// <param name="facts">Of its row: its coefficients.</param>
+    /// <summary>Adds an update. Completes when it is included in the sum.</summary>
+    /// <param name="update">Remains owned by the caller and is read until the task completes.</param>
+    /// <param name="facts">The ledger row's metadata, which supplies the coefficients.</param>
     public Task AddAsync(HeldUpdate update, UpdateFacts facts)
     {
         var waiting = new Waiting(update, facts);
@@ -69,7 +69,7 @@ internal sealed class LeafSum : IDisposable
         return waiting.Done.Task;
     }
 
-    /// <summary>Writes the sum as a <see cref="PartialSum"/> once nothing waits to be folded.</summary>
+    /// <summary>Writes the sum as a <see cref="PartialSum"/>, once no additions are pending.</summary>
     public Task WriteAsync(Stream stream) =>
         _threads.RunAsync(
             _elements,
@@ -80,7 +80,7 @@ internal sealed class LeafSum : IDisposable
             }
         );
 
-    /// <summary>Gives the memory back, at once or when the fold under way has ended.</summary>
+    /// <summary>Releases the memory, after any addition in progress.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -94,7 +94,7 @@ internal sealed class LeafSum : IDisposable
         Free();
     }
 
-    /// <summary>Other leaves get their turn between two batches.</summary>
+    /// <summary>Yields to other leaves between batches.</summary>
     private void FoldInTurn()
     {
         if (!FoldSome())
@@ -110,8 +110,8 @@ internal sealed class LeafSum : IDisposable
         }
     }
 
-    /// <summary>Folds what waits, as far as it goes together.</summary>
-    /// <returns>False when nothing waited: the next update begins anew.</returns>
+    /// <summary>Adds one batch of queued updates.</summary>
+    /// <returns>False if the queue was empty; the next update restarts processing.</returns>
     private bool FoldSome()
     {
         List<Waiting> batch = [];

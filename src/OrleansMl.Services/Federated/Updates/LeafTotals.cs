@@ -4,7 +4,7 @@ using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>Sums of updates' facts, exact: the same for any order and any number of leaves.</summary>
+/// <summary>Exact sums of update metadata, independent of order and of the number of leaves.</summary>
 internal static class LeafTotals
 {
     private const string First = "a";
@@ -13,16 +13,16 @@ internal static class LeafTotals
     private const string Value = "value/";
     private const string Weight = "weight/";
 
-    /// <summary>The name of the mean loss among what devices told.</summary>
+    /// <summary>The device metric key of the mean loss.</summary>
     public const string Loss = "loss";
 
-    /// <summary>The name of the median of the updates' norms among what devices told; the job hands it to the next round.</summary>
+    /// <summary>The device metric key of the median update norm, which the job passes to the next round.</summary>
     public const string MedianNorm = "update_norm_median";
 
     /// <summary>Adds up a leaf's rows.</summary>
-    /// <param name="updates">Those that count.</param>
-    /// <param name="mostExamples">In the means of what devices told, an update weighs at most as much as one of so many.</param>
-    /// <param name="clipNorm">The norm to which the round clips; 0: it doesn't.</param>
+    /// <param name="updates">The accepted updates.</param>
+    /// <param name="mostExamples">Caps an update's weight in the device metric means, in examples.</param>
+    /// <param name="clipNorm">The round's clipping norm, or 0 for no clipping.</param>
     public static IReadOnlyDictionary<string, Int128> Sum(
         IEnumerable<UpdateEntry> updates,
         int mostExamples,
@@ -55,7 +55,7 @@ internal static class LeafTotals
             sums[name] = sums.GetValueOrDefault(name) + ExactScalar.Of(value);
     }
 
-    /// <summary>The sums of a leaf that knows nothing of its updates but how much they weigh together.</summary>
+    /// <summary>Creates the sums of a leaf that knows only its updates' total weight.</summary>
     public static IReadOnlyDictionary<string, Int128> OfWeight(long weight) =>
         new Dictionary<string, Int128> { [First] = ExactScalar.Of(weight) };
 
@@ -73,11 +73,11 @@ internal static class LeafTotals
             ExactScalar.ToDouble(Sum(leaves, Second))
         );
 
-    /// <summary>Updates that were not longer than the norm to which the round clipped.</summary>
+    /// <summary>Counts the updates within the round's clipping norm.</summary>
     public static int CountWhole(IReadOnlyList<LeafResult> leaves) =>
         (int)ExactScalar.ToDouble(Sum(leaves, Whole));
 
-    /// <summary>Means of what devices told, each weighted by the examples of those that told it.</summary>
+    /// <summary>Averages each device metric, weighted by the example counts of the devices that reported it.</summary>
     public static IReadOnlyDictionary<string, double> Means(IReadOnlyList<LeafResult> leaves) =>
         leaves
             .SelectMany(static leaf => leaf.Scalars.Keys)
@@ -93,7 +93,7 @@ internal static class LeafTotals
                     / ExactScalar.ToDouble(Sum(leaves, Weight + name))
             );
 
-    /// <summary>Each model's share of the round's examples, by the devices that chose it; together less than 1 where updates changed nothing.</summary>
+    /// <summary>Returns the fraction of the round's examples on devices that chose each model. The total is below 1 if some updates changed nothing.</summary>
     public static IReadOnlyList<double> Shares(IReadOnlyList<LeafResult> leaves, int clusters)
     {
         var means = Means(leaves);

@@ -8,7 +8,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>The sum of a group's masked updates, and what becomes of it when the masks are known. Its loops run on the folding threads.</summary>
+/// <summary>Sums and unmasks a group's masked updates on the aggregation threads.</summary>
 internal sealed class MaskedSum
 {
     private readonly RoundForm _form;
@@ -32,11 +32,9 @@ internal sealed class MaskedSum
         }
     }
 
-    /// <summary>Sums updates.</summary>
-    /// <param name="form">Of the round.</param>
-    /// <param name="rows">With their inline bytes.</param>
-    /// <param name="files">Has the larger ones.</param>
-    /// <param name="threads">Run the loops.</param>
+    /// <summary>Sums masked updates.</summary>
+    /// <param name="rows">The ledger rows, including inline data.</param>
+    /// <param name="files">Provides the updates too large to inline.</param>
     public static async Task<MaskedSum> OfAsync(
         RoundForm form,
         IAsyncEnumerable<UpdateEntry> rows,
@@ -66,20 +64,20 @@ internal sealed class MaskedSum
     }
 
     /// <summary>Opens an update in memory.</summary>
-    /// <exception cref="InvalidDataException">It isn't what the plan asks for.</exception>
+    /// <exception cref="InvalidDataException">The update does not match the plan.</exception>
     public static MaskedUpdate Open(RoundForm form, ReadOnlyMemory<byte> content) =>
         MaskedUpdate.Open(content, ElementsOf(form), form.Plan.Plan.Secure!.RingBits);
 
-    /// <summary>Opens an update on disk, which is closed with it.</summary>
-    /// <exception cref="InvalidDataException">It isn't what the plan asks for.</exception>
+    /// <summary>Opens an update on disk and takes ownership of the handle.</summary>
+    /// <exception cref="InvalidDataException">The update does not match the plan.</exception>
     public static MaskedUpdate Open(RoundForm form, SafeFileHandle file) =>
         MaskedUpdate.Open(file, ElementsOf(form), form.Plan.Plan.Secure!.RingBits);
 
-    /// <summary>Elements of an update in the ring.</summary>
+    /// <summary>Returns the number of ring elements per update.</summary>
     public static long ElementsOf(RoundForm form) =>
         MaskedUpdate.ElementsOf(form.Layout, form.Codec);
 
-    /// <summary>Takes the masks out: once.</summary>
+    /// <summary>Removes the masks. Call only once.</summary>
     public Task UnmaskAsync(UnmaskPlan plan) =>
         Task.WhenAll(
             Enumerable
@@ -96,7 +94,7 @@ internal sealed class MaskedSum
                 )
         );
 
-    /// <summary>Writes the unmasked sum as a <see cref="PartialSum"/>: from there the round is like any other.</summary>
+    /// <summary>Writes the unmasked sum as a <see cref="PartialSum"/>, after which aggregation proceeds as usual.</summary>
     public Task WriteAsync(Stream stream) =>
         _threads.RunAsync(
             _sum.Elements,

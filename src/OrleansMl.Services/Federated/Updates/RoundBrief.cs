@@ -5,16 +5,15 @@ using OrleansMl.Core.Federated.Packaging;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>What leaves and gateways go by in a round; it never changes while the round lasts.</summary>
+/// <summary>The round settings that leaves and gateways use. Constant for the duration of the round.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RoundBrief")]
 internal sealed record RoundBrief
 {
-    /// <summary>The round.</summary>
     [Id(0)]
     public required RoundPlan Plan { get; init; }
 
-    /// <summary>The job's ask as it holds for this round: strategy, screening, encoding.</summary>
+    /// <summary>The job spec in effect for this round: strategy, screening and encoding.</summary>
     [Id(1)]
     public required FederatedSpec Spec { get; init; }
 
@@ -22,11 +21,11 @@ internal sealed record RoundBrief
     [Id(2)]
     public required int Oldest { get; init; }
 
-    /// <summary>The base of the round before, for screening by direction; null in the first.</summary>
+    /// <summary>The previous round's base weights, for cosine screening. Null in the first round.</summary>
     [Id(3)]
     public ArtifactId? PreviousBase { get; init; }
 
-    /// <summary>The median norm of the last round's updates; 0: not known.</summary>
+    /// <summary>The previous round's median update norm, or 0 if unknown.</summary>
     [Id(4)]
     public double MedianNorm { get; init; }
 

@@ -3,15 +3,15 @@ using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>The rounds that this silo's gateway and leaves take updates for: each is asked for once, as it never changes. Thread-safe.</summary>
+/// <summary>Caches round settings for this silo's gateway and leaves. Each round is fetched once, since it is immutable. Thread-safe.</summary>
 internal sealed class RoundForms(IGrainFactory grains)
 {
-    /// <summary>Far more than a silo takes updates for at once; when there are so many, all are forgotten.</summary>
+    /// <summary>Far more than a silo's concurrent rounds. The cache is cleared when full.</summary>
     private const int MostKept = 1_000;
 
     private readonly ConcurrentDictionary<(string Job, int Round), RoundForm> _known = new();
 
-    /// <summary>A round that lasts; null when it is over or there is none.</summary>
+    /// <summary>Gets an active round, or null if it has ended or does not exist.</summary>
     public async ValueTask<RoundForm?> FindAsync(
         string job,
         int round,
@@ -26,7 +26,7 @@ internal sealed class RoundForms(IGrainFactory grains)
         return brief is null ? null : Keep(brief);
     }
 
-    /// <summary>The round that is open now: for buffered rounds, whose updates count there whatever they began with.</summary>
+    /// <summary>Gets the open round. Buffered updates count toward it, whatever their base round.</summary>
     public async ValueTask<RoundForm?> FindOpenAsync(
         string job,
         CancellationToken cancellationToken
@@ -45,7 +45,7 @@ internal sealed class RoundForms(IGrainFactory grains)
         var (job, round) = (brief.Plan.Job, brief.Plan.Round);
         if (_known.Count >= MostKept)
             _known.Clear();
-        // Late updates still ask for the round before.
+        // Keep the previous round for late updates.
         _known.TryRemove((job, round - 2), out _);
         return _known.GetOrAdd((job, round), static (_, brief) => new RoundForm(brief), brief);
     }

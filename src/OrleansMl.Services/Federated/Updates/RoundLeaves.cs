@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>Names a round's leaves, and says which one takes a device's update.</summary>
+/// <summary>Builds leaf grain keys and assigns devices to leaves.</summary>
 internal static class RoundLeaves
 {
     /// <summary>The key of a leaf's grain: job, round and leaf.</summary>
     public static string Key(string job, int round, int leaf) =>
         string.Create(CultureInfo.InvariantCulture, $"{job}/{round}/{leaf}");
 
-    /// <summary>What a key names.</summary>
-    /// <exception cref="ArgumentException">It names no leaf.</exception>
+    /// <summary>Parses a leaf key.</summary>
+    /// <exception cref="ArgumentException">The key is invalid.</exception>
     public static (string Job, int Round, int Leaf) Parse(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -26,7 +26,7 @@ internal static class RoundLeaves
             );
     }
 
-    /// <summary>The leaf of a device, from 0: always the same one, so that a repeat meets what was there before.</summary>
+    /// <summary>Returns a device's zero-based leaf. The mapping is stable, so retries reach the same leaf.</summary>
     /// <param name="device">The device's number, from 1.</param>
     /// <param name="leaves">The round's leaves, 1 or more.</param>
     public static int Of(long device, int leaves) => (int)(device % leaves);

@@ -4,7 +4,7 @@ using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>A round's updates for a rule that has to see them one by one: small ones in memory, the others' files open.</summary>
+/// <summary>A round's individual updates, for robust aggregation. Small ones are held in memory, larger ones as open files.</summary>
 internal sealed class RoundUpdates : IUpdateWindows, IDisposable
 {
     private readonly RoundForm _form;
@@ -16,7 +16,7 @@ internal sealed class RoundUpdates : IUpdateWindows, IDisposable
 
     public long Elements => _form.Layout.Elements;
 
-    /// <summary>Opens all updates that count in a round, by their devices' numbers.</summary>
+    /// <summary>Opens a round's accepted updates, ordered by device number.</summary>
     public static async Task<RoundUpdates> OpenAsync(
         RoundForm form,
         IUpdateLedger ledger,
@@ -69,7 +69,7 @@ internal sealed class RoundUpdates : IUpdateWindows, IDisposable
             update.Dispose();
     }
 
-    /// <summary>What the update was scaled down by when it came. A robust rule gives every update the same weight, so that the strategy's is taken out again.</summary>
+    /// <summary>Returns the clipping factor applied on arrival. Robust rules weight updates equally, so the strategy's weight is divided out.</summary>
     private static double FactorOf(RoundForm form, UpdateEntry row)
     {
         var weight = form.Weigh(row.Facts, row.BaseRound).Coefficient;

@@ -2,7 +2,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>What is stored of the steps, and when they end.</summary>
+/// <summary>Step persistence and deadlines.</summary>
 internal sealed partial class SecureLeaf
 {
     private Task<SecureServer> LoadAsync()
@@ -23,7 +23,7 @@ internal sealed partial class SecureLeaf
         }
     }
 
-    /// <summary>Durable first, then known here: with all that came before the end, whoever took it.</summary>
+    /// <summary>Closes the step in storage first, then in memory, including all messages that any activation accepted before the close.</summary>
     private async Task CloseAsync(SecureServer server, SecureStep step)
     {
         await _messages.CloseStepAsync(
@@ -51,7 +51,7 @@ internal sealed partial class SecureLeaf
                 ((SecureStep)message.Step, message.Device, message.Content)
             )
             .ToList();
-        // Whose update came is told only when no other can come.
+        // Fence the ledger before revealing which devices sent updates.
         if (stored.Closed >= (int)SecureStep.Update)
             await _ledger.FenceAsync(job, round, _leaf, CancellationToken.None);
         await foreach (
@@ -72,8 +72,9 @@ internal sealed partial class SecureLeaf
     }
 
     /// <summary>
-    /// For how long a step is open, as far as its end goes. The first one waits for devices that still train: its time begins when there are as
-    /// many as the round wants, and ends in any case so early that the others, and the death of a silo, fit before the round's deadline.
+    /// Returns the elapsed time that counts toward a step's timeout. The first step waits for devices that are still training: its clock starts
+    /// when the round's target is reached, and it always ends early enough for the other steps and a silo failover to fit before the round's
+    /// deadline.
     /// </summary>
     private TimeSpan OpenFor(SecureServer server, SecureStep step)
     {

@@ -9,9 +9,9 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>
-/// Leads the devices of a leaf through the steps of secure aggregation. What a device sent is written before it is answered, and the end of
-/// a step before anybody is told what follows from it: an activation that takes over, or leads at the same time, comes to the same sets, and
-/// no device is ever asked for both of another's secrets. Used from the leaf's grain alone.
+/// Coordinates secure aggregation for a leaf's devices. Messages are persisted before they are acknowledged, and a step's close before its
+/// results are revealed. A successor or duplicate activation therefore derives the same sets, and no device is ever asked for both of another
+/// device's secrets. Used only by the leaf's grain.
 /// </summary>
 internal sealed partial class SecureLeaf : IDisposable
 {
@@ -32,16 +32,12 @@ internal sealed partial class SecureLeaf : IDisposable
     private long _since;
     private long? _enoughSince;
 
-    /// <summary>Begins, or goes on where the stored messages end.</summary>
-    /// <param name="form">Of the round.</param>
-    /// <param name="leaf">Its number.</param>
-    /// <param name="messages">Keeps what devices send.</param>
-    /// <param name="ledger">Keeps their updates.</param>
-    /// <param name="threads">Restore a group of many devices.</param>
-    /// <param name="proofs">Of the active mode; null: devices alone look at signatures.</param>
-    /// <param name="polls">Of devices that wait for a step.</param>
-    /// <param name="time">For steps' ends.</param>
-    /// <param name="logger">Told of what is tried again.</param>
+    /// <summary>Starts the protocol, or resumes it from the stored messages.</summary>
+    /// <param name="messages">Stores device messages.</param>
+    /// <param name="ledger">Stores device updates.</param>
+    /// <param name="threads">Used to restore large groups.</param>
+    /// <param name="proofs">Verifies signatures in active mode. If null, only devices verify them.</param>
+    /// <param name="polls">Long polling for devices that wait for a step.</param>
     public SecureLeaf(
         RoundForm form,
         int leaf,
@@ -64,7 +60,7 @@ internal sealed partial class SecureLeaf : IDisposable
         );
     }
 
-    /// <summary>Ends when no step is open any more, however it went.</summary>
+    /// <summary>Completes when no step remains open, on success or failure.</summary>
     public Task Over => _over.Task;
 
     /// <summary>Masked updates so far.</summary>
@@ -73,7 +69,7 @@ internal sealed partial class SecureLeaf : IDisposable
             ? loaded.Result.Count(SecureStep.Update)
             : 0;
 
-    /// <summary>Devices that came to each step so far, by <see cref="RoundSteps"/>.</summary>
+    /// <summary>The number of devices that have reached each step, keyed by <see cref="RoundSteps"/>.</summary>
     public IReadOnlyDictionary<string, int> Devices =>
         _loading is { IsCompletedSuccessfully: true } loaded
             ? _group.Steps.ToDictionary(
@@ -82,8 +78,8 @@ internal sealed partial class SecureLeaf : IDisposable
             )
             : new Dictionary<string, int>();
 
-    /// <summary>Takes a device's message for a step.</summary>
-    /// <returns>Whether it counts; then it is durable.</returns>
+    /// <summary>Submits a device's message for a step.</summary>
+    /// <returns>Whether the message was accepted, in which case it is durable.</returns>
     public async Task<UpdateAnswer> TakeAsync(
         SecureStep step,
         long device,
@@ -127,8 +123,8 @@ internal sealed partial class SecureLeaf : IDisposable
         return Answer(step, device, outcome);
     }
 
-    /// <summary>Judges whether a device may send its masked update now: only those with whom others masked can be unmasked.</summary>
-    /// <returns>Null: it may, and the ledger decides whether it did before.</returns>
+    /// <summary>Checks whether a device may send its masked update now. Only devices that the others masked with can be unmasked.</summary>
+    /// <returns>Null if allowed; the ledger then detects duplicates.</returns>
     public async Task<UpdateAnswer?> JudgeUpdateAsync(long device)
     {
         var outcome = (await LoadAsync()).Judge(SecureStep.Update, device, default);
@@ -137,14 +133,14 @@ internal sealed partial class SecureLeaf : IDisposable
             : Answer(SecureStep.Update, device, outcome);
     }
 
-    /// <summary>Notes an update that the ledger has.</summary>
+    /// <summary>Records an update that is in the ledger.</summary>
     public async Task NoteUpdateAsync(long device)
     {
         (await LoadAsync()).Apply(SecureStep.Update, device, default);
         _ = AdvanceAsync();
     }
 
-    /// <summary>What a device needs for a step; null when the one before is still open after 15 s.</summary>
+    /// <summary>Waits for a device's input to a step. Returns null if the previous step is still open after 15 s.</summary>
     /// <exception cref="ConflictException">The device missed a step, or the group failed.</exception>
     public async Task<byte[]?> AnswerAsync(
         SecureStep step,
@@ -172,7 +168,7 @@ internal sealed partial class SecureLeaf : IDisposable
         }
     }
 
-    /// <summary>Ends the steps that need to wait no longer. What fails is done again by the next call.</summary>
+    /// <summary>Closes the steps that are ready. The next call retries any failure.</summary>
     public Task AdvanceAsync()
     {
         if (_advancing.IsCompleted)
@@ -194,7 +190,7 @@ internal sealed partial class SecureLeaf : IDisposable
         }
     }
 
-    /// <summary>What takes the masks out, or why they stay.</summary>
+    /// <summary>Returns the unmasking plan, or the reason unmasking failed.</summary>
     public async Task<(UnmaskPlan? Plan, string? Failure)> UnmaskAsync()
     {
         var server = await LoadAsync();
@@ -207,7 +203,7 @@ internal sealed partial class SecureLeaf : IDisposable
             );
         try
         {
-            // An agreement for each mask between a device that is gone and one that isn't.
+            // Costs one key agreement per mask between a dropped and a surviving device.
             return (await _threads.RunAsync(FoldingService.LeastElements, server.Unmask), null);
         }
         catch (SecureFailedException error)
@@ -265,6 +261,6 @@ internal sealed partial class SecureLeaf : IDisposable
     )]
     private static partial void LogAdvanceFailed(ILogger logger, Exception error, string group);
 
-    /// <summary>The reason alone: what is behind it can't cross to another silo.</summary>
+    /// <summary>Keeps only the message, because the original exception cannot be sent to another silo.</summary>
     private static ConflictException Refusal(SecureFailedException error) => new(error.Message);
 }

@@ -18,7 +18,7 @@ internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISec
         CallAsync(
             task,
             leaf =>
-                // The gateway's memory is used again after this call; the leaf keeps what came.
+                // Copy: the gateway reuses its buffer after this call, and the leaf retains the message.
                 leaf.StepAsync((int)Parse(step), task.Device, message.ToArray(), cancellationToken),
             over => UpdateCheck.Reject(UpdateRefusals.RoundClosed, over),
             cancellationToken
@@ -35,7 +35,7 @@ internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISec
                 await leaf.WaitStepAsync((int)Parse(step), task.Device, cancellationToken)
                     is { } answer
                     ? answer
-                    // Without the cast nothing would become an empty array.
+                    // Without the cast, null would convert to empty memory.
                     : (ReadOnlyMemory<byte>?)null,
             static over => throw new ConflictException(over),
             cancellationToken
@@ -66,6 +66,6 @@ internal sealed class SecureSteps(IGrainFactory grains, RoundForms forms) : ISec
         }
     }
 
-    // By SecureStepNames, whose words are those of the steps.
+    // The SecureStepNames values match the enum's names.
     private static SecureStep Parse(string step) => Enum.Parse<SecureStep>(step, ignoreCase: true);
 }

@@ -4,10 +4,7 @@ using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>
-/// A leaf's updates as far as this activation has folded them, and how it comes to the sum of exactly those that the ledger has.
-/// Used from the leaf's grain alone.
-/// </summary>
+/// <summary>Tracks the updates that this activation has summed and reconciles the sum with the ledger. Used only by the leaf's grain.</summary>
 internal sealed partial class UpdateAccumulator(
     RoundForm form,
     int leaf,
@@ -17,7 +14,7 @@ internal sealed partial class UpdateAccumulator(
     ILogger logger
 ) : IDisposable
 {
-    /// <summary>Updates that are open at once; more wait for their turn.</summary>
+    /// <summary>Maximum number of updates open at once; the rest wait.</summary>
     private const int MostOpen = 32;
 
     private readonly SemaphoreSlim _opening = new(MostOpen);
@@ -26,10 +23,10 @@ internal sealed partial class UpdateAccumulator(
     private LeafSum? _sum;
     private Task _reading = Task.CompletedTask;
 
-    /// <summary>Updates that are known to count.</summary>
+    /// <summary>The number of known accepted updates.</summary>
     public int Count => _folds.Count;
 
-    /// <summary>Takes an update that the ledger has; one that is known does nothing.</summary>
+    /// <summary>Adds an update that is in the ledger. Duplicates are ignored.</summary>
     public void Add(UpdateEntry update)
     {
         var key = (update.BaseRound, update.Device);
@@ -37,10 +34,9 @@ internal sealed partial class UpdateAccumulator(
             _folds.Add(key, form.OneByOne ? Task.CompletedTask : FoldAsync(update));
     }
 
-    /// <summary>Whether an update is known.</summary>
     public bool Has(UpdateEntry update) => _folds.ContainsKey((update.BaseRound, update.Device));
 
-    /// <summary>Takes what the ledger has and this activation doesn't know: after another one died, or an answer of the ledger was lost. What fails is left for <see cref="SumAsync"/>.</summary>
+    /// <summary>Adds ledger updates unknown to this activation, after a failover or a lost ledger response. Failures are left to <see cref="SumAsync"/>.</summary>
     public Task CatchUpAsync()
     {
         if (_reading.IsCompleted)
@@ -61,9 +57,9 @@ internal sealed partial class UpdateAccumulator(
         }
     }
 
-    /// <summary>The sum of these updates and no others. Called when the ledger takes no more.</summary>
-    /// <param name="rows">All of the leaf's, at least one.</param>
-    /// <param name="cancellationToken">Ends the reading of what is missing.</param>
+    /// <summary>Returns the sum of exactly these updates. Called after the ledger is fenced.</summary>
+    /// <param name="rows">All of the leaf's rows; at least one.</param>
+    /// <param name="cancellationToken">Cancels reading missing updates.</param>
     public async Task<LeafSum> SumAsync(
         IReadOnlyCollection<UpdateEntry> rows,
         CancellationToken cancellationToken
@@ -71,7 +67,7 @@ internal sealed partial class UpdateAccumulator(
     {
         await _reading;
         await SettleAsync();
-        // What broke, or was taken without ever being written, can't be taken out of a sum.
+        // Start over if an addition failed or an update was never persisted, since neither can be subtracted.
         var counting = rows.Select(static row => (row.BaseRound, row.Device)).ToHashSet();
         if (_sum is { Broken: true } || !_folds.Keys.All(counting.Contains))
             Reset();
@@ -89,7 +85,7 @@ internal sealed partial class UpdateAccumulator(
         return _sum!;
     }
 
-    /// <summary>Gives the memory back; folds under way end first.</summary>
+    /// <summary>Releases the memory after additions in progress finish.</summary>
     public void Dispose()
     {
         _stopping.Cancel();
@@ -131,7 +127,7 @@ internal sealed partial class UpdateAccumulator(
         }
     }
 
-    /// <summary>Waits until every fold has ended, well or not.</summary>
+    /// <summary>Waits for all additions, ignoring failures.</summary>
     private Task SettleAsync() =>
         Task.WhenAll(
             _folds.Values.Select(static async fold =>

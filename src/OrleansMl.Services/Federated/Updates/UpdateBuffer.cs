@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>An update's bytes in memory; disposing gives the memory back.</summary>
+/// <summary>An update's bytes in pooled memory, released on disposal.</summary>
 internal sealed class UpdateBuffer(byte[] rented, int bytes, Action<UpdateBuffer> released)
     : IDisposable
 {

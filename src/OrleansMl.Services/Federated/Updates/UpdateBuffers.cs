@@ -5,8 +5,8 @@ using OrleansMl.Contracts.Artifacts;
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>
-/// Large updates between this silo's gateway and its leaves: a leaf here folds from memory what it would else read back from the
-/// store. Bounded; what doesn't fit is read from its file. Thread-safe.
+/// Passes large updates in memory from this silo's gateway to its leaves, to avoid rereading them from the store. Bounded; updates that do not
+/// fit are read from their files. Thread-safe.
 /// </summary>
 internal sealed class UpdateBuffers(IOptions<FederatedOptions> options)
 {
@@ -15,7 +15,7 @@ internal sealed class UpdateBuffers(IOptions<FederatedOptions> options)
     private long _bytes;
 
     /// <summary>Copies an update for a leaf that may be on this silo.</summary>
-    /// <returns>False when there is no room, or the same content is offered already.</returns>
+    /// <returns>False if capacity is exhausted or the same content is already buffered.</returns>
     public bool Offer(ArtifactId content, ReadOnlyMemory<byte> data)
     {
         lock (_gate)
@@ -34,7 +34,7 @@ internal sealed class UpdateBuffers(IOptions<FederatedOptions> options)
         }
     }
 
-    /// <summary>Takes what was offered; the caller disposes it. Null: read the file.</summary>
+    /// <summary>Removes a buffered update, which the caller must dispose. Returns null if the file must be read instead.</summary>
     public UpdateBuffer? Take(ArtifactId content)
     {
         lock (_gate)

@@ -11,7 +11,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>Judges an update before it counts, and computes once what its sum goes by.</summary>
+/// <summary>Validates an update before acceptance and precomputes its aggregation metadata.</summary>
 internal static class UpdateCheck
 {
     private const string Examples = "examples";
@@ -22,16 +22,16 @@ internal static class UpdateCheck
     /// <summary>Enough for every score of a model with many outputs.</summary>
     private const int MostMetrics = 100;
 
-    /// <summary>Larger ones, multiplied by examples, could not be summed exactly.</summary>
+    /// <summary>Larger values, multiplied by example counts, could not be summed exactly.</summary>
     private const double MostMetric = 1_000_000;
 
-    /// <summary>Judges.</summary>
-    /// <param name="form">The round in which it would count.</param>
-    /// <param name="baseRound">The round whose base it began with.</param>
-    /// <param name="file">The update, of the right shapes.</param>
-    /// <param name="last">What the last round did, where the job compares directions; else null.</param>
-    /// <param name="lossRatio">By what it multiplies the loss on the central dataset; null: it wasn't tried.</param>
-    /// <returns>Its facts, or why it doesn't count.</returns>
+    /// <summary>Validates and screens an update.</summary>
+    /// <param name="form">The round that the update would count toward.</param>
+    /// <param name="baseRound">The round whose weights the update was trained from.</param>
+    /// <param name="file">The update, with shapes already validated.</param>
+    /// <param name="last">The previous round's weight change if cosine screening is on; otherwise null.</param>
+    /// <param name="lossRatio">The factor by which the update changes the central loss, or null if not evaluated.</param>
+    /// <returns>The update's metadata, or the rejection.</returns>
     public static (UpdateFacts? Facts, UpdateAnswer? Refusal) Validate(
         RoundForm form,
         int baseRound,
@@ -73,11 +73,10 @@ internal static class UpdateCheck
         return Weigh(form, baseRound, file, facts, figures, verdict);
     }
 
-    /// <summary>An answer that refuses.</summary>
     public static UpdateAnswer Reject(string refusal, string error) =>
         new() { Refusal = refusal, Error = error };
 
-    /// <summary>What the device told, and which model it chose: seen here, not told, so that none can count for a model that it didn't train.</summary>
+    /// <summary>Adds the chosen model to the device's metrics. It is inferred from the update, so a device cannot claim a model that it did not train.</summary>
     private static Dictionary<string, double> AddChosenCluster(
         UpdateFacts facts,
         UpdateFile file,

@@ -13,7 +13,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Updates;
 
-/// <summary>Checks an update on the silo that received it, stores a large one, and hands it to its leaf, which makes it count.</summary>
+/// <summary>Validates an update on the receiving silo, stores it if large, and forwards it to its leaf for acceptance.</summary>
 internal sealed class UpdateIntake(
     IGrainFactory grains,
     RoundForms forms,
@@ -27,7 +27,7 @@ internal sealed class UpdateIntake(
     IOptions<FederatedOptions> options
 ) : IUpdateIntake
 {
-    /// <summary>Until the next buffer is open.</summary>
+    /// <summary>The retry delay until the next buffered round opens.</summary>
     private static readonly TimeSpan BetweenBuffers = TimeSpan.FromSeconds(1);
 
     public async Task<UpdateAnswer> SubmitAsync(
@@ -82,7 +82,7 @@ internal sealed class UpdateIntake(
             return refusal;
         }
         var answer = await CountAsync(form, task, body, facts, cancellationToken);
-        // The next buffer takes it.
+        // The next buffered round will accept the retry.
         return buffered && answer.Refusal == UpdateRefusals.RoundClosed
             ? throw new UnavailableException(
                 $"Job '{task.Job}' is between two rounds and cannot accept updates right now; send the update again."
@@ -93,7 +93,7 @@ internal sealed class UpdateIntake(
             : answer;
     }
 
-    /// <summary>The round is over: an update that was accepted gets the same answer again, any other is late.</summary>
+    /// <summary>Handles an update for a closed round: a retry of an accepted update gets the same response, and any other is late.</summary>
     private Task<UpdateAnswer> AskWhatWasAsync(
         TaskClaims task,
         UpdateBody body,
@@ -150,7 +150,7 @@ internal sealed class UpdateIntake(
                 );
                 if (judged.Facts is null || form.Brief.Spec.Screening.MaxLossRatio <= 0)
                     return judged;
-                // Last of all: it costs by far the most.
+                // This check runs last because it is by far the most expensive.
                 var ratio = await trials.FindLossRatioAsync(form, file, cancellationToken);
                 return await threads.CheckAsync(
                     form.Layout.Elements,
@@ -164,7 +164,7 @@ internal sealed class UpdateIntake(
         }
     }
 
-    /// <summary>Of a masked update the form alone can be judged.</summary>
+    /// <summary>Validates a masked update's format; its values cannot be inspected.</summary>
     private static (UpdateFacts? Facts, UpdateAnswer? Refusal) CheckMasked(
         RoundForm form,
         UpdateBody body
@@ -189,7 +189,7 @@ internal sealed class UpdateIntake(
         }
     }
 
-    /// <summary>Whether it is safetensors at all.</summary>
+    /// <summary>Checks whether the body is a safetensors file.</summary>
     private static bool IsFile(UpdateBody body)
     {
         try
@@ -224,7 +224,7 @@ internal sealed class UpdateIntake(
             Leaf = leaf,
             Content = body.Content,
             Bytes = body.Bytes,
-            // The gateway's memory is used again after this call; the leaf folds later.
+            // Copy: the gateway reuses its buffer after this call, and the leaf sums later.
             Inline =
                 !inline ? default
                 : body.File is null ? body.Data.ToArray()
@@ -248,7 +248,7 @@ internal sealed class UpdateIntake(
         }
         finally
         {
-            // Still there: the leaf is on another silo, or had no use for it.
+            // Release the buffer if the leaf is remote or did not use it.
             if (offered)
                 buffers.Take(body.Content)?.Dispose();
         }

@@ -11,9 +11,8 @@ using OrleansMl.Updates.Codecs;
 namespace OrleansMl.Services.Federated.Updates;
 
 /// <summary>
-/// Tries updates out before they count: each is added alone to the round's weights, which are then scored on the job's central dataset
-/// (Fang et al. 2020, arXiv 1911.11815, section 5, rejects by loss so). Costs a pass over the dataset for an update, and one a round and silo
-/// for the weights as they were. Thread-safe.
+/// Screens updates by loss: each is applied alone to the round's weights and evaluated on the job's central dataset (Fang et al. 2020, arXiv
+/// 1911.11815, section 5). Costs one pass over the dataset per update, plus one per round and silo for the baseline. Thread-safe.
 /// </summary>
 internal sealed class UpdateValidation(
     RoundFiles files,
@@ -21,17 +20,17 @@ internal sealed class UpdateValidation(
     RoundEvaluation evaluation
 ) : IDisposable
 {
-    /// <summary>Rounds whose loss is known; when there are so many, all are forgotten.</summary>
+    /// <summary>Capacity of the per-round baseline loss cache, which is cleared when full.</summary>
     private const int MostKept = 1_000;
 
-    // Each takes a thread; a core stays for the silo's calls.
+    // Each evaluation occupies a thread. Leave one core for grain calls.
     private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount - 1));
     private readonly ConcurrentDictionary<(string Job, int Round), double> _losses = new();
 
-    /// <summary>By what an update multiplies the loss; not a number when nothing can be said.</summary>
-    /// <param name="form">The round in which it would count.</param>
-    /// <param name="update">The update, all finite.</param>
-    /// <exception cref="InvalidDataException">With the update a weight is no finite number.</exception>
+    /// <summary>Returns the ratio of the loss with the update to the loss without it, or NaN if undefined.</summary>
+    /// <param name="form">The round that the update would count toward.</param>
+    /// <param name="update">The update, with only finite values.</param>
+    /// <exception cref="InvalidDataException">Applying the update produces a non-finite weight.</exception>
     public async Task<double> FindLossRatioAsync(
         RoundForm form,
         UpdateFile update,
@@ -90,7 +89,7 @@ internal sealed class UpdateValidation(
         return await evaluation.FindLossAsync(start, model, spec.Evaluation!, cancellationToken);
     }
 
-    /// <summary>The round's weights with one update added: the median of one is itself.</summary>
+    /// <summary>Applies one update to the round's weights, as the median of a single update.</summary>
     private static string Add(
         RoundForm form,
         string weights,

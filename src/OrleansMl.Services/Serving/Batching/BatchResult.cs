@@ -5,7 +5,7 @@ using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <summary>A call's outputs and whose memory they are in; the caller releases it.</summary>
+/// <summary>A request's outputs and the memory that backs them, which the caller must release.</summary>
 internal readonly record struct BatchResult(
     IReadOnlyList<InferenceTensor> Outputs,
     TensorMemory Memory

@@ -5,27 +5,25 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Services.Serving.Batching;
 
 /// <summary>
-/// Where a traced call's time went: waiting for its run, and in the model. Both spans are written when the run is over, because a batch belongs to
-/// many calls. A call that nobody traces costs a look.
+/// Emits queue and inference spans for traced requests. Both are written after the run, because a batch serves many requests. An untraced
+/// request costs one check.
 /// </summary>
 internal static class BatchTraces
 {
     private static readonly ActivitySource Source = new(GrainTelemetry.Name);
 
-    /// <summary>The span that the current call's spans go below; default: it is not traced.</summary>
+    /// <summary>The parent span for the current request, or default if it is not traced.</summary>
     public static ActivityContext Caller =>
         Source.HasListeners() && Activity.Current is { Recorded: true } caller
             ? caller.Context
             : default;
 
     /// <summary>Writes the spans of one call.</summary>
-    /// <param name="caller">What <see cref="Caller"/> was when the call came.</param>
-    /// <param name="version">The model's version.</param>
-    /// <param name="calls">How many calls ran together.</param>
-    /// <param name="arrived">The clock's timestamps: when the call came,</param>
-    /// <param name="began">when its run began,</param>
-    /// <param name="ended">and when it ended.</param>
-    /// <param name="time">The clock.</param>
+    /// <param name="caller">The value of <see cref="Caller"/> when the request arrived.</param>
+    /// <param name="calls">The number of requests in the batch.</param>
+    /// <param name="arrived">The request's arrival timestamp.</param>
+    /// <param name="began">The run's start timestamp.</param>
+    /// <param name="ended">The run's end timestamp.</param>
     public static void Write(
         ActivityContext caller,
         ModelVersionId version,

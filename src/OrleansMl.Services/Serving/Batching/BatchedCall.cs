@@ -5,8 +5,8 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Services.Serving.Batching;
 
 /// <summary>
-/// A call that waits for its run. Its caller may give it up until it is taken; from then on he waits for the run, because the run
-/// reads his tensors' memory. Whoever asked goes on on the thread that read his request.
+/// A queued request. It can be cancelled until it is taken into a batch; after that the caller must wait, because the run reads its tensor
+/// memory. The continuation runs on the thread that read the request.
 /// </summary>
 internal sealed class BatchedCall(
     IReadOnlyList<InferenceTensor> inputs,
@@ -43,7 +43,7 @@ internal sealed class BatchedCall(
 
     public long Deadline => deadline;
 
-    /// <summary>The span that the call's own go below.</summary>
+    /// <summary>The parent of this request's spans.</summary>
     public ActivityContext Trace { get; } = BatchTraces.Caller;
 
     public bool TryTake() => Interlocked.Exchange(ref _taken, 1) == 0;
@@ -60,7 +60,7 @@ internal sealed class BatchedCall(
         Signal();
     }
 
-    /// <summary>Lets whoever asked go on, within this call.</summary>
+    /// <summary>Completes the request and runs its continuation inline.</summary>
     public void Execute()
     {
         if (_error is OperationCanceledException given)
@@ -71,7 +71,7 @@ internal sealed class BatchedCall(
             _done.SetResult(_answer);
     }
 
-    /// <summary>The answer; given up when the token says so before the call was taken.</summary>
+    /// <summary>Waits for the result. Cancellation applies only until the request is taken into a batch.</summary>
     public async Task<BatchResult> WaitAsync(CancellationToken cancellationToken)
     {
         await using var given = cancellationToken.UnsafeRegister(

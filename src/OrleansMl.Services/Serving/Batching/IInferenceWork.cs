@@ -1,11 +1,11 @@
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <summary>Who has work for <see cref="InferenceThreads"/>.</summary>
+/// <summary>A source of work for <see cref="InferenceThreads"/>.</summary>
 internal interface IInferenceWork
 {
-    /// <summary>What its next run is expected to take, in the clock's ticks.</summary>
+    /// <summary>The expected duration of the next run, in timestamp ticks.</summary>
     long ExpectedTicks { get; }
 
-    /// <summary>Does what there is to do now, one run at most; throws nothing.</summary>
+    /// <summary>Performs at most one run. Must not throw.</summary>
     void Run();
 }

@@ -4,12 +4,12 @@ using OrleansMl.Core.Serving.Batching;
 namespace OrleansMl.Services.Serving.Batching;
 
 /// <summary>
-/// The silo's threads for what takes long, so that it never holds a thread of the pool, which silos live on. All versions share them:
-/// a thread that is free goes to the version that has had the least of their time. Started with the first work, ended with the silo.
+/// Dedicated threads for slow inference, which must not occupy the thread pool that the silo depends on. All versions share them: a free thread
+/// serves the version that has used the least time. The threads start on first use and stop with the silo.
 /// </summary>
 internal sealed class InferenceThreads(int threads, TimeProvider time) : IDisposable
 {
-    // Threads wait on it; a Lock has no such thing.
+    // A plain object, because Lock does not support Monitor.Wait.
     private readonly object _gate = new();
     private readonly FairShare<IInferenceWork> _share = new();
     private long _busy;
@@ -18,10 +18,10 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
 
     public int Count => threads;
 
-    /// <summary>Ticks that models ran in all, here or inline on callers' threads.</summary>
+    /// <summary>Total inference time in ticks, on these threads or inline.</summary>
     public long BusyTicks => Interlocked.Read(ref _busy);
 
-    /// <summary>Gives the seat's owner a turn, if it does not wait for one already.</summary>
+    /// <summary>Schedules the seat's owner unless it is already queued.</summary>
     public void Add(FairShareSeat<IInferenceWork> seat)
     {
         lock (_gate)
@@ -36,7 +36,7 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
     /// <summary>Counts a run on a caller's own thread.</summary>
     public void AddInline(long ticks) => Interlocked.Add(ref _busy, ticks);
 
-    /// <summary>The threads end when nothing waits any more.</summary>
+    /// <summary>Lets the threads exit once the queue is drained.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -80,7 +80,7 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
             {
                 if (_share.Next() is { } seat)
                 {
-                    // Charged at once, so that a second thread does not think it has had nothing yet.
+                    // Charge up front, so that another thread does not see the version as unserved.
                     var expected = seat.Owner.ExpectedTicks;
                     _share.Charge(seat, expected);
                     return (seat, expected);

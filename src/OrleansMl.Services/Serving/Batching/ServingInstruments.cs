@@ -5,7 +5,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <summary>What an autoscaler and an operator look at: read from counters when asked, so that a call pays nothing for them.</summary>
+/// <summary>Serving metrics for autoscalers and operators. Read from counters on collection, so they add no per-request cost.</summary>
 internal sealed class ServingInstruments : IDisposable
 {
     private static readonly Meter Shared = new(GrainTelemetry.Name);
@@ -63,7 +63,7 @@ internal sealed class ServingInstruments : IDisposable
         );
     }
 
-    /// <summary>Seconds that calls waited, those that ran at once left out.</summary>
+    /// <summary>Queue time in seconds, excluding requests that ran immediately.</summary>
     public static Histogram<double> QueueSeconds { get; } =
         Shared.CreateHistogram<double>(
             "oml.serving.queue.duration",
@@ -79,7 +79,7 @@ internal sealed class ServingInstruments : IDisposable
         {
             var now = _time.GetTimestamp();
             var passed = now - _seenAt;
-            // Two readers must not take each other's time away.
+            // Reuse a recent value, so that two collectors do not shorten each other's interval.
             if (passed < _time.TimestampFrequency)
                 return _utilization;
             var busy = _threads.BusyTicks;

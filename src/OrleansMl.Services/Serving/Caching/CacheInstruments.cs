@@ -2,10 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansMl.Services.Serving.Caching;
 
-/// <summary>The metrics of a cache of answers. What each version's calls hit and missed is in its statistics.</summary>
+/// <summary>Response cache metrics. Per-version hits and misses are in the version's statistics.</summary>
 internal sealed class CacheInstruments : IDisposable
 {
-    /// <summary>Name of the meter.</summary>
     public const string Name = "OrleansMl.ResponseCache";
 
     private readonly Meter _meter = new(Name);

@@ -10,8 +10,8 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Services.Serving.Caching;
 
 /// <summary>
-/// This silo's answers to equal calls. Calls that are equal and meet are run once; who waited for a run that failed runs by himself, so that
-/// a failure is each caller's own. Thread-safe.
+/// This silo's response cache. Concurrent identical requests share one run. If that run fails, each waiter runs its own request, so failures
+/// are not shared. Thread-safe.
 /// </summary>
 public sealed class ResponseCache : IDisposable
 {
@@ -23,7 +23,6 @@ public sealed class ResponseCache : IDisposable
     private readonly CacheInstruments _instruments;
     private long _drops;
 
-    /// <summary>Makes an empty cache.</summary>
     public ResponseCache(
         ServingCounters counters,
         IOptions<ResponseCacheOptions> options,
@@ -41,7 +40,7 @@ public sealed class ResponseCache : IDisposable
         );
     }
 
-    /// <summary>Answers a call by an earlier, equal one, or by the version, whose answer is kept.</summary>
+    /// <summary>Returns a cached response, or runs the version and caches the result.</summary>
     internal async ValueTask<InferenceResponse> AnswerAsync(
         CachePolicy policy,
         InferenceRoute route,
@@ -111,7 +110,7 @@ public sealed class ResponseCache : IDisposable
         }
     }
 
-    /// <summary>Lets a version's answers go, those that runs under way will give, too.</summary>
+    /// <summary>Evicts a version's responses, including those of runs in flight.</summary>
     public void Drop(ModelVersionId version)
     {
         lock (_gate)

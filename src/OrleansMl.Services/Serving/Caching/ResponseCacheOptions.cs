@@ -5,7 +5,7 @@ namespace OrleansMl.Services.Serving.Caching;
 /// <summary>The size of this silo's cache of prediction responses. Each model enables caching in its own serving policy.</summary>
 public sealed class ResponseCacheOptions
 {
-    /// <summary>The section's name.</summary>
+    /// <summary>The configuration section name.</summary>
     public const string Section = "OrleansMl:ResponseCache";
 
     /// <summary>

@@ -7,7 +7,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
-/// <summary>Runs a version on perturbed rows, a batch at a time, and reads one element of one output. The first mask of all decides which, when none is asked for.</summary>
+/// <summary>Runs a version on batches of perturbed rows and reads one element of one output. If no element is specified, the first mask determines it.</summary>
 internal sealed class ExplanationRuns(
     IVersionPredictor predictor,
     ModelVersionId version,

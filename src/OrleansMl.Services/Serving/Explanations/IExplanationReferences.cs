@@ -4,10 +4,10 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
-/// <summary>What is known of the data that versions were trained on, for baselines.</summary>
+/// <summary>Provides training data profiles for explanation baselines.</summary>
 public interface IExplanationReferences
 {
-    /// <summary>The version's profile: by the model's policy where it watches, else by the version's lineage.</summary>
+    /// <summary>Gets a version's profile from the monitoring policy if there is one, otherwise from its lineage.</summary>
     Task<VersionProfile> GetAsync(
         ModelVersionId version,
         RouteSnapshot route,

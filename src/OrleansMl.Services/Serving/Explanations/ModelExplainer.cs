@@ -15,8 +15,8 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Serving.Explanations;
 
 /// <summary>
-/// Explains answers of any model by running it on rows in which features are replaced. The runs go to the predictor itself: nothing that
-/// watches or compares calls sees them. Thread-safe.
+/// Explains any model's predictions by running it on rows with replaced features. The runs call the predictor directly, bypassing monitoring
+/// and traffic comparison. Thread-safe.
 /// </summary>
 public sealed class ModelExplainer(
     IVersionPredictor predictor,
@@ -29,11 +29,11 @@ public sealed class ModelExplainer(
 {
     private const int MaxOrders = 10_000;
 
-    /// <summary>Runs of a model that a row's way through all trees costs about as much as.</summary>
+    /// <summary>The approximate cost of explaining one row over all trees, in model runs.</summary>
     private const int TreeRuns = 20;
 
-    /// <summary>The further outputs: see <see cref="ExplanationRequest"/>.</summary>
-    /// <exception cref="InvalidInputException">The ask is wrong or would cost too much; the message names the figures.</exception>
+    /// <summary>Computes the additional outputs described in <see cref="ExplanationRequest"/>.</summary>
+    /// <exception cref="InvalidInputException">The request is invalid or too expensive; the message gives the numbers.</exception>
     public async ValueTask<IReadOnlyList<InferenceTensor>> ExplainAsync(
         InferenceRoute route,
         InferenceRequest request,
@@ -194,7 +194,7 @@ public sealed class ModelExplainer(
         : explain.Method == ExplanationMethod.Shapley ? TreeRuns
         : ((long)explain.Samples * (players - 1)) + 2;
 
-    /// <summary>The player of a feature that trees get of an input: of a vector that of its element, else the input itself.</summary>
+    /// <summary>Maps a tree feature to its Shapley player: the element's for a vector input, otherwise the input's.</summary>
     private static int PlayerOf(
         IReadOnlyList<InferenceTensor> inputs,
         PlayerMap[] maps,
@@ -209,7 +209,7 @@ public sealed class ModelExplainer(
                 return first + (maps[i].Players.Length > 1 ? maps[i].Players[feature] : 0);
             first += maps[i].Count;
         }
-        // An input that nobody gave is missing in the baseline, too, and decides nothing.
+        // An omitted input is also missing in the baseline, so it contributes nothing.
         return 0;
     }
 

@@ -11,14 +11,13 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
-/// <summary>Reads the trees of versions whose answers are to be explained. Thread-safe.</summary>
+/// <summary>Loads versions' trees for explanations. Thread-safe.</summary>
 public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts)
 {
     private const int MaxRemembered = 16;
     private readonly ConcurrentDictionary<ModelVersionId, ExplainedTrees> _known = new();
 
-    /// <summary>The version's trees.</summary>
-    /// <exception cref="InvalidInputException">It has none, or several kinds of models.</exception>
+    /// <exception cref="InvalidInputException">The version has no trees, or mixes model kinds.</exception>
     public async ValueTask<ExplainedTrees> GetAsync(
         ModelVersionId version,
         CancellationToken cancellationToken

@@ -8,18 +8,18 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Pipelines;
 
-/// <summary>The plans of pipelines, and which versions are none. A version never changes, so that what is remembered needs no check. Thread-safe.</summary>
+/// <summary>Caches pipeline plans, and which versions are not pipelines. Versions are immutable, so entries need no revalidation. Thread-safe.</summary>
 public sealed class PipelinePlans(IModelSource source)
 {
     private const int MaxRemembered = 16_384;
     private readonly ConcurrentDictionary<ModelVersionId, PipelinePlan?> _plans = new();
 
-    /// <summary>Whether it is known what the version is; a null plan says that it is no pipeline.</summary>
+    /// <summary>Looks up a version in the cache. A null plan means that it is not a pipeline.</summary>
     public bool TryGet(ModelVersionId version, out PipelinePlan? plan) =>
         _plans.TryGetValue(version, out plan);
 
-    /// <summary>The version's plan; null when it is no pipeline, or there is none.</summary>
-    /// <exception cref="UnavailableException">A model that it names is gone or has changed so that it no longer fits.</exception>
+    /// <summary>Gets a version's plan, or null if it is not a pipeline or does not exist.</summary>
+    /// <exception cref="UnavailableException">A referenced model was deleted or is no longer compatible.</exception>
     public async ValueTask<PipelinePlan?> GetAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -51,7 +51,7 @@ public sealed class PipelinePlans(IModelSource source)
         return _plans[version] = plan;
     }
 
-    /// <summary>What the models that a document names take and give now; null where there is no such model, or it is a pipeline itself.</summary>
+    /// <summary>Gets the current signatures of a document's models. An entry is null if the model does not exist or is itself a pipeline.</summary>
     public async Task<IReadOnlyDictionary<ModelStepReference, ModelSignature?>> SignaturesAsync(
         PipelineDocument document,
         CancellationToken cancellationToken

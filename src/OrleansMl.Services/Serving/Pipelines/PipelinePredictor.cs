@@ -11,8 +11,8 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Services.Serving.Pipelines;
 
 /// <summary>
-/// Runs versions that are pipelines, and hands all others on. A pipeline runs whole on one silo that serves, step by step
-/// through <see cref="ModelPredictor"/>, so that its models' traffic and observers hold for it too. Thread-safe.
+/// Runs pipeline versions and delegates all others. A pipeline runs entirely on one serving silo, with each step going through
+/// <see cref="ModelPredictor"/>, so its models' traffic policies and observers apply. Thread-safe.
 /// </summary>
 public sealed class PipelinePredictor(
     IVersionPredictor models,
@@ -30,12 +30,12 @@ public sealed class PipelinePredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        // A silo that doesn't serve sends the request whole to one that does.
+        // A non-serving silo forwards the entire request.
         !local.Available || (plans.TryGet(version, out var plan) && plan is null)
             ? models.PredictAsync(version, request, cancellationToken)
             : PredictHereAsync(version, request, cancellationToken);
 
-    /// <summary>Runs a version on this silo, which serves: a pipeline's steps, or the model itself.</summary>
+    /// <summary>Runs a pipeline or a plain model on this serving silo.</summary>
     public async ValueTask<InferenceResponse> PredictHereAsync(
         ModelVersionId version,
         InferenceRequest request,
@@ -51,7 +51,7 @@ public sealed class PipelinePredictor(
         var inputs = TensorValidation.Check(version, plan.Signature, request);
         var run = new PipelineRun(plan, inner.Value, time, request, (int)inputs[0].Shape[0]);
         var outputs = await RunCountedAsync(version, run, inputs, cancellationToken);
-        // An output may be an input as it came, or a part of one.
+        // An output may alias an input's memory.
         request.Memory?.Hold();
         return new InferenceResponse
         {

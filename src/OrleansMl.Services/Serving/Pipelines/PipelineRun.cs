@@ -10,8 +10,8 @@ using OrleansMl.Services.Serving.Prediction;
 namespace OrleansMl.Services.Serving.Pipelines;
 
 /// <summary>
-/// One request's way through a pipeline. Tensors are handed from step to step as they are; rows are copied only where some go
-/// on and others don't. What needs nothing of each other runs at once; what a model answers inline costs no hand-over.
+/// Executes a pipeline for one request. Tensors pass between steps without copying unless rows are filtered. Independent steps run
+/// concurrently, and inline predictions need no thread switch.
 /// </summary>
 internal sealed class PipelineRun(
     PipelinePlan plan,
@@ -49,7 +49,7 @@ internal sealed class PipelineRun(
             pending[i] = run.AsTask();
             waiting = true;
         }
-        // All are awaited, also after a failure: what still runs may still read the caller's tensors.
+        // Await all steps even after a failure, since they may still read the caller's tensors.
         if (waiting)
             await Task.WhenAll(pending.OfType<Task>());
         return Answer();
@@ -91,7 +91,7 @@ internal sealed class PipelineRun(
         }
         catch (Exception error)
         {
-            // Kept as the node's result: others may still run, and are awaited before anything is thrown.
+            // Store the failure as the node's result, so that running steps are awaited before it is thrown.
             return ValueTask.FromException(
                 error is InvalidInputException
                     ? new InvalidInputException($"step '{node.Step}': {error.Message}", error)
@@ -134,7 +134,7 @@ internal sealed class PipelineRun(
         }
         catch (NotFoundException error)
         {
-            // The caller's pipeline is there; that a model of it is gone is not the caller's doing.
+            // The pipeline exists, so a missing step model is not a client error.
             throw new UnavailableException($"step '{node.Step}': {error.Message}", error);
         }
     }
@@ -202,7 +202,7 @@ internal sealed class PipelineRun(
         );
     }
 
-    /// <summary>A value under the name that the model knows, in the model's own shape where it has as many elements.</summary>
+    /// <summary>Renames a tensor to the model's input, and reshapes it if the element counts match.</summary>
     private static InferenceTensor As(InferenceTensor tensor, TensorSignature input, int count)
     {
         var fits = tensor.Shape.Count == input.Shape.Count;
@@ -261,7 +261,7 @@ internal sealed class PipelineRun(
         return inputs;
     }
 
-    /// <summary>A value of just these rows, all of which have it.</summary>
+    /// <summary>Selects a value's entries for these rows, all of which must have one.</summary>
     private InferenceTensor Value(PlannedValue value, RowSet set)
     {
         var tensor = _values[value.Slot]!;
@@ -297,7 +297,7 @@ internal sealed class PipelineRun(
             var has = Rows(input.Rows);
             if (has is { Length: 0 } || _values[input.Slot] is not { } tensor)
                 continue;
-            // The first alternative has every row: it is the answer as it is.
+            // The first alternative covers every row, so return it unchanged.
             if (open == count && (has?.Length ?? rows) == count)
                 return tensor;
             var number = sources.Count;
@@ -350,7 +350,7 @@ internal sealed class PipelineRun(
             _values[node.OutputSlots[i]] = outputs[i];
     }
 
-    /// <summary>The rows of a set in ascending order; null: all. Its decisions were made before.</summary>
+    /// <summary>Returns a set's rows in ascending order, or null for all rows. Its conditions must already be evaluated.</summary>
     private int[]? Rows(RowSet set)
     {
         if (set.IsAll)

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>Looks at answered calls: for statistics, logs, comparisons. Never delays or fails them.</summary>
+/// <summary>Observes completed requests for statistics, logging and comparisons. Must not delay or fail them.</summary>
 public interface IInferenceObserver
 {
     /// <summary>
-    /// Called after each answer, on the hot path: returns at once, throws nothing, and copies what it keeps, because the tensors'
-    /// memory goes back to a pool afterwards; or holds the <see cref="TensorMemory"/> of request and response for as long as it reads.
+    /// Called on the hot path after each prediction. Must not block or throw. Tensor memory returns to a pool afterward, so copy any data to
+    /// keep, or hold the request's and response's <see cref="TensorMemory"/> while reading.
     /// </summary>
     void Answered(in InferenceRoute route, InferenceRequest request, InferenceResponse response);
 

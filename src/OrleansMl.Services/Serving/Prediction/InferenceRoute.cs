@@ -6,11 +6,9 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>A call with the version that will answer it.</summary>
-/// <param name="Call">The call.</param>
-/// <param name="Version">The version.</param>
+/// <summary>A request and the version chosen to serve it.</summary>
 /// <param name="Snapshot">The model as it was when the version was chosen.</param>
-/// <param name="Prediction">Names the prediction where the model's traffic governs the call, so that its outcome can be told; else none.</param>
+/// <param name="Prediction">The prediction ID for feedback if a traffic policy applies; otherwise none.</param>
 public readonly record struct InferenceRoute(
     InferenceCall Call,
     ModelVersionId Version,
@@ -18,7 +16,7 @@ public readonly record struct InferenceRoute(
     PredictionId Prediction = default
 )
 {
-    /// <summary>Whether a request on this route is a call of a sequence: it has a sequence's id, and the model keeps sequences.</summary>
+    /// <summary>Checks whether a request has a sequence ID and the model has a sequence policy.</summary>
     public bool IsSequence(InferenceRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -5,11 +5,11 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>Rows with a model's answers.</summary>
-/// <param name="Rows">Those that have one, by their number in the batch.</param>
-/// <param name="Outputs">Their answers; none without rows.</param>
-/// <param name="Refused">Why the others have none.</param>
-/// <param name="Unseen">Categories that training never saw, in rows that were answered.</param>
+/// <summary>The predictions for a batch of rows.</summary>
+/// <param name="Rows">The batch indexes of the scored rows.</param>
+/// <param name="Outputs">The outputs for the scored rows; empty if there are none.</param>
+/// <param name="Refused">The reasons the other rows were rejected.</param>
+/// <param name="Unseen">Categories in scored rows that were not seen in training.</param>
 public sealed record PredictedBatch(
     int[] Rows,
     IReadOnlyList<InferenceTensor> Outputs,
@@ -20,8 +20,7 @@ public sealed record PredictedBatch(
     /// <summary>Missing cells that were imputed, in rows that were scored.</summary>
     public IReadOnlyList<CellNote> Imputed { get; init; } = [];
 
-    /// <summary>Asks the model. Where it refuses a call for a value that only it knows to be wrong, the rows are parted until the bad ones are found.</summary>
-    /// <param name="rows">The rows.</param>
+    /// <summary>Scores rows. If the model rejects a value that only it can validate, splits the batch until the bad rows are isolated.</summary>
     /// <param name="call">Runs the model.</param>
     /// <param name="hasScored">Whether the model has scored other rows of the same table, which shows that it fits the table.</param>
     /// <exception cref="InvalidInputException">The model rejects every row, and has not scored any before.</exception>

@@ -2,15 +2,15 @@ using System.Diagnostics;
 
 namespace OrleansMl.Services.Serving.Prediction;
 
-/// <summary>One span for each call of a model, whichever way it came in.</summary>
+/// <summary>Emits one span per model request, regardless of transport.</summary>
 internal static class PredictionTraces
 {
     private static readonly ActivitySource Source = new("OrleansMl.Serving");
 
-    /// <summary>Whether anybody listens; without, a call costs this look.</summary>
+    /// <summary>Whether the source has listeners. Without any, this check is the only cost.</summary>
     public static bool IsOn => Source.HasListeners();
 
-    /// <summary>Begins the span; null: the call is not traced.</summary>
+    /// <summary>Starts the span, or returns null if the request is not traced.</summary>
     public static Activity? Begin(in InferenceRoute route) =>
         Source
             .StartActivity($"predict {route.Version.Name}")

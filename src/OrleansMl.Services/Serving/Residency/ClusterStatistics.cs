@@ -4,7 +4,7 @@ using OrleansMl.Core.Serving.Statistics;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>The sums over the silos that answer.</summary>
+/// <summary>Sums serving statistics over the silos that respond.</summary>
 internal sealed class ClusterStatistics(ServingSilos silos) : IServingStatistics
 {
     public async Task<VersionStatistics> GetAsync(

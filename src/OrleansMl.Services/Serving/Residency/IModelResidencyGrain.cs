@@ -1,14 +1,14 @@
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>Which versions of a model an operator unloaded, by the model's name.</summary>
+/// <summary>Tracks the versions that an operator unloaded. Keyed by model name.</summary>
 [Alias("oml.IModelResidencyGrain")]
 internal interface IModelResidencyGrain : IGrainWithStringKey
 {
-    /// <summary>Whether silos may load it.</summary>
+    /// <summary>Checks whether silos may load the version.</summary>
     [Alias("IsAllowed")]
     Task<bool> IsAllowedAsync(int version, CancellationToken cancellationToken);
 
-    /// <summary>Lets silos load it, or not; durable when this returns.</summary>
+    /// <summary>Allows or forbids loading the version. Durable on return.</summary>
     [Alias("Set")]
     Task SetAsync(int version, bool allowed, CancellationToken cancellationToken);
 }

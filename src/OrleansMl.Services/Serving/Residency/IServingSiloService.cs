@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>A silo's loaded models, for the other silos: one on each silo, by its address.</summary>
+/// <summary>A per-silo grain service that exposes its loaded models to other silos.</summary>
 [Alias("oml.IServingSiloService")]
 internal interface IServingSiloService : IGrainService
 {
@@ -24,7 +24,7 @@ internal interface IServingSiloService : IGrainService
     [Alias("Index")]
     Task<IReadOnlyList<ModelResidence>> IndexAsync(CancellationToken cancellationToken);
 
-    /// <summary>What is in memory, left out when the caller knows this revision.</summary>
+    /// <summary>Reports the silo's state. Loaded versions are omitted if the caller's revision is current.</summary>
     [Alias("Report")]
     Task<ServingReport> ReportAsync(long known, CancellationToken cancellationToken);
 

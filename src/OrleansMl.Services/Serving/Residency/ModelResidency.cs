@@ -6,7 +6,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>The operator's word: first written down, then told to every serving silo.</summary>
+/// <summary>Persists an operator's load or unload command, then broadcasts it to every serving silo.</summary>
 internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, RoutePush push)
     : IModelResidency
 {
@@ -27,7 +27,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
     {
         await RequireAsync(version, cancellationToken);
         await Grain(version).SetAsync(version.Version, false, cancellationToken);
-        // What is kept of its answers goes, too, on silos that only have a gateway as well.
+        // Also evict cached responses, including on gateway-only silos.
         await push.SendUnloadedAsync(version);
         if (silos.Up().Count > 0)
             await EachAsync(
@@ -56,7 +56,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
                 .ThenBy(there => there.Silo, StringComparer.Ordinal),
         ];
 
-    /// <summary>What the silos answer that do; a silo that goes down meanwhile has nothing to say any more.</summary>
+    /// <summary>Collects responses from the serving silos, skipping those that fail in the meantime.</summary>
     public static async Task<IReadOnlyList<T>> AnsweringAsync<T>(
         ServingSilos silos,
         Func<IServingSiloService, Task<T>> call

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>What a serving silo has and how busy it is.</summary>
+/// <summary>A serving silo's loaded versions and queue length.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingReport")]
 internal sealed record ServingReport
@@ -10,11 +10,11 @@ internal sealed record ServingReport
     [Id(0)]
     public required long Revision { get; init; }
 
-    /// <summary>Versions that answer without a load; null: as at the revision that was asked with.</summary>
+    /// <summary>The loaded versions, or null if unchanged since the caller's revision.</summary>
     [Id(1)]
     public IReadOnlyList<ModelVersionId>? Warm { get; init; }
 
-    /// <summary>Calls that wait.</summary>
+    /// <summary>The number of queued requests.</summary>
     [Id(2)]
     public required int Waiting { get; init; }
 }

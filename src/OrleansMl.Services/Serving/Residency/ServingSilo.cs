@@ -16,7 +16,7 @@ internal sealed class ServingSilo(SiloAddress address, string name)
     /// <summary>The revision that was last reported; -1: none.</summary>
     public long Revision { get; private set; } = -1;
 
-    /// <summary>This silo's calls under way there, and what it last said waits.</summary>
+    /// <summary>This silo's in-flight requests to that silo, plus its last reported queue length.</summary>
     public int Busy => Volatile.Read(ref _calls) + Volatile.Read(ref _waiting);
 
     public bool HasWarm(ModelVersionId version) => _warm.Contains(version);
@@ -25,7 +25,7 @@ internal sealed class ServingSilo(SiloAddress address, string name)
 
     public void End() => Interlocked.Decrement(ref _calls);
 
-    /// <summary>Takes a report; only one thread at a time does.</summary>
+    /// <summary>Applies a report. Called by one thread at a time.</summary>
     public void Reported(ServingReport report)
     {
         Volatile.Write(ref _waiting, report.Waiting);
@@ -34,7 +34,7 @@ internal sealed class ServingSilo(SiloAddress address, string name)
         Revision = report.Revision;
     }
 
-    /// <summary>It has just answered a call of it.</summary>
+    /// <summary>Marks a version as loaded after the silo served it.</summary>
     public void Answered(ModelVersionId version)
     {
         if (!_warm.Contains(version))

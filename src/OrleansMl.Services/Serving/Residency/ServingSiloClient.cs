@@ -2,7 +2,6 @@ using Orleans.Runtime.Services;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>Reaches the service on a silo.</summary>
 internal sealed class ServingSiloClient(IServiceProvider services)
     : GrainServiceClient<IServingSiloService>(services)
 {

@@ -11,7 +11,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>The silos that serve, by membership, and what they said they have. They are asked at most once a second, behind the calls that use it.</summary>
+/// <summary>Tracks the serving silos and their loaded versions. Requests trigger a background poll at most once a second.</summary>
 internal sealed partial class ServingSilos(
     IClusterMembershipService membership,
     ISiloMetadataCache metadata,
@@ -32,7 +32,7 @@ internal sealed partial class ServingSilos(
     public IReadOnlyList<string> Names =>
         [.. Up().Select(silo => silo.Name).Order(StringComparer.Ordinal)];
 
-    /// <summary>Those that are up.</summary>
+    /// <summary>Returns the active serving silos.</summary>
     public IReadOnlyList<ServingSilo> Up()
     {
         var snapshot = membership.CurrentSnapshot;
@@ -40,7 +40,7 @@ internal sealed partial class ServingSilos(
         {
             if (ReferenceEquals(_seen, snapshot) && _whole)
                 return _silos;
-            // A silo's metadata comes a moment after its membership.
+            // A silo's metadata arrives shortly after its membership entry.
             _whole = true;
             List<ServingSilo> up = [];
             foreach (var member in snapshot.Members.Values)
@@ -69,10 +69,9 @@ internal sealed partial class ServingSilos(
         }
     }
 
-    /// <summary>The silo for a call.</summary>
-    /// <param name="version">What is called.</param>
-    /// <param name="but">One that just failed; null: none.</param>
-    /// <exception cref="UnavailableException">No silo serves.</exception>
+    /// <summary>Chooses the silo for a request.</summary>
+    /// <param name="but">A silo to exclude because it just failed, or null.</param>
+    /// <exception cref="UnavailableException">No serving silo is available.</exception>
     public ServingSilo Choose(ModelVersionId version, ServingSilo? but)
     {
         List<ServingSilo> up = [.. Up().Where(silo => silo != but)];

@@ -12,8 +12,8 @@ using OrleansMl.Services.Serving.Traffic;
 namespace OrleansMl.Services.Serving.Rollout;
 
 /// <summary>
-/// Makes every serving silo ready for a version before calls are routed to it: each loads it, which runs it once, and its answers to the
-/// version's golden sample are compared with the trained model's own. Thread-safe.
+/// Warms up a version on every serving silo before it receives traffic. Each silo loads it, which runs it once, and its outputs on the golden
+/// sample are compared with those from training. Thread-safe.
 /// </summary>
 public sealed class VersionWarmUp(
     IServingSilos silos,
@@ -21,16 +21,16 @@ public sealed class VersionWarmUp(
     ILocalArtifacts artifacts
 )
 {
-    /// <summary>Warms a version on all silos that serve now.</summary>
+    /// <summary>Warms up a version on all current serving silos.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="ConflictException">A silo can't serve it; the message names each and why.</exception>
-    /// <exception cref="UnavailableException">A silo did not answer: it may just have gone down, which the cluster notices within seconds.</exception>
+    /// <exception cref="ConflictException">Some silos cannot serve the version; the message lists them with reasons.</exception>
+    /// <exception cref="UnavailableException">A silo did not respond. It may have just failed, which the cluster detects within seconds.</exception>
     public async Task WarmAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
         var record =
             await source.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
-        // A pipeline is no file: its steps are versions of their own, which serve already.
+        // A pipeline has no model file. Its steps are separate versions that are already served.
         if (record.Pipeline is not null)
             return;
         GoldenSample? sample = null;
@@ -52,7 +52,7 @@ public sealed class VersionWarmUp(
             }
             catch (SiloUnreachableException error)
             {
-                // One that is gone by now answers no calls either.
+                // Ignore silos that have left, since they serve no requests.
                 if (silos.Names.Contains(silo))
                     silent.Add($"Silo '{silo}': {error.Message}");
             }
@@ -72,8 +72,8 @@ public sealed class VersionWarmUp(
     }
 
     /// <summary>Warms every version that a traffic section names.</summary>
-    /// <exception cref="NotFoundException">It names a version that isn't there.</exception>
-    /// <exception cref="ConflictException">A silo can't serve one of them.</exception>
+    /// <exception cref="NotFoundException">A referenced version does not exist.</exception>
+    /// <exception cref="ConflictException">A silo cannot serve one of the versions.</exception>
     public async Task WarmAsync(
         string model,
         TrafficPolicy traffic,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Services.Serving.Routing;
 
-/// <summary>What is known of one model: an immutable snapshot, swapped whole, and the fetch of the next one.</summary>
+/// <summary>One model's cache entry: an immutable snapshot, swapped atomically, and any refresh in progress.</summary>
 internal sealed class ModelRoute
 {
     private volatile RouteSnapshot? _current;
@@ -12,7 +12,7 @@ internal sealed class ModelRoute
         set => _current = value;
     }
 
-    /// <summary>Whether a newer snapshot is known and waits for its versions to be loaded: until then the current one serves, whatever its age.</summary>
+    /// <summary>Whether a newer snapshot is waiting for its versions to load. Until then the current one is used, regardless of age.</summary>
     public bool IsWarming
     {
         get => _isWarming;

@@ -10,9 +10,9 @@ using OrleansMl.Services.Serving.Traffic;
 namespace OrleansMl.Services.Serving.Routing;
 
 /// <summary>
-/// What is known of models: immutable snapshots, so that the hot path makes no grain call. A snapshot serves at once while it
-/// is young; a little older, it serves once more while a newer one is fetched behind; older still, the request waits for the
-/// newer one, briefly, and takes the old one when the model's grain can't be asked. Thread-safe.
+/// Caches immutable route snapshots, so that the hot path makes no grain call. A fresh snapshot is used directly, and a slightly stale one
+/// while it refreshes in the background. With an older one, the request waits briefly for the refresh and falls back to it if the model's grain
+/// is unreachable. Thread-safe.
 /// </summary>
 public sealed partial class ModelRoutes(
     IModelSource source,
@@ -28,8 +28,8 @@ public sealed partial class ModelRoutes(
     private readonly TimeSpan _warm = TimeSpan.FromSeconds(options.Value.WarmSeconds);
     private readonly TimeSpan _wait = TimeSpan.FromMilliseconds(options.Value.WaitMilliseconds);
 
-    /// <summary>The model, its aliases and its serving policy.</summary>
-    /// <exception cref="InvalidInputException">That is no model name.</exception>
+    /// <summary>Gets a model with its aliases and serving policy.</summary>
+    /// <exception cref="InvalidInputException">The model name is invalid.</exception>
     /// <exception cref="NotFoundException">No such model.</exception>
     public ValueTask<RouteSnapshot> GetAsync(string model, CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ public sealed partial class ModelRoutes(
                 return new(current);
             if (age <= 2 * _refresh)
             {
-                // The refresh answers for itself: a failure is logged there and tried again by the next request.
+                // The refresh logs its own failures, and the next request retries it.
                 _ = RefreshAsync(model, route);
                 return new(current);
             }
@@ -68,17 +68,17 @@ public sealed partial class ModelRoutes(
             : snapshot;
     }
 
-    /// <summary>Forgets what is known of a model, after a change through this silo: its own caller sees it at once.</summary>
+    /// <summary>Evicts a model after a change made through this silo, so that the caller sees it immediately.</summary>
     public void Invalidate(string model) => _routes.TryRemove(model, out _);
 
-    /// <summary>Asks anew for a model of which something changed, where anything is known of it. What is known serves until the answer is there.</summary>
+    /// <summary>Refreshes a changed model in the background if it is cached. The old snapshot is used until then.</summary>
     public void Changed(string model)
     {
         if (_routes.TryGetValue(model, out var route))
             _ = Task.Run(() => RefreshAnewAsync(model, route));
     }
 
-    /// <summary>The version that a reference means in a model; an empty one is <c>champion</c>, else the newest.</summary>
+    /// <summary>Resolves a version reference. An empty one means <c>champion</c>, or else the latest version.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public static ModelVersionId Resolve(ModelSnapshot model, string reference)
     {
@@ -145,15 +145,15 @@ public sealed partial class ModelRoutes(
 
     private async Task<RouteSnapshot> LoadAsync(string model, ModelRoute route)
     {
-        // Off the caller's stack: the lock above is not held over the call.
+        // Yield so that the caller's lock is not held during the call.
         await Task.Yield();
         try
         {
-            // The age counts from the asking: what was decided later is not in the answer.
+            // Measure age from the request's start, since the response may miss later changes.
             var asked = time.GetTimestamp();
-            // Many requests share these calls; none of their tokens may end them. Orleans bounds their time.
+            // These calls are shared, so no single request may cancel them. Orleans applies a timeout.
             var found = source.FindAsync(model, CancellationToken.None);
-            // Of a name that is not known to be a model's, no second grain is woken.
+            // Avoid activating a second grain for a model that may not exist.
             if (route.Current is null && await found is null)
                 throw Unknown(model, route);
             var serving = source.GetPolicyAsync(model, CancellationToken.None);
@@ -161,11 +161,11 @@ public sealed partial class ModelRoutes(
             if (await found is not { } snapshot)
                 throw Unknown(model, route);
             var policy = await serving;
-            // Most models have no traffic section, and cost no third call.
+            // Most models have no traffic section and skip the third call.
             var traffic = policy.Policy.Traffic is null
                 ? null
                 : await source.GetTrafficAsync(model, CancellationToken.None);
-            // A canary moves its alias before it says so: the model is read after it, or the alias would seem moved back by somebody.
+            // A canary moves its alias before reporting that. Reread the model, or the alias would appear to have been moved back.
             if (traffic?.Canary is not null)
                 snapshot =
                     await source.FindAsync(model, CancellationToken.None)
@@ -203,13 +203,13 @@ public sealed partial class ModelRoutes(
         Task<RouteSnapshot>? running;
         lock (route)
             running = route.Refreshing;
-        // A fetch under way may have asked before the change.
+        // A refresh in progress may predate the change.
         if (running is { IsCompleted: false })
             await Task.WhenAny(running);
         await Task.WhenAny(RefreshAsync(model, route));
     }
 
-    /// <summary>Loads the versions that the next snapshot leads to and the previous one didn't, while the previous one serves.</summary>
+    /// <summary>Loads the versions that are new in the next snapshot while the previous one is still in use.</summary>
     private async Task WarmAsync(ModelRoute route, RouteSnapshot previous, RouteSnapshot next)
     {
         var added = Targets(next).Except(Targets(previous)).ToList();
@@ -224,7 +224,7 @@ public sealed partial class ModelRoutes(
         }
         catch (Exception e)
         {
-            // The registry has the last word: calls of a version that can't be loaded fail and say why.
+            // The registry is authoritative. Requests to a version that cannot load fail with the reason.
             LogCold(e, next.Model.Name);
         }
         finally
@@ -244,7 +244,7 @@ public sealed partial class ModelRoutes(
             }
             catch (TimeoutException) when (!patience.IsCancellationRequested)
             {
-                // A call to another silo ends before a long load does, which goes on: asked again, it is waited for further.
+                // A remote call can time out during a long load. The load continues, so call again to keep waiting.
                 continue;
             }
         }

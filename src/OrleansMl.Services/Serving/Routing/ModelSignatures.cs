@@ -9,7 +9,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Routing;
 
-/// <summary>What versions take and give, as registered. A version's signature never changes, so that a remembered one needs no check. Thread-safe.</summary>
+/// <summary>Caches registered model signatures. They are immutable, so entries need no revalidation. Thread-safe.</summary>
 public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? features = null)
 {
     private const int MaxRemembered = 4096;
@@ -17,7 +17,6 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _withImages = new();
 
-    /// <summary>The version's signature.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public ValueTask<ModelSignature> GetAsync(
         ModelVersionId version,
@@ -86,7 +85,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             : new RowInputs(signature, rows);
     }
 
-    /// <summary>Whether a version is known to take no features, so that nothing is to be looked up for it.</summary>
+    /// <summary>Checks whether a version is known to need no feature lookup.</summary>
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && (_featured.IsEmpty || !_featured.ContainsKey(version));
 

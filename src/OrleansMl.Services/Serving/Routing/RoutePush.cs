@@ -5,7 +5,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Routing;
 
-/// <summary>Tells every silo that a model's routes changed, so that they follow at once. A silo that isn't reached follows by its own asking, within <c>Routing:RefreshSeconds</c>.</summary>
+/// <summary>Notifies every silo of a model's route changes. Unreachable silos pick them up by polling within <c>Routing:RefreshSeconds</c>.</summary>
 internal sealed partial class RoutePush(
     IGrainFactory grains,
     IClusterMembershipService membership,
@@ -14,14 +14,14 @@ internal sealed partial class RoutePush(
     ILogger<RoutePush> logger
 )
 {
-    // Longer than a healthy silo needs by far, and shorter than a caller would mind.
+    // Ample for a healthy silo, yet short enough for the caller.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns when all have been told, or after a second.</summary>
+    /// <summary>Notifies all silos, waiting at most one second.</summary>
     public Task SendAsync(string model) =>
         SendAsync(model, silo => silo.ChangedAsync(model, CancellationToken.None));
 
-    /// <summary>Tells that a version was unloaded; returns as <see cref="SendAsync(string)"/>.</summary>
+    /// <summary>Notifies all silos that a version was unloaded, with the same timeout as <see cref="SendAsync(string)"/>.</summary>
     public Task SendUnloadedAsync(ModelVersionId version) =>
         SendAsync(version.Name, silo => silo.UnloadedAsync(version, CancellationToken.None));
 
@@ -43,7 +43,7 @@ internal sealed partial class RoutePush(
         }
         catch (Exception error)
         {
-            // The change is durable, and the silo finds it by itself.
+            // The change is durable, and the silo picks it up by polling.
             LogNotTold(silo, model, error.Message);
         }
     }

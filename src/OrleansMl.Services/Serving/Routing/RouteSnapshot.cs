@@ -4,19 +4,17 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving.Routing;
 
-/// <summary>A model as it was at a moment: its versions and aliases, and how it is served. Immutable.</summary>
-/// <param name="Model">The model.</param>
-/// <param name="Serving">How it is served.</param>
-/// <param name="FetchedAt">The clock's timestamp when it was asked for.</param>
+/// <summary>An immutable snapshot of a model's versions, aliases and serving policy.</summary>
+/// <param name="FetchedAt">The timestamp at which the fetch started.</param>
 public sealed record RouteSnapshot(
     ModelSnapshot Model,
     ServingPolicySnapshot Serving,
     long FetchedAt
 )
 {
-    /// <summary>How its answers are kept; null: not at all. Those of a pipeline change with its steps' models, of which its own version says nothing.</summary>
+    /// <summary>The response cache policy, or null. Pipelines are never cached, because their step models can change without a new pipeline version.</summary>
     public CachePolicy? Cache => Model.IsPipeline ? null : Serving.Policy.Cache;
 
-    /// <summary>How its calls are shared out; null: by reference alone.</summary>
+    /// <summary>The traffic plan, or null to route by reference alone.</summary>
     public TrafficPlan? Traffic { get; init; }
 }

@@ -6,7 +6,7 @@ namespace OrleansMl.Services.Serving.Sequences;
 [Alias("oml.IModelSequenceGrain")]
 internal interface IModelSequenceGrain : IGrainWithStringKey
 {
-    /// <summary>Runs the next call; when this returns, the state that it left is durable.</summary>
+    /// <summary>Runs the next request. The resulting state is durable on return.</summary>
     [Alias("Step")]
     Task<InferenceResponse> StepAsync(SequenceCall call, CancellationToken cancellationToken);
 }

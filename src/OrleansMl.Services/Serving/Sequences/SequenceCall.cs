@@ -3,12 +3,12 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Services.Serving.Sequences;
 
-/// <summary>A call of a sequence on its way to where the sequence is.</summary>
+/// <summary>A request sent to its sequence's grain.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequenceCall")]
 internal sealed record SequenceCall
 {
-    /// <summary>The version that the sequence begins on with this call.</summary>
+    /// <summary>The version to use if this request starts the sequence.</summary>
     [Id(0)]
     public required ModelVersionId Version { get; init; }
 

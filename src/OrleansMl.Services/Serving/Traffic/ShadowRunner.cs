@@ -8,7 +8,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
-/// <summary>Sends queued calls to their shadows, a few at a time, and compares the answers. Nothing that a shadow does reaches a caller.</summary>
+/// <summary>Replays queued requests against shadow versions with bounded concurrency and compares the predictions. Shadows never affect callers.</summary>
 public sealed partial class ShadowRunner(
     ShadowQueue queue,
     TrafficCounters counters,
@@ -51,7 +51,7 @@ public sealed partial class ShadowRunner(
             catch (Exception error)
             {
                 counts.Add(tally => tally with { Failed = tally.Failed + 1 });
-                // A broken shadow fails every call: the counters tell how many, the log the first and now and then one.
+                // A broken shadow fails every request, so log only the first and every 1,000th failure. The counters have the total.
                 if (Interlocked.Increment(ref _failures) % 1000 == 1)
                     LogFailed(error, call.Shadow.ToString());
             }

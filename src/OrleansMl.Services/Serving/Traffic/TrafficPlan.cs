@@ -6,7 +6,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
-/// <summary>A model's traffic made ready for the hot path: references looked up, posteriors computed. Immutable; part of a <see cref="RouteSnapshot"/>.</summary>
+/// <summary>A traffic policy precomputed for the hot path, with references resolved and posteriors computed. Immutable; part of a <see cref="RouteSnapshot"/>.</summary>
 public sealed class TrafficPlan
 {
     private readonly IReadOnlyList<string> _aliases;
@@ -23,36 +23,35 @@ public sealed class TrafficPlan
             (Shadow, ShadowShare) = (version, shadow.Share);
     }
 
-    /// <summary>The experiment.</summary>
     public long Experiment { get; }
 
     /// <summary>The canary's step; 0 without one.</summary>
     public int Step { get; }
 
-    /// <summary>The version in the shadow; null: none.</summary>
+    /// <summary>The shadow version, or null.</summary>
     public int? Shadow { get; }
 
-    /// <summary>The part of the calls that it gets.</summary>
+    /// <summary>The fraction of requests mirrored to the shadow.</summary>
     public double ShadowShare { get; }
 
-    /// <summary>Versions that may be chosen; none: the reference itself says.</summary>
+    /// <summary>The candidate versions. If empty, the reference decides.</summary>
     public IReadOnlyList<int> Versions => _chooser?.Versions ?? [];
 
-    /// <summary>The plan; null where nothing governs.</summary>
+    /// <summary>Creates the plan, or returns null if there is no traffic policy.</summary>
     public static TrafficPlan? Create(ModelSnapshot model, TrafficRouting? routing) =>
         routing is null ? null : new TrafficPlan(model, routing);
 
-    /// <summary>Whether a call by this reference is governed.</summary>
+    /// <summary>Checks whether the traffic policy applies to this reference.</summary>
     public bool Governs(string reference)
     {
         ArgumentNullException.ThrowIfNull(reference);
         return reference.Length == 0 || _aliases.Contains(reference);
     }
 
-    /// <summary>The version for a call; null: the one that its reference means.</summary>
+    /// <summary>Chooses a request's version, or returns null to use its reference.</summary>
     public int? Choose(string? key, ITrafficRandom random) => _chooser?.Choose(key, random);
 
-    // A version that has lost its alias meanwhile falls out, and the others take its share.
+    // An arm whose alias no longer resolves is dropped, and its weight goes to the others.
     private static IArmChooser? Chooser(ModelSnapshot model, TrafficRouting routing)
     {
         var policy = routing.Policy;
@@ -98,7 +97,7 @@ public sealed class TrafficPlan
             : null;
     }
 
-    // No share of the calls goes to a newest version that doesn't take them. A shadow may take others.
+    // Split traffic never goes to a latest version with incompatible inputs. A shadow's inputs may differ.
     private static int? FindShared(ModelSnapshot model, string reference) =>
         reference == "latest" && model.Shared is { } shared ? shared : Find(model, reference);
 

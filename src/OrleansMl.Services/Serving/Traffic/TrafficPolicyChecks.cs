@@ -7,14 +7,14 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
-/// <summary>Says what is wrong with a traffic section.</summary>
+/// <summary>Validates a traffic section.</summary>
 public static class TrafficPolicyChecks
 {
     private const int MaxArms = 32;
     private const int MaxAliases = 64;
     private const int MaxSteps = 20;
 
-    /// <summary>What is wrong with it by itself.</summary>
+    /// <summary>Validates the section in isolation.</summary>
     public static IEnumerable<string> Problems(TrafficPolicy? traffic)
     {
         if (traffic is null)
@@ -111,7 +111,7 @@ public static class TrafficPolicyChecks
         }
     }
 
-    /// <summary>What is wrong with it for this model: versions that it names must be there, and a canary's two must differ.</summary>
+    /// <summary>Validates the section against a model: referenced versions must exist, and a canary must differ from its baseline.</summary>
     public static IEnumerable<string> Problems(TrafficPolicy? traffic, ModelSnapshot model)
     {
         ArgumentNullException.ThrowIfNull(model);
@@ -133,7 +133,7 @@ public static class TrafficPolicyChecks
             yield return $"traffic.canary.version: '{canary.Version}' refers to version {stable}, which already has the alias '{canary.Alias}'. Choose a different version to roll out.";
     }
 
-    /// <summary>What is wrong with the versions among which it shares out calls: a call that fits one must fit all.</summary>
+    /// <summary>Checks that the versions that share traffic all accept the same requests.</summary>
     public static IEnumerable<string> Problems(IReadOnlyList<ModelVersionSnapshot> sharing)
     {
         ArgumentNullException.ThrowIfNull(sharing);
@@ -153,7 +153,7 @@ public static class TrafficPolicyChecks
         }
     }
 
-    /// <summary>The versions among which it shares out calls. All that it names must be there.</summary>
+    /// <summary>Returns the versions that share traffic. All references must resolve.</summary>
     public static IEnumerable<int> Sharing(TrafficPolicy traffic, ModelSnapshot model)
     {
         ArgumentNullException.ThrowIfNull(traffic);
@@ -166,7 +166,7 @@ public static class TrafficPolicyChecks
             .Distinct();
     }
 
-    /// <summary>Every version that it names, by number, alias or <c>latest</c>.</summary>
+    /// <summary>Returns every version reference in the section: numbers, aliases and <c>latest</c>.</summary>
     public static IEnumerable<string> References(TrafficPolicy traffic)
     {
         ArgumentNullException.ThrowIfNull(traffic);

@@ -8,7 +8,10 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
-/// <summary>Reports this silo's counts of governed calls to the models' grains, every so often and when the silo stops. A report is repeated under its number until it is taken.</summary>
+/// <summary>
+/// Reports this silo's traffic counters to the model grains, periodically and at shutdown. A report is resent with the same sequence number
+/// until acknowledged.
+/// </summary>
 internal sealed partial class TrafficReporter(
     TrafficCounters counters,
     IGrainFactory grains,
@@ -18,7 +21,7 @@ internal sealed partial class TrafficReporter(
     ILogger<TrafficReporter> logger
 ) : BackgroundService
 {
-    // Half an hour of one model's reports with the default period: past it the oldest are given up.
+    // Half an hour of one model's reports at the default period. Beyond this, the oldest are dropped.
     private const int MaxWaiting = 1_000;
     private readonly Dictionary<string, long> _sequences = [];
     private readonly SemaphoreSlim _turn = new(1);
@@ -37,7 +40,7 @@ internal sealed partial class TrafficReporter(
         }
     }
 
-    /// <summary>Takes what was counted and reports it, after what waits already.</summary>
+    /// <summary>Collects the counters and sends them after any pending reports.</summary>
     public async Task ReportAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -54,7 +57,7 @@ internal sealed partial class TrafficReporter(
             List<(string, TrafficReport)> left = [];
             foreach (var (model, report) in _waiting)
             {
-                // A later report must not be taken before an earlier one: the earlier would count as repeated.
+                // Preserve order, or the earlier report would be discarded as a duplicate.
                 if (away.Contains(model) || !await SendAsync(model, report, cancellationToken))
                 {
                     away.Add(model);
@@ -111,7 +114,7 @@ internal sealed partial class TrafficReporter(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            // A model that is gone would be reported for ever.
+            // Drop a deleted model's report, which would otherwise be retried forever.
             if (error is NotFoundException)
                 return true;
             LogFailed(model, error.Message);

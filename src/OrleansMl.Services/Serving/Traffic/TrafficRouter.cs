@@ -9,7 +9,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
-/// <summary>Routes governed calls by their plan, counts what becomes of them, and passes some on to a shadow. Makes no call and waits for nothing. Thread-safe.</summary>
+/// <summary>Routes requests by their traffic plan, counts outcomes and mirrors some to a shadow. Makes no remote calls and never blocks. Thread-safe.</summary>
 public sealed class TrafficRouter(
     TrafficCounters counters,
     ShadowQueue shadows,
@@ -17,7 +17,7 @@ public sealed class TrafficRouter(
     TimeProvider time
 )
 {
-    /// <summary>The version for a call, and the id of its prediction where the call is governed.</summary>
+    /// <summary>Chooses a request's version, and assigns a prediction ID if a traffic policy applies.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     public InferenceRoute Route(InferenceCall call, RouteSnapshot snapshot)
     {
@@ -41,10 +41,10 @@ public sealed class TrafficRouter(
         );
     }
 
-    /// <summary>The clock, for <see cref="Answered"/>.</summary>
+    /// <summary>Returns a start timestamp for <see cref="Answered"/>.</summary>
     public long Start() => time.GetTimestamp();
 
-    /// <summary>Counts an answered call, and passes it on to the shadow.</summary>
+    /// <summary>Counts a successful request and mirrors it to the shadow.</summary>
     public void Answered(
         in InferenceRoute route,
         InferenceRequest request,
@@ -78,7 +78,7 @@ public sealed class TrafficRouter(
                 .Add(tally => tally with { Dropped = tally.Dropped + 1 });
     }
 
-    /// <summary>Counts a call that failed, unless its caller is to blame, gave it too little time, or has gone.</summary>
+    /// <summary>Counts a failed request, unless the cause was a client error, too short a timeout or a disconnect.</summary>
     public void Failed(in InferenceRoute route, InferenceRequest request, Exception error)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -92,8 +92,8 @@ public sealed class TrafficRouter(
         counters.Arm(Stage(route, plan), route.Version.Version).Failed();
     }
 
-    // A version that hangs must be found though all callers bring a timeout, as the clients of this project do: one of a second, or of as much
-    // as the policy gives by default where that is less, counts like none.
+    // A hung version must be detected even if all callers set a timeout, as this project's clients do. A timeout of at least one second, or
+    // the policy's default if that is shorter, is therefore treated like none.
     private static bool IsHurried(in InferenceRoute route, InferenceRequest request)
     {
         const long Second = 1_000_000;

@@ -3,28 +3,27 @@ using OrleansMl.Core.Training.Distributed;
 namespace OrleansMl.Services.Training.Distributed;
 
 /// <summary>
-/// Where the slots of one attempt meet that train a model together; on the leader's silo, in memory: what is lost with it, the run's next
-/// attempt begins anew from its checkpoint.
+/// The rendezvous for the slots of one distributed training attempt. Held in memory on the leader's silo; if it is lost, the next attempt
+/// restarts from the checkpoint.
 /// </summary>
 [Alias("oml.ISharedTraining")]
 internal interface ISharedTraining : IGrainWithStringKey
 {
-    /// <summary>Leader: how many are there, itself included; waits some seconds for so many.</summary>
+    /// <summary>Leader: waits a few seconds for the requested number of slots. Returns how many have joined, including the leader.</summary>
     [Alias("Gather")]
     Task<int> GatherAsync(int wanted, CancellationToken cancellationToken);
 
-    /// <summary>Leader: deals the parts out among those who are there.</summary>
-    /// <returns>Parts.</returns>
+    /// <summary>Leader: assigns data partitions to the slots that have joined.</summary>
+    /// <returns>The number of partitions.</returns>
     [Alias("Deal")]
     Task<int> DealAsync();
 
-    /// <summary>Leader: a round begins.</summary>
+    /// <summary>Leader: opens a round.</summary>
     [Alias("Open")]
     Task OpenAsync(SharedRound round);
 
-    /// <summary>Leader: the others' changes, once all have sent theirs; null: some are still at work. Waits some seconds.</summary>
-    /// <param name="round">The round.</param>
-    /// <param name="isLate">Whether its time is over: whoever has sent nothing is waited for no more, until he asks for a round again.</param>
+    /// <summary>Leader: waits a few seconds for all followers' updates. Returns null if some are outstanding.</summary>
+    /// <param name="isLate">Whether the round's deadline has passed. Stragglers are then no longer awaited until they request another round.</param>
     [Alias("Collect")]
     Task<IReadOnlyList<SharedChange>?> CollectAsync(
         int round,
@@ -32,24 +31,24 @@ internal interface ISharedTraining : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Leader: the training is over.</summary>
+    /// <summary>Leader: ends training.</summary>
     [Alias("End")]
     Task EndAsync();
 
-    /// <summary>Others: the part that is to be learnt; of 0 parts: none is left. Null: nothing is dealt yet, ask again.</summary>
+    /// <summary>Follower: gets its data partition. A partition count of 0 means none is left. Returns null before assignment; poll again.</summary>
     [Alias("Join")]
     Task<TrainingPart?> JoinAsync(int place, CancellationToken cancellationToken);
 
-    /// <summary>Others: the newest round after one; number 0: the training is over. Null: none yet, ask again.</summary>
+    /// <summary>Follower: gets the latest round after the given one. Round 0 means training has ended. Returns null if there is none yet; poll again.</summary>
     [Alias("Next")]
     Task<SharedRound?> NextAsync(int place, int after, CancellationToken cancellationToken);
 
-    /// <summary>Others: what was changed in a round.</summary>
-    /// <returns>Whether it counts; false: it came too late.</returns>
+    /// <summary>Follower: submits its update for a round.</summary>
+    /// <returns>False if the update arrived too late to count.</returns>
     [Alias("Send")]
     Task<bool> SendAsync(SharedChange change);
 
-    /// <summary>Others: the slot is lost, or leaves.</summary>
+    /// <summary>Follower: reports that the slot was lost or is leaving.</summary>
     [Alias("Leave")]
     Task LeaveAsync(int place);
 }

@@ -2,10 +2,9 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Services.Training.Distributed;
 
-/// <summary>What a slot's steps changed in a round.</summary>
-/// <param name="Round">The round.</param>
-/// <param name="Place">The slot's place among those that were asked for.</param>
-/// <param name="Content">The file.</param>
+/// <summary>One slot's weight update for a round.</summary>
+/// <param name="Place">The slot's rank among the requested slots.</param>
+/// <param name="Content">The update file.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.SharedChange")]
 internal sealed record SharedChange(

@@ -5,16 +5,13 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Services.Training.Distributed;
 
-/// <summary>The ask for a slot that trains with the one that leads.</summary>
-/// <param name="Run">The run.</param>
-/// <param name="Attempt">Its attempt.</param>
-/// <param name="Place">The slot's place, from 1.</param>
+/// <summary>A request for a follower slot in distributed training.</summary>
+/// <param name="Place">The slot's rank, from 1.</param>
 public sealed record SharedPart(TrainingRunId Run, int Attempt, int Place)
 {
-    /// <summary>The kind of work.</summary>
     public const string Kind = "training-part";
 
-    /// <summary>The id of the work that asks for a slot. Runs' ids may be as long as ids of work: it is cut where nothing is lost.</summary>
+    /// <summary>Builds the follower task's ID. A run ID may already have the maximum length, so it is shortened without losing uniqueness.</summary>
     public static string WorkOf(TrainingRunId run, int attempt, int place)
     {
         var suffix = $".{attempt}.{place}";
@@ -26,6 +23,6 @@ public sealed record SharedPart(TrainingRunId Run, int Attempt, int Place)
         return $"{run.Value[..40]}-{hash[..40]}{suffix}";
     }
 
-    /// <summary>Where the slots of an attempt meet.</summary>
+    /// <summary>Returns the key of an attempt's rendezvous grain.</summary>
     public static string KeyOf(TrainingRunId run, int attempt) => $"{run}/{attempt}";
 }

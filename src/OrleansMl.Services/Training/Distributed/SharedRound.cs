@@ -2,11 +2,11 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Services.Training.Distributed;
 
-/// <summary>A round as the slots hear of it.</summary>
-/// <param name="Round">Its number, from 1; 0: the training is over.</param>
-/// <param name="Step">Steps that each has done before.</param>
-/// <param name="Until">Steps that each has done at its end.</param>
-/// <param name="Weights">What it begins with.</param>
+/// <summary>A training round, as announced to the slots.</summary>
+/// <param name="Round">The round number, from 1. 0 means training has ended.</param>
+/// <param name="Step">Each slot's step count at the start of the round.</param>
+/// <param name="Until">Each slot's step count at the end of the round.</param>
+/// <param name="Weights">The round's initial weights.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.SharedRound")]
 internal sealed record SharedRound(

@@ -1,5 +1,5 @@
 namespace OrleansMl.Services.Training.Distributed;
 
-/// <summary>How far a slot came with its part.</summary>
-/// <param name="Rounds">Rounds in which its change counted.</param>
+/// <summary>A follower slot's progress.</summary>
+/// <param name="Rounds">The number of rounds that included its update.</param>
 public sealed record SharedRounds(int Rounds);

@@ -3,7 +3,6 @@ using System.Globalization;
 namespace OrleansMl.Storage.Features.Translation;
 
 /// <summary>A type-checked expression. Each operand is written once, so a translation grows linearly with its source.</summary>
-/// <param name="Type">Its type.</param>
 /// <param name="Write">Writes it in SQLite's dialect.</param>
 internal sealed record TypedSql(SqlType Type, Func<SqliteWriter, string> Write)
 {

@@ -3,7 +3,7 @@ using OrleansMl.Client.Serving;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>An app's client, which starts anew now and then, as apps do. Thread-safe.</summary>
+/// <summary>An app's client, restarted occasionally as real apps are. Thread-safe.</summary>
 internal sealed class SoakClient(
     TensorFormat format,
     Func<IReadOnlyList<Uri>, OrleansMlClient> make
@@ -20,7 +20,7 @@ internal sealed class SoakClient(
     public OrleansMlClient Use() =>
         _current ?? throw new InvalidOperationException("The client has not started.");
 
-    /// <summary>Starts it anew; calls under way end on the client before.</summary>
+    /// <summary>Restarts the client. In-flight calls finish on the previous one.</summary>
     public void Start(IReadOnlyList<Uri> endpoints)
     {
         lock (_gate)

@@ -39,7 +39,7 @@ internal sealed class SoakClients : IDisposable
     /// <summary>One of the clients.</summary>
     public SoakClient At(int number) => _clients[number % _clients.Length];
 
-    /// <summary>Starts one of the apps anew, with the silos that there are, of which it asks one first.</summary>
+    /// <summary>Restarts one app with the current endpoints, beginning with the given one.</summary>
     public void Start(int number, IReadOnlyList<Uri> endpoints, int first)
     {
         first %= endpoints.Count;

@@ -5,9 +5,8 @@ using OrleansMl.Engines.Onnx.Tests.Serving;
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
 /// <summary>
-/// The versions that the soak serves: y = x·W + b in whole numbers so small that 32-bit floating point holds every sum exactly, whatever
-/// its order. The check works them out again in integers, by itself. No two versions answer alike to anything: their b are further
-/// apart than x·W reaches.
+/// The soak test's model versions: y = x·W + b, with integers small enough that float32 sums are exact in any order. The check recomputes them
+/// independently in integers. No two versions ever return the same output, because their biases differ by more than the range of x·W.
 /// </summary>
 internal static class SoakModel
 {
@@ -49,7 +48,7 @@ internal static class SoakModel
         );
     }
 
-    /// <summary>Rows of random whole numbers.</summary>
+    /// <summary>Generates rows of random integers.</summary>
     public static float[] Rows(Random random, int count)
     {
         var rows = new float[count * Features];
@@ -97,7 +96,7 @@ internal static class SoakModel
             {
                 var expected = Expected(answer.Version, x, output);
                 var got = values[(row * Outputs) + output];
-                // Whole numbers: exactly, or wrong.
+                // The values are integers, so they must match exactly.
                 if (got != expected)
                     return $"row {row} of {count}, output {output}: version {answer.Version} gives {expected}, the answer says {got}";
             }

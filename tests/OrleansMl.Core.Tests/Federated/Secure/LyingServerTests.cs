@@ -15,7 +15,7 @@ public sealed class LyingServerTests : IDisposable
         long[] others = [.. round.Fleet.Devices.Skip(1)];
         round.Fleet[device].Unmask(Sets(others, []));
 
-        // The same again is a repetition; another set is refused, also by the client that was saved and restored.
+        // The same set is a retry. A different set is rejected, even by a restored client.
         round.Fleet[device].Unmask(Sets(others, []));
         var second = Sets(others[1..], others[..1]);
         Assert.Throws<SecureFailedException>(() => round.Fleet[device].Unmask(second));

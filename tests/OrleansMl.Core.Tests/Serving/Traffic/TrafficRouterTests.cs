@@ -227,7 +227,7 @@ public sealed class TrafficRouterTests
 
         var tally = Assert.Single(Assert.Single(_counters.Take()).Shadows);
         Assert.Equal((0L, 1L), (tally.Compared, tally.Failed));
-        // The queue has let go of the request's memory: its caller is the last holder.
+        // The queue has released the request's memory, so the caller holds the last reference.
         memory.Release();
         Assert.Throws<ObjectDisposedException>(memory.Release);
     }

@@ -143,7 +143,7 @@ public sealed class TrainingPlannerPropertyTests
             .ToArray();
 
         var plan = TrainingPlanner.Plan(
-            // A version to go on from is in a cluster alone.
+            // A warm start needs a version from a cluster.
             config with
             {
                 StartFrom = null,

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Tests.Training.Configuration;
 /// <summary>Files of the repository that tests hold against the code.</summary>
 internal static class RepositoryFiles
 {
-    /// <summary>Set to 1, the tests of generated files write them anew in place of failing.</summary>
+    /// <summary>Set to 1 to regenerate files instead of failing their tests.</summary>
     private const string RegenerateVariable = "OML_REGENERATE";
 
     // These need their own data or pretrained models.

@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
-/// <summary>An output that is learnt without labels.</summary>
+/// <summary>Configuration of self-supervised outputs.</summary>
 public sealed class RepresentationTests
 {
     private const string Smallest = """

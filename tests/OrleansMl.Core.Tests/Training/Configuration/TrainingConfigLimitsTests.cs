@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
-/// <summary>Documents made to hurt: each is refused with an error, quickly and without using memory.</summary>
+/// <summary>Malicious documents must be rejected quickly and without large allocations.</summary>
 public sealed class TrainingConfigLimitsTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
-/// <summary>The published JSON Schema of training configurations, read off the same description as the parser.</summary>
+/// <summary>The published JSON Schema of training configurations, generated from the parser's declarations.</summary>
 internal static class TrainingConfigSchema
 {
     private static readonly JsonSerializerOptions Indented = new()

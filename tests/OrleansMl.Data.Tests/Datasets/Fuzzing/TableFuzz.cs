@@ -6,7 +6,10 @@ using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Tests.Datasets.Fuzzing;
 
-/// <summary>Reads absurd and damaged text files, workbooks and JSON as an import and as a prediction do: each is read or refused in a sentence, quickly, and leaves nothing.</summary>
+/// <summary>
+/// Fuzzes the import and prediction readers with malformed text files, workbooks and JSON. Each input must be read or rejected with a clear
+/// message, quickly and without leftovers.
+/// </summary>
 internal sealed class TableFuzz(ulong seed, Action<string> say) : IDisposable
 {
     // What caches and compiled code take doesn't depend on the number of cases.
@@ -16,7 +19,7 @@ internal sealed class TableFuzz(ulong seed, Action<string> say) : IDisposable
 
     private readonly string _path = Path.GetTempFileName();
 
-    /// <summary>Cases that were read; the others were refused.</summary>
+    /// <summary>The number of cases read successfully. The rest were rejected.</summary>
     public long Read { get; private set; }
 
     /// <summary>Runs so many cases; returns what is wrong with the first bad one, or null.</summary>
@@ -57,7 +60,7 @@ internal sealed class TableFuzz(ulong seed, Action<string> say) : IDisposable
         }
         catch (InvalidInputException e) when (e.Message.Length is > 20 and < 4000)
         {
-            // Refused in a sentence.
+            // A clean rejection.
         }
         catch (Exception e)
         {

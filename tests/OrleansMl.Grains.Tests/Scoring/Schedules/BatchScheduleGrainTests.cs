@@ -212,7 +212,7 @@ public sealed class BatchScheduleGrainTests
             cluster.Grain.PauseAsync(true, GrainCluster.Cancel)
         );
         var left = await cluster.ReminderAsync();
-        // The struck activation refuses calls with its fault until it has left.
+        // The faulted activation rejects calls with its error until it has deactivated.
         await GrainCluster.RetryAsync(() => cluster.GetAsync());
         await cluster.RemindAsync();
 

@@ -13,7 +13,7 @@ using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Scoring.Schedules;
 
-/// <summary>A cluster with a model, a data set that fits it, and a schedule over them; jobs wait until a test ends them.</summary>
+/// <summary>A cluster with a model, a matching dataset and a schedule. Jobs wait until a test ends them.</summary>
 internal sealed class ScheduledCluster : IAsyncDisposable
 {
     public const string Name = "nightly";

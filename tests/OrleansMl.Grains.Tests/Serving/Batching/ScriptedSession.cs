@@ -7,7 +7,7 @@ using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Grains.Tests.Serving.Batching;
 
-/// <summary>Adds 1 to each value; every run announces itself and waits to be let go when it is told to.</summary>
+/// <summary>Adds 1 to each value. Each run signals its start and can be made to block until released.</summary>
 internal sealed class ScriptedSession : IInferenceSession
 {
     public ModelSignature Signature => TestModels.Signature;

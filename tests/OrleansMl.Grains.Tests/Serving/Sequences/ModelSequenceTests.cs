@@ -42,7 +42,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         await RefusedAsync(world, Request("runs", 1), "was never started");
 
         Assert.Equal(5, await world.SumAsync(Request("runs", 5, start: true)));
-        // A start in its middle begins it anew.
+        // A start flag in mid-sequence restarts it.
         Assert.Equal(7, await world.SumAsync(Request("runs", 7, start: true)));
     }
 
@@ -87,7 +87,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
             );
         foreach (var silo in new[] { 1, 0 })
             Assert.Equal(3, await world.SumAsync(Request("repeated", 2, id: "b"), silo));
-        // A late repeat of the first call begins nothing anew.
+        // A late retry of the first request does not restart the sequence.
         Assert.Equal(1, await world.SumAsync(Request("repeated", 1, start: true, id: "a")));
         Assert.Equal(6, await world.SumAsync(Request("repeated", 3, id: "c", end: true)));
         Assert.Equal(6, await world.SumAsync(Request("repeated", 3, id: "c", end: true)));

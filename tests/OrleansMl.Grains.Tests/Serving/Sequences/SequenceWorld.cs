@@ -53,7 +53,7 @@ internal sealed class SequenceWorld : IAsyncDisposable
         Forget();
     }
 
-    /// <summary>All silos ask for the model anew.</summary>
+    /// <summary>Invalidates the model's route on every silo.</summary>
     public void Forget()
     {
         foreach (var silo in Cluster.Inner.Silos)

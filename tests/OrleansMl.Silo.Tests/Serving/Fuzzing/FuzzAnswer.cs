@@ -34,7 +34,7 @@ internal static class FuzzAnswer
         }
     }
 
-    /// <summary>Whether it was taken, not refused.</summary>
+    /// <summary>Checks whether the request was accepted.</summary>
     public static bool IsTaken(InnerRequest answer) =>
         answer.StatusCode == 200 && GrpcStatus(answer) is null or "0";
 

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>A request that is to be answered, or refused in the protocol's shape.</summary>
+/// <summary>A request that must either succeed or be rejected in the protocol's error format.</summary>
 /// <param name="Path">Path and query.</param>
 /// <param name="Headers">Its headers; one name may come more than once.</param>
 /// <param name="Body">Its body.</param>

@@ -38,7 +38,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
             ),
         ];
 
-    /// <summary>Of the cases, those that were answered; the others were refused.</summary>
+    /// <summary>The number of accepted cases. The rest were rejected.</summary>
     public long Taken => _taken;
 
     /// <summary>Runs so many cases of a surface, or as many as it takes to fail.</summary>

@@ -5,7 +5,7 @@ namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 /// <param name="Make">A request; how often it is wrong at each place where it can be, from 0.</param>
 internal sealed record FuzzTarget(string Name, Func<FuzzRandom, double, FuzzCase> Make)
 {
-    // How often a request is wrong at a place: one that is wrong at many is refused by the first check.
+    // Per-field corruption rates. A request with many errors only exercises the first check.
     private static readonly double[] Wrongness = [0, 0, 0.05, 0.2, 0.6];
 
     public static IReadOnlyList<FuzzTarget> All { get; } =

@@ -9,9 +9,9 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Storage.Tests.Federated.Faults;
 
 /// <summary>
-/// A round of one leaf: devices send until they are answered, some of them twice or something else the second time; the leaf is fenced while
-/// they do; the process that writes dies at some step, again and again, and another takes over. The seed decides who does what and when
-/// processes die; which uploads share a commit is the scheduler's doing.
+/// Simulates a single-leaf round. Devices retry until acknowledged, some sending duplicate or conflicting updates, while the leaf is fenced and
+/// the writer repeatedly crashes and is replaced. The seed determines device behaviour and crash points; the scheduler determines which uploads
+/// share a commit.
 /// </summary>
 internal sealed class FaultyRound(Database database, int seed)
 {

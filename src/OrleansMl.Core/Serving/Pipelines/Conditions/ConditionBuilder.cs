@@ -2,12 +2,11 @@ using OrleansMl.Core.Documents.Expressions;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
-/// <summary>Makes of a condition what decides it for rows, and checks its types.</summary>
-/// <param name="resolve">The value of a name at a place, from 0.</param>
+/// <summary>Type-checks a condition and compiles it for evaluation over rows.</summary>
+/// <param name="resolve">Resolves a name, given its zero-based position in the text.</param>
 internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resolve)
 {
-    /// <summary>The condition.</summary>
-    /// <exception cref="ExpressionException">It can't be read, or its types don't fit.</exception>
+    /// <exception cref="ExpressionException">The condition has a syntax or type error.</exception>
     public ConditionNode Build(string text) =>
         Build(
             ExpressionParser.Parse(text, Condition.Language),

@@ -3,7 +3,7 @@ using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
-/// <summary>The functions of conditions; all but <c>softmax</c> and <c>abs</c> make one number of a row's numbers.</summary>
+/// <summary>The functions available in conditions. All but <c>softmax</c> and <c>abs</c> reduce a row to a scalar.</summary>
 internal static class ConditionFunctions
 {
     public static IReadOnlyList<string> Names { get; } =
@@ -22,7 +22,7 @@ internal static class ConditionFunctions
             _ => null,
         };
 
-    /// <summary>One number a row of several.</summary>
+    /// <summary>Reduces each row to a scalar.</summary>
     public static double[] Reduce(
         double[] values,
         int rows,
@@ -52,7 +52,7 @@ internal static class ConditionFunctions
         return result;
     }
 
-    // The largest less the second largest; of one number, that number.
+    // The largest value minus the second largest, or the value itself if there is only one.
     private static double Margin(ReadOnlySpan<double> row)
     {
         var first = double.NegativeInfinity;

@@ -3,7 +3,6 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
-/// <summary>Makes the parts of conditions.</summary>
 internal static class ConditionNodes
 {
     public static ConditionNode Booleans(Func<ConditionRows, bool[]> booleans) =>
@@ -17,7 +16,7 @@ internal static class ConditionNodes
     public static ConditionNode Text(string value) =>
         new(ConditionKind.Text) { Texts = rows => Same(rows, value) };
 
-    /// <summary>A value's part; null when conditions know nothing to do with its type.</summary>
+    /// <summary>Creates the node for an operand; null if conditions do not support its type.</summary>
     public static ConditionNode? Value(ConditionOperand operand)
     {
         var (slot, type) = operand;
@@ -37,7 +36,7 @@ internal static class ConditionNodes
         };
     }
 
-    /// <summary>A comparison; null when the two can't be compared so.</summary>
+    /// <summary>Creates a comparison node; null if the operator does not apply to the operands.</summary>
     public static ConditionNode? Compare(ConditionNode left, string op, ConditionNode right)
     {
         if (left.Kind != right.Kind)
@@ -91,7 +90,7 @@ internal static class ConditionNodes
                     ConditionFunctions.Reduce(
                         argument.Numbers(rows),
                         rows.Count,
-                        // A column that a row lacks is no number, and no comparison holds for it.
+                        // An out-of-range column yields NaN, which fails every comparison.
                         row => index < row.Length ? row[index] : double.NaN
                     ),
             },
@@ -113,7 +112,7 @@ internal static class ConditionNodes
         return all;
     }
 
-    // Not-a-number compares as false with everything, so that a row of which nothing is known is never taken as sure.
+    // Every comparison with NaN is false, so a row with an unknown value never counts as confident.
     private static Func<double, double, bool>? NumberTest(string op) =>
         op switch
         {

@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
-/// <summary>A value that a condition names.</summary>
-/// <param name="Slot">Its number in the pipeline.</param>
-/// <param name="Type">Its type.</param>
+/// <summary>A pipeline value referenced by a condition.</summary>
+/// <param name="Slot">The value's index in the plan.</param>
 internal readonly record struct ConditionOperand(int Slot, PipelineValueType Type);

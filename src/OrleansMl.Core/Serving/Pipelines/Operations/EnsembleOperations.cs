@@ -6,10 +6,10 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
 
-/// <summary>The steps that make one answer of several members'.</summary>
+/// <summary>Operations that combine the predictions of ensemble members.</summary>
 internal static class EnsembleOperations
 {
-    /// <summary>The output of a vote that gives the winner's share of the weight.</summary>
+    /// <summary>The name of the vote output that holds the winner's fraction of the total weight.</summary>
     public const string Share = "share";
 
     /// <summary>The weighted mean, element by element; FP32 and FP64.</summary>
@@ -25,7 +25,7 @@ internal static class EnsembleOperations
                 )
         );
 
-    /// <summary>The value with the most weight behind it; of equals, the one of the earliest member.</summary>
+    /// <summary>Selects the value with the highest total weight. Ties go to the earliest member.</summary>
     public static RowOperation Vote(PipelineValueType type, IReadOnlyList<double> weights)
     {
         var total = weights.Sum();

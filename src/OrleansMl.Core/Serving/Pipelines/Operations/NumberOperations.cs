@@ -9,10 +9,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
 
-/// <summary>The steps that work on one value's numbers.</summary>
+/// <summary>Numeric operations on a single pipeline value.</summary>
 internal static class NumberOperations
 {
-    /// <summary>Along the last dimension; FP32 and FP64.</summary>
+    /// <summary>Applies softmax along the last dimension; FP32 and FP64.</summary>
     public static RowOperation Softmax(PipelineValueType type) =>
         RowOperation.One(
             type,
@@ -23,7 +23,7 @@ internal static class NumberOperations
                 )
         );
 
-    /// <summary>The column of a row's largest number, the first of equals; as INT64, or as its label.</summary>
+    /// <summary>Returns the index of each row's maximum (the first on ties), as INT64 or as its label.</summary>
     public static RowOperation Argmax(IReadOnlyList<string> labels) =>
         RowOperation.One(
             new PipelineValueType(labels.Count > 0 ? TensorDatatypes.Bytes : "INT64", []),
@@ -61,7 +61,7 @@ internal static class NumberOperations
             }
         );
 
-    /// <summary>Any number to FP32: multiplied, then added to, in FP32.</summary>
+    /// <summary>Converts any numeric type to FP32, then multiplies and adds in FP32.</summary>
     public static RowOperation Scale(PipelineValueType type, double multiply, double add) =>
         RowOperation.One(
             type with

@@ -2,15 +2,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
 
-/// <summary>What a step without a model does: from values of some rows to values of the same rows.</summary>
-/// <param name="Outputs">Names and types of what it gives.</param>
-/// <param name="Run">The work; as many tensors as outputs. The number is that of the rows.</param>
+/// <summary>The row-wise computation of a step that has no model.</summary>
+/// <param name="Outputs">The output names and types.</param>
+/// <param name="Run">Takes the inputs and the row count and returns one tensor per output.</param>
 internal sealed record RowOperation(
     IReadOnlyList<(string Name, PipelineValueType Type)> Outputs,
     Func<IReadOnlyList<InferenceTensor>, int, IReadOnlyList<InferenceTensor>> Run
 )
 {
-    /// <summary>The name of the one output that most have.</summary>
+    /// <summary>The default output name.</summary>
     public const string Output = "output";
 
     public static RowOperation One(

@@ -1,12 +1,7 @@
 namespace OrleansMl.Core.Training.Architectures.Layers;
 
 /// <summary>A square two-dimensional convolution over N×C×H×W.</summary>
-/// <param name="InputChannels">Channels of x.</param>
-/// <param name="OutputChannels">Channels of y.</param>
-/// <param name="KernelSize">Side of the kernel.</param>
-/// <param name="Stride">Step.</param>
-/// <param name="Padding">Zeros on every side.</param>
-/// <param name="Bias">Whether a bias is there.</param>
+/// <param name="Padding">The zero padding on each side.</param>
 public sealed record Conv2dLayer(
     int InputChannels,
     int OutputChannels,

@@ -1,5 +1,4 @@
 namespace OrleansMl.Core.Training.Architectures.Layers;
 
 /// <summary>Layer normalization over the features of N×F; ε 1e-5 (Ba et al. 2016).</summary>
-/// <param name="Features">Features.</param>
 public sealed record LayerNormLayer(int Features) : Layer;

@@ -5,13 +5,13 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>Puts a list of inputs in the place of <c>input_features: all</c>, once the dataset is known.</summary>
+/// <summary>Expands <c>input_features: all</c> to a list once the dataset is known.</summary>
 internal static class AllInputs
 {
     private const string Key = "input_features";
     private const int MostNamed = 20;
 
-    /// <summary>The configuration with its inputs listed, the key that this comes to, and what people should know of it; a configuration that lists them stays as it is.</summary>
+    /// <summary>Returns the configuration with explicit inputs, the chosen key, and notes for the user. An explicit list is left unchanged.</summary>
     public static (
         TrainingConfig Config,
         IReadOnlyList<ChosenKey> Chosen,

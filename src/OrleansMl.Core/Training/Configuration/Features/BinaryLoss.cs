@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>The loss of true or false.</summary>
+/// <summary>The loss of a binary output.</summary>
 public sealed record BinaryLoss : LossConfig
 {
     /// <inheritdoc/>

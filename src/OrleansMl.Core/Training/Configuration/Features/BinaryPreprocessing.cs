@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>What missing flags count as.</summary>
+/// <summary>Imputation for binary inputs.</summary>
 public sealed record BinaryPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>

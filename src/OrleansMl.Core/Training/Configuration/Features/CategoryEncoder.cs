@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How a category becomes features.</summary>
+/// <summary>The encoder of a categorical input.</summary>
 public sealed record CategoryEncoder : EncoderConfig
 {
     /// <inheritdoc/>
@@ -13,7 +13,7 @@ public sealed record CategoryEncoder : EncoderConfig
     [Words("embedding", "one_hot")]
     public override EncoderKind Kind { get; init; } = EncoderKind.Embedding;
 
-    /// <summary>Embedding: width of a vector; null: by the size of the vocabulary.</summary>
+    /// <summary>The embedding dimension; null to derive it from the vocabulary size.</summary>
     [Key(
         "The embedding dimension.",
         For = "embedding",

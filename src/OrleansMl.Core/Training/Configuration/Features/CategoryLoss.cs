@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>The loss of a class among several.</summary>
+/// <summary>The loss of a categorical output.</summary>
 public sealed record CategoryLoss : LossConfig
 {
     /// <inheritdoc/>

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How an input becomes features; the dense layers are those of the kinds that have some, at their end.</summary>
+/// <summary>An input's encoder. Dense layers, for kinds that have them, come last.</summary>
 public abstract record EncoderConfig : DenseConfig
 {
-    /// <summary>Which.</summary>
+    /// <summary>The encoder type.</summary>
     public abstract EncoderKind Kind { get; init; }
 
     /// <summary>The reference to a pretrained encoder; null for other kinds.</summary>

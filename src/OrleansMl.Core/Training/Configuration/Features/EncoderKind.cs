@@ -1,18 +1,17 @@
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How an input becomes features.</summary>
 public enum EncoderKind
 {
-    /// <summary>As the transform left it.</summary>
+    /// <summary>The transform's output, unchanged.</summary>
     Passthrough,
 
     /// <summary>Dense layers; images are flattened first.</summary>
     Mlp,
 
-    /// <summary>A learned vector a value.</summary>
+    /// <summary>A learned vector per value.</summary>
     Embedding,
 
-    /// <summary>A single one among zeros.</summary>
+    /// <summary>One-hot encoding.</summary>
     OneHot,
 
     /// <summary>Convolutions with pooling, then dense layers.</summary>
@@ -21,7 +20,7 @@ public enum EncoderKind
     /// <summary>Residual stages (He et al. 2016).</summary>
     ResNet,
 
-    /// <summary>All pixels as they are.</summary>
+    /// <summary>The pixels as a flat vector.</summary>
     Flatten,
 
     /// <summary>A registered model that turns an image file or a text into an embedding.</summary>

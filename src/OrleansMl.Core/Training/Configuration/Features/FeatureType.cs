@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>What a feature is.</summary>
 public enum FeatureType
 {
     /// <summary>A real number.</summary>
@@ -18,18 +17,18 @@ public enum FeatureType
     /// <summary>A fixed number of reals.</summary>
     Vector,
 
-    /// <summary>A day, or a day with a time.</summary>
+    /// <summary>A date with an optional time.</summary>
     Date,
 
-    /// <summary>Words in any order.</summary>
+    /// <summary>A bag of words.</summary>
     Text,
 
     /// <summary>Several of a set of values.</summary>
     Tags,
 
-    /// <summary>Of outputs alone: one of several values that have an order.</summary>
+    /// <summary>An ordered category. Outputs only.</summary>
     Ordinal,
 
-    /// <summary>Of outputs alone: numbers that tell a row from others, learnt without labels.</summary>
+    /// <summary>An embedding trained without labels. Outputs only.</summary>
     Representation,
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How an image becomes features.</summary>
+/// <summary>The encoder of an image input.</summary>
 public sealed record ImageEncoder : EncoderConfig
 {
     /// <inheritdoc/>
@@ -26,12 +26,12 @@ public sealed record ImageEncoder : EncoderConfig
     [Count(1, 64)]
     public IReadOnlyList<int> Stages { get; init; } = [16, 32, 64];
 
-    /// <summary>Cnn: side of the kernels, odd.</summary>
+    /// <summary>Cnn: the kernel size, which must be odd.</summary>
     [Key("Convolution kernel size, an odd number; the image size is preserved.", For = "cnn")]
     [Range(1, 15)]
     public int KernelSize { get; init; } = 3;
 
-    /// <summary>Cnn: step of the first convolution.</summary>
+    /// <summary>Cnn: the stride of the first convolution.</summary>
     [Key("Stride of the first convolution; the others use 1.", For = "cnn")]
     [Range(1, 8)]
     public int Stride { get; init; } = 1;
@@ -48,7 +48,7 @@ public sealed record ImageEncoder : EncoderConfig
     [Words("max", "none")]
     public PoolingKind Pooling { get; init; } = PoolingKind.Max;
 
-    /// <summary>Cnn: side and step of the pooling.</summary>
+    /// <summary>Cnn: the pooling window size and stride.</summary>
     [Key("Size and stride of the pooling window.", For = "cnn")]
     [Range(2, 8)]
     public int PoolSize { get; init; } = 2;
@@ -58,7 +58,7 @@ public sealed record ImageEncoder : EncoderConfig
     [Range(1, 64)]
     public int PoolEvery { get; init; } = 1;
 
-    /// <summary>Cnn: ends in each channel's mean; a ResNet always does.</summary>
+    /// <summary>Cnn: whether to end with global average pooling. A ResNet always does.</summary>
     [Key("Use global average pooling instead of flattening all pixels.", For = "cnn")]
     public bool GlobalPooling { get; init; }
 

@@ -2,17 +2,17 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>An input feature as asked for.</summary>
+/// <summary>The configuration of an input feature.</summary>
 public sealed record InputFeatureConfig
 {
     private const string Encoding = "The encoder of the input.";
 
-    /// <summary>What it is.</summary>
+    /// <summary>The feature type.</summary>
     [Key("The feature's type.")]
     [Words("number", "category", "binary", "image", "vector", "date", "text", "tags")]
     public required FeatureType Type { get; init; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The feature name.</summary>
     [Key(
         "The feature's name. The served model uses this name for the corresponding input. The names of the feature's weights also include it as a prefix."
     )]
@@ -32,7 +32,7 @@ public sealed record InputFeatureConfig
         init;
     }
 
-    /// <summary>How raw values are changed.</summary>
+    /// <summary>The preprocessing of raw values.</summary>
     [Key("Preprocessing of numeric values.", For = "number", As = typeof(NumberPreprocessing))]
     [Key(
         "How the vocabulary of categories is built.",
@@ -51,7 +51,7 @@ public sealed record InputFeatureConfig
     public PreprocessingConfig Preprocessing { get; init; } =
         new() { Missing = MissingValueKind.Mean };
 
-    /// <summary>How it becomes features.</summary>
+    /// <summary>The feature's encoder.</summary>
     [Key(Encoding, For = "number binary vector date tags", As = typeof(DenseEncoder))]
     [Key(Encoding, For = "text", As = typeof(TextEncoder))]
     [Key(Encoding, For = "category", As = typeof(CategoryEncoder))]

@@ -2,19 +2,19 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>What a model gets: features one by one, or every column that is good for one.</summary>
+/// <summary>A model's inputs: an explicit list, or all usable columns.</summary>
 public sealed record InputsConfig
 {
-    /// <summary>Features, one by one; none where <see cref="Except"/> is set.</summary>
+    /// <summary>The explicit features; empty if <see cref="Except"/> is set.</summary>
     public IReadOnlyList<InputFeatureConfig> Listed { get; init; } = [];
 
-    /// <summary>Every column that is good for an input is one, but for these and those that are predicted; null: <see cref="Listed"/>.</summary>
+    /// <summary>The columns to exclude, besides targets, when using all usable columns; null to use <see cref="Listed"/>.</summary>
     [Key("Columns to exclude from the inputs, in addition to the targets.")]
     [Count(0, 10_000)]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public IReadOnlyList<string>? Except { get; init; } = [];
 
-    /// <summary>Whether remarks and lists of tags are inputs, too.</summary>
+    /// <summary>Whether to include free-text and tag-list columns.</summary>
     [Key(
         "If true, free-text columns become 'text' inputs, and tag lists become 'tags' inputs. A column counts as free text if its values have several words and rarely repeat. If false, free text is excluded and tag lists are treated as categories."
     )]

@@ -3,15 +3,13 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>A list of inputs, or every column that is good for one: <c>all</c>, or a mapping of those left out.</summary>
+/// <summary>Reads the inputs: a list, <c>all</c>, or a mapping that names the columns to exclude.</summary>
 internal sealed class InputsRule : ValueRule
 {
-    /// <summary>Most inputs of a model.</summary>
     public const int MaxInputs = 1_000;
 
     private const string AllColumns = "all";
 
-    /// <summary>Inputs, one by one.</summary>
     private static readonly ListRule List = new(
         Declarations.Of(typeof(InputFeatureConfig)),
         1,

@@ -1,6 +1,5 @@
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>Losses.</summary>
 public enum LossKind
 {
     /// <summary>Softmax cross-entropy (Category).</summary>
@@ -18,9 +17,9 @@ public enum LossKind
     /// <summary>Huber (Number).</summary>
     Huber,
 
-    /// <summary>What a share of the values lies below (Number).</summary>
+    /// <summary>Quantile (pinball) loss (Number).</summary>
     Quantile,
 
-    /// <summary>Two altered pictures of a row against those of other rows (Representation).</summary>
+    /// <summary>Contrasts two augmented views of an image with views of other images (Representation).</summary>
     Contrastive,
 }

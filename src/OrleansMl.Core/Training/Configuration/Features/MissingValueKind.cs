@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>What stands in for a missing value.</summary>
+/// <summary>The imputation strategy for missing values.</summary>
 public enum MissingValueKind
 {
-    /// <summary>Nothing: such data is refused.</summary>
+    /// <summary>Reject data with missing values.</summary>
     Refuse,
 
     /// <summary>The training rows' mean (Number).</summary>

@@ -3,7 +3,6 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 /// <summary>Normalization between a dense layer and its activation.</summary>
 public enum NormalizationKind
 {
-    /// <summary>None.</summary>
     None,
 
     /// <summary>Over the batch.</summary>

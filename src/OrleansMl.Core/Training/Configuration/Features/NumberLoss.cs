@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>The loss of a number.</summary>
+/// <summary>The loss of a numeric output.</summary>
 public sealed record NumberLoss : LossConfig
 {
     /// <inheritdoc/>

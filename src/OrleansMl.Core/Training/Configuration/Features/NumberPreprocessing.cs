@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How raw numbers are changed.</summary>
+/// <summary>Preprocessing for numeric inputs.</summary>
 public sealed record NumberPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>

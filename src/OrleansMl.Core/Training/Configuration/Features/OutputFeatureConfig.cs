@@ -3,7 +3,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>An output feature as asked for.</summary>
+/// <summary>The configuration of an output feature.</summary>
 public sealed record OutputFeatureConfig
 {
     private const string Minimized = "The loss function.";
@@ -15,7 +15,7 @@ public sealed record OutputFeatureConfig
     [Words("category", "ordinal", "tags", "binary", "number", "representation")]
     public required FeatureType Type { get; init; }
 
-    /// <summary>Its name. Metrics are named after it, and in a promotion rule '-' is a minus.</summary>
+    /// <summary>The feature name. It appears in metric names, and promotion rules parse '-' as minus.</summary>
     [Key(
         "The feature's name. The served model's output has the same name. That name is also used as a prefix for the output's weights. With several outputs, metric names start with this name, as in label_accuracy."
     )]
@@ -35,7 +35,7 @@ public sealed record OutputFeatureConfig
         init;
     }
 
-    /// <summary>Ordinal: the labels from the least to the most; none: whole numbers, by size.</summary>
+    /// <summary>Ordinal: the labels from lowest to highest; empty for integers in numeric order.</summary>
     [Key(
         "The class labels, from lowest to highest.",
         For = "ordinal",
@@ -45,12 +45,12 @@ public sealed record OutputFeatureConfig
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
 
-    /// <summary>Weight of its loss in the sum, above 0.</summary>
+    /// <summary>The output's positive weight in the total loss.</summary>
     [Key("Weight of this output's loss in the total loss.")]
     [Range(0, 1_000_000, Above = true)]
     public double Weight { get; init; } = 1;
 
-    /// <summary>What is minimized.</summary>
+    /// <summary>The loss function.</summary>
     [Key(Minimized, For = "category", As = typeof(CategoryLoss))]
     [Key(Minimized, For = "ordinal", As = typeof(CategoryLoss))]
     [Key(Minimized, For = "tags", As = typeof(BinaryLoss))]
@@ -59,7 +59,7 @@ public sealed record OutputFeatureConfig
     [Key(Minimized, For = "representation", As = typeof(RepresentationLoss))]
     public LossConfig Loss { get; init; } = new NumberLoss();
 
-    /// <summary>Number: how the target is scaled for the network. Tags: which count.</summary>
+    /// <summary>Number: the target scaling. Tags: the tag vocabulary settings.</summary>
     [Key("How the target is scaled.", For = "number", As = typeof(TargetPreprocessing))]
     [Key("Which tags are predicted.", For = "tags", As = typeof(TagPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } = new();

@@ -3,7 +3,6 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 /// <summary>Pooling after convolutions.</summary>
 public enum PoolingKind
 {
-    /// <summary>None.</summary>
     None,
 
     /// <summary>The maximum of each window.</summary>

@@ -1,9 +1,8 @@
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How numbers are scaled by the training rows.</summary>
+/// <summary>Scaling methods, fitted on the training rows.</summary>
 public enum ScalingKind
 {
-    /// <summary>Not at all.</summary>
     None,
 
     /// <summary>To mean 0 and deviation 1.</summary>
@@ -12,6 +11,6 @@ public enum ScalingKind
     /// <summary>To [0, 1].</summary>
     MinMax,
 
-    /// <summary>Pixels: by 255 to [0, 1].</summary>
+    /// <summary>Divides pixels by 255, to [0, 1].</summary>
     Unit,
 }

@@ -5,20 +5,19 @@ using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>Decides what an output is, by the column that is to be predicted.</summary>
+/// <summary>Infers an output's type from its target column.</summary>
 internal static class TargetChooser
 {
-    /// <summary>Most different whole numbers that are taken for classes.</summary>
+    /// <summary>The maximum number of distinct integers to treat as classes.</summary>
     private const int MostNumberedClasses = 10;
 
-    /// <summary>Training rows that such a class must have on average.</summary>
+    /// <summary>The minimum average number of training rows per integer class.</summary>
     private const int RowsAClass = 5;
 
-    /// <summary>An output a column.</summary>
-    /// <param name="dataset">With statistics of its training rows.</param>
-    /// <param name="targets">The columns.</param>
-    /// <param name="findsTags">Whether a text that lists tags is an answer to each of them; else each list is a class.</param>
-    /// <exception cref="InvalidInputException">None is named, one isn't there, or nobody could predict it.</exception>
+    /// <summary>Returns one output per target column.</summary>
+    /// <param name="dataset">The dataset, including training statistics.</param>
+    /// <param name="findsTags">Whether tag lists become multi-label targets. Otherwise each distinct list is a class.</param>
+    /// <exception cref="InvalidInputException">No target is given, or a target is missing or cannot be predicted.</exception>
     public static IReadOnlyList<(string Column, string Name, FeatureType Type)> Choose(
         DatasetManifest dataset,
         IReadOnlyList<string> targets,

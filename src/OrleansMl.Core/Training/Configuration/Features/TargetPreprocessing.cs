@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How a number that is predicted is scaled for the network.</summary>
+/// <summary>Scaling for a numeric target.</summary>
 public sealed record TargetPreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>

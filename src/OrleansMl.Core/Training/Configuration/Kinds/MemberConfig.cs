@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
-/// <summary>One of the models whose answers are averaged; inputs and outputs are the same for all.</summary>
+/// <summary>An ensemble member. Members share inputs and outputs, and their predictions are averaged.</summary>
 public sealed record MemberConfig
 {
-    /// <summary>The most.</summary>
+    /// <summary>The maximum number of members.</summary>
     public const int Most = 32;
 
-    /// <summary>How much its answers count.</summary>
+    /// <summary>The member's weight in the average.</summary>
     [Key("The member's weight in the ensemble's average.")]
     [Range(0, 1_000_000, Above = true)]
     public double Weight { get; init; } = 1;
@@ -18,15 +18,15 @@ public sealed record MemberConfig
     [Words("network", "trees")]
     public ModelKind ModelType { get; init; }
 
-    /// <summary>As in the configuration itself.</summary>
+    /// <summary>The member's tree settings, with the same keys as at the top level.</summary>
     [Key("Same as the top-level `trees`.")]
     public TreesConfig Trees { get; init; } = new();
 
-    /// <summary>As in the configuration itself.</summary>
+    /// <summary>The member's combiner, with the same keys as at the top level.</summary>
     [Key("Same as the top-level `combiner`.")]
     public CombinerConfig Combiner { get; init; } = new();
 
-    /// <summary>As in the configuration itself.</summary>
+    /// <summary>The member's trainer settings, with the same keys as at the top level.</summary>
     [Key("Same as the top-level `trainer`.")]
     public TrainerConfig Trainer { get; init; } = new();
 }

@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
-/// <summary>The members of an ensemble as configurations of their own.</summary>
+/// <summary>Derives a standalone configuration for each ensemble member.</summary>
 internal static class MemberConfigs
 {
-    /// <summary>Keys that each member has for itself.</summary>
+    /// <summary>Keys that are set per member.</summary>
     private static readonly string[] Own =
     [
         "model_type",
@@ -13,7 +13,6 @@ internal static class MemberConfigs
         "members",
     ];
 
-    /// <summary>What one member learns, and how.</summary>
     public static TrainingConfig Of(TrainingConfig config, int member)
     {
         var path = $"members[{member}].";

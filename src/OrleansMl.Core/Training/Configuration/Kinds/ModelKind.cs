@@ -1,14 +1,13 @@
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
-/// <summary>What learns.</summary>
 public enum ModelKind
 {
-    /// <summary>Layers; without hidden ones a linear or logistic model.</summary>
+    /// <summary>A neural network; a linear or logistic model if it has no hidden layers.</summary>
     Network,
 
     /// <summary>Gradient-boosted decision trees.</summary>
     Trees,
 
-    /// <summary>Several models, whose answers are averaged.</summary>
+    /// <summary>Several models whose predictions are averaged.</summary>
     Ensemble,
 }

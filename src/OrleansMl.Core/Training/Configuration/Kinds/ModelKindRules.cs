@@ -3,13 +3,13 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
-/// <summary>Rules between a model's kind and other keys.</summary>
+/// <summary>Checks that configuration keys are compatible with the model type.</summary>
 internal static class ModelKindRules
 {
-    /// <summary>Keys of <c>trainer</c> that trees have as well.</summary>
+    /// <summary>Keys of <c>trainer</c> that also apply to trees.</summary>
     private static readonly string[] SharedKeys = ["seed", "threads", "log_every_steps"];
 
-    /// <summary>How weights go on from a version.</summary>
+    /// <summary>Keys that control the fine-tuning of network weights.</summary>
     private static readonly string[] WeightKeys =
     [
         "start_from.take",
@@ -192,12 +192,12 @@ internal static class ModelKindRules
                     "boosted trees do not support label smoothing; remove this setting."
                 );
         }
-        // Which inputs there are, only the dataset says where all columns are some.
+        // When all columns are inputs, the input names are unknown until the dataset is resolved.
         if (config.InputsExcept is null)
             CheckDirections(config, trees, path, reading);
     }
 
-    /// <summary>Reports directions of inputs that aren't there.</summary>
+    /// <summary>Reports monotone constraints on unknown inputs.</summary>
     public static void CheckDirections(
         TrainingConfig config,
         TreesConfig trees,

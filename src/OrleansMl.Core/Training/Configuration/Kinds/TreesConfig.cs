@@ -3,45 +3,45 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
-/// <summary>Boosted trees, in LightGBM's words and with its defaults.</summary>
+/// <summary>Gradient boosting settings, with LightGBM's names and defaults.</summary>
 public sealed record TreesConfig
 {
-    /// <summary>Trees, for each class where there are more than two.</summary>
+    /// <summary>The number of boosting rounds. Multiclass models add one tree per class per round.</summary>
     [Key("Number of trees. With more than two classes, this is the number of trees per class.")]
     [Range(1, 100_000)]
     public int NumIterations { get; init; } = 100;
 
-    /// <summary>How much of each tree's answer counts.</summary>
+    /// <summary>The shrinkage applied to each tree's output.</summary>
     [Key("Shrinkage applied to each tree's output.")]
     [Range(0, 1, Above = true)]
     public double LearningRate { get; init; } = 0.1;
 
-    /// <summary>Leaves of a tree.</summary>
+    /// <summary>The maximum number of leaves per tree.</summary>
     [Key("Maximum number of leaves per tree.")]
     [Range(2, 131_072)]
     public int NumLeaves { get; init; } = 31;
 
-    /// <summary>Decisions one after the other.</summary>
+    /// <summary>The maximum tree depth.</summary>
     [Key("Maximum tree depth.", Unset = "no limit")]
     [Range(1, 1_000)]
     public int? MaxDepth { get; init; }
 
-    /// <summary>Rows of a leaf.</summary>
+    /// <summary>The minimum number of rows per leaf.</summary>
     [Key("Minimum number of training rows per leaf.")]
     [Range(0, 1_000_000_000)]
     public int MinDataInLeaf { get; init; } = 20;
 
-    /// <summary>Weight of a leaf.</summary>
+    /// <summary>The minimum sum of Hessians per leaf.</summary>
     [Key("Minimum sum of Hessians (second derivatives) per leaf.")]
     [Range(0, 1e9)]
     public double MinSumHessianInLeaf { get; init; } = 1e-3;
 
-    /// <summary>Share of inputs that a tree may use.</summary>
+    /// <summary>The fraction of features sampled per tree.</summary>
     [Key("Fraction of the inputs that each tree may use.")]
     [Range(0, 1, Above = true)]
     public double FeatureFraction { get; init; } = 1;
 
-    /// <summary>Share of rows that a tree learns from.</summary>
+    /// <summary>The fraction of rows sampled per tree.</summary>
     [Key("Fraction of the rows that each tree is trained on.")]
     [Range(0, 1, Above = true)]
     public double BaggingFraction { get; init; } = 1;
@@ -53,39 +53,39 @@ public sealed record TreesConfig
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ExtraTrees { get; init; }
 
-    /// <summary>Penalty on leaves' answers.</summary>
+    /// <summary>The L1 penalty on leaf values.</summary>
     [Key("L1 regularization of the leaf values.")]
     [Range(0, 1e9)]
     public double LambdaL1 { get; init; }
 
-    /// <summary>Penalty on the squares of leaves' answers.</summary>
+    /// <summary>The L2 penalty on leaf values.</summary>
     [Key("L2 regularization of the leaf values.")]
     [Range(0, 1e9)]
     public double LambdaL2 { get; init; }
 
-    /// <summary>What a decision must gain.</summary>
+    /// <summary>The minimum gain of a split.</summary>
     [Key("Minimum gain required for a split.")]
     [Range(0, 1e9)]
     public double MinGainToSplit { get; init; }
 
-    /// <summary>Bins that an input's values are put into.</summary>
+    /// <summary>The maximum number of histogram bins per feature.</summary>
     [Key("Maximum number of histogram bins per input.")]
     [Range(2, 65_535)]
     public int MaxBin { get; init; } = 255;
 
-    /// <summary>How strongly rare categories are taken for average ones.</summary>
+    /// <summary>The smoothing of rare categories toward the average.</summary>
     [Key("How strongly the estimates for rare categories are shrunk toward the average.")]
     [Range(0, 1e9)]
     public double CatSmooth { get; init; } = 10;
 
-    /// <summary>Rows of a group of categories.</summary>
+    /// <summary>The minimum number of rows per category group.</summary>
     [Key(
         "To split on a categorical input, a tree divides the categories into groups. Each group must have at least this many training rows."
     )]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
 
-    /// <summary>Which way answers go with an input: 1, -1 or 0.</summary>
+    /// <summary>The monotone constraint per input: 1, -1 or 0.</summary>
     [Key(
         "Monotone constraints, keyed by input or column name. With 1, a larger input value never lowers the prediction. With -1, a larger input value never raises the prediction. Categorical inputs cannot be constrained. The quantile and mean_absolute losses do not support constraints.",
         Unset = "none"
@@ -95,7 +95,7 @@ public sealed record TreesConfig
     public IReadOnlyDictionary<string, int> MonotoneConstraints { get; init; } =
         new Dictionary<string, int>();
 
-    /// <summary>Trees without a better answer after which no more are learnt.</summary>
+    /// <summary>The number of rounds without improvement after which boosting stops.</summary>
     [Key(
         "Stop after this many consecutive trees bring no improvement on held-out rows. Only the trees up to the last improvement are kept.",
         Unset = "never"

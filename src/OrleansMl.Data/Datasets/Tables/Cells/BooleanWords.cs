@@ -7,9 +7,8 @@ internal static class BooleanWords
 {
     private const int Plain = 2;
 
-    /// <summary>The pair that two values are, false first, in their own spelling; null where they are none.</summary>
-    /// <param name="first">A value.</param>
-    /// <param name="second">Another; null where the column has but one, which suffices of the plainest words.</param>
+    /// <summary>Recognizes two values as a (false, true) pair in their original spelling; null if they are not one.</summary>
+    /// <param name="second">Null if the column has a single value, which suffices only for the least ambiguous words.</param>
     public static (string False, string True)? Of(string first, string? second)
     {
         var pairs = second is null ? BooleanText.Pairs[..Plain] : BooleanText.Pairs;

@@ -4,11 +4,9 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Stores the cells of one column as it was decided to read them, and counts what was missing. Not thread-safe.</summary>
-/// <param name="reading">What was decided.</param>
-/// <param name="missing">The words that mean no value.</param>
-/// <param name="quotesTell">Whether the file has quotes around texts alone, so that "NA" in quotes is a text.</param>
-/// <param name="pool">The texts that columns share.</param>
+/// <summary>Parses and stores one column's cells and counts missing values. Not thread-safe.</summary>
+/// <param name="quotesTell">Whether the file quotes only strings, so that a quoted "NA" is a value.</param>
+/// <param name="pool">The string pool shared by all columns.</param>
 internal sealed class CellReader(
     ColumnReading reading,
     MissingWords missing,
@@ -24,20 +22,20 @@ internal sealed class CellReader(
     /// <summary>Cells without a value so far.</summary>
     public long Missing { get; private set; }
 
-    /// <summary>How many of them had a word there, in a column of texts, and the first such word.</summary>
+    /// <summary>The number of missing-value markers found in a text column.</summary>
     public long MissingTexts { get; private set; }
 
     public string? MissingText { get; private set; }
 
-    /// <summary>How many texts have spaces around them inside their quotes, and the first.</summary>
+    /// <summary>The number of strings with leading or trailing spaces inside their quotes.</summary>
     public long Spaced { get; private set; }
 
     public string? SpacedText { get; private set; }
 
-    /// <summary>Whether a column of texts turned out to hold numbers for the most part.</summary>
+    /// <summary>Whether a text column turned out to be mostly numeric.</summary>
     public bool IsOfNumbers => reading.MayBecomeNumbers && _values > 0 && _digits * 5 > _values * 4;
 
-    /// <summary>Stores a cell; false, and nothing stored but "missing", where it is not of the column's kind.</summary>
+    /// <summary>Stores a cell. If it does not match the column's kind, stores it as missing and returns false.</summary>
     public bool TryStore(ReadOnlySpan<char> cell, bool isQuoted, ColumnBatch values, int row)
     {
         if (reading.Kind != ColumnKind.Text)
@@ -100,7 +98,7 @@ internal sealed class CellReader(
         values.Texts![row] = pool.Get(cell);
     }
 
-    // Where the kind was set, the unit may be lacking.
+    // The unit is optional if the kind was set explicitly.
     private bool TakesUnit(ref ReadOnlySpan<char> cell)
     {
         if (reading.Unit is null)
@@ -123,7 +121,7 @@ internal sealed class CellReader(
         return NumberText.TryParse(cell, reading.Mark, out value, out var sign) && FitsSign(sign);
     }
 
-    // As programs write numbers, but for the mark: nearly all cells, at a third of the cost.
+    // Fast path for plain numbers with either decimal mark. Covers nearly all cells at a third of the cost.
     private bool TryPlain(ReadOnlySpan<char> cell, out double value)
     {
         const NumberStyles styles =

@@ -1,20 +1,20 @@
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
 /// <summary>
-/// Dates as people and programs write them: 2024-01-15, 15.1.2024, 15/01/24, 1/15/2024, 15 Jan 2024, January 15, 2024, 15. März 2024; with or
-/// without a time, whose offset from UTC is taken off.
+/// Parses common date formats: 2024-01-15, 15.1.2024, 15/01/24, 1/15/2024, 15 Jan 2024, January 15, 2024, 15. März 2024. An optional time is
+/// converted to UTC by its offset.
 /// </summary>
 internal static class DateText
 {
     private const int Shortest = 6;
     private const int Longest = 48;
 
-    // A year of two digits is one of 1950 to 2049.
+    // Two-digit years map to 1950 through 2049.
     private const int FirstOfTwoDigits = 50;
 
     private const string Weekdays = "mon tue wed thu fri sat sun";
 
-    /// <summary>Finds what date a cell may be.</summary>
+    /// <summary>Finds a cell's possible interpretations as a date.</summary>
     public static bool TryRead(ReadOnlySpan<char> cell, out DateCell found)
     {
         found = default;
@@ -54,7 +54,7 @@ internal static class DateText
         if (rest.IsEmpty || firstDigits is not (1 or 2 or 4))
             return false;
         var mark = rest[0];
-        // 15. März 2024 and 15. 1. 2024 are as good without their spaces.
+        // The spaces in 15. März 2024 and 15. 1. 2024 are optional.
         var behind = mark == '.' ? rest[1..].TrimStart(' ') : rest[1..];
         if (char.IsLetter(mark) || mark == ' ' || (behind.Length > 0 && char.IsLetter(behind[0])))
             return firstDigits < 4 && TryNamed(ref rest, first, out found);
@@ -74,7 +74,7 @@ internal static class DateText
         if (thirdDigits != 4 && !isShort)
             return false;
         var year = isShort ? Century(third) : third;
-        // Nobody writes the month first with points.
+        // Dates separated by periods are never month-first.
         if (mark == '.')
             return TryKnown(year, second, first, out found);
         found = new DateCell(Of(year, second, first), Of(year, first, second));
@@ -191,7 +191,7 @@ internal static class DateText
         return length > 0;
     }
 
-    // Minutes before UTC.
+    // The offset in minutes ahead of UTC.
     private static bool TryOffset(ReadOnlySpan<char> rest, out int minutes)
     {
         minutes = 0;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Numbers without an end, as programs write them: inf, -Infinity.</summary>
+/// <summary>Recognizes infinity literals such as inf and -Infinity.</summary>
 internal static class InfiniteNumber
 {
     private const int Longest = 9;

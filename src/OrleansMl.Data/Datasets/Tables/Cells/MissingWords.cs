@@ -2,10 +2,10 @@ using System.Collections.Frozen;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Which words mean "no value".</summary>
+/// <summary>The markers that denote a missing value.</summary>
 internal sealed class MissingWords
 {
-    // Among numbers, dates and truth values these can be nothing else.
+    // Unambiguous in numeric, date and boolean columns.
     private static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> Usual = Lookup([
         "NA",
         "N/A",
@@ -38,7 +38,7 @@ internal sealed class MissingWords
         "#NUM!",
     ]);
 
-    // In texts only these; the others may be values there (a kind "None").
+    // Text columns use only these, since others, such as "None", may be real categories.
     private static readonly string[] UsualInTexts =
     [
         "NA",
@@ -54,10 +54,9 @@ internal sealed class MissingWords
     private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _everywhere;
     private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _inTexts;
 
-    /// <summary>Makes the words of one reading.</summary>
-    /// <param name="asked">The caller's, for every column.</param>
-    /// <param name="keepWords">Whether texts have no others.</param>
-    /// <param name="configured">The cluster's for texts in place of the usual ones, or null.</param>
+    /// <param name="asked">The caller's markers, which apply to every column.</param>
+    /// <param name="keepWords">Whether text columns use only the caller's markers.</param>
+    /// <param name="configured">The cluster's markers for text columns; null for the defaults.</param>
     public MissingWords(
         IReadOnlyList<string> asked,
         bool keepWords,
@@ -69,18 +68,18 @@ internal sealed class MissingWords
         MayBeNumbers = asked.Any(NumberOrDate);
     }
 
-    /// <summary>Whether a caller's word, such as -999, would else be a value among numbers or dates.</summary>
+    /// <summary>Whether a caller's marker, such as -999, would otherwise parse as a number or date.</summary>
     public bool MayBeNumbers { get; }
 
-    /// <summary>Whether a word is among those that mean no value among numbers.</summary>
+    /// <summary>Checks for a default missing-value marker of numeric columns.</summary>
     public static bool IsUsual(ReadOnlySpan<char> cell) =>
         cell.IsEmpty || (cell.Length < 9 && !char.IsAsciiDigit(cell[0]) && Usual.Contains(cell));
 
-    /// <summary>Whether the caller says that this word means no value anywhere.</summary>
+    /// <summary>Checks for a caller-supplied marker.</summary>
     public bool IsAsked(ReadOnlySpan<char> cell) =>
         _everywhere.Set.Count > 0 && _everywhere.Contains(cell);
 
-    /// <summary>Whether a cell among numbers, dates or truth values has no value.</summary>
+    /// <summary>Checks whether a numeric, date or boolean cell is missing.</summary>
     public bool AmongValues(ReadOnlySpan<char> cell) => IsUsual(cell) || IsAsked(cell);
 
     /// <summary>Whether a cell of a text column has no value.</summary>

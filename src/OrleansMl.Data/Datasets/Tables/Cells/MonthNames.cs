@@ -2,13 +2,13 @@ using System.Collections.Frozen;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Months by their names, and as they are cut short, in the languages that most spreadsheets with Latin letters are written in.</summary>
+/// <summary>Month names and abbreviations in the Latin-script languages most common in spreadsheets.</summary>
 internal static class MonthNames
 {
     private const int Shortest = 3;
     private const int Longest = 12;
 
-    // January to December; no word is another month's in another language.
+    // January to December. No word denotes different months in different languages.
     private static readonly string[] Words =
     [
         "jan january januar januari janvier janv janeiro enero ene gennaio gen styczeń stycznia",
@@ -34,7 +34,7 @@ internal static class MonthNames
         .ToFrozenDictionary(StringComparer.OrdinalIgnoreCase)
         .GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>Gives the month's number from 1, or 0 when the word is none.</summary>
+    /// <summary>Returns the one-based month, or 0 if the word is not a month.</summary>
     public static int NumberOf(ReadOnlySpan<char> word) =>
         word.Length is >= Shortest and <= Longest && Months.TryGetValue(word, out var month)
             ? month

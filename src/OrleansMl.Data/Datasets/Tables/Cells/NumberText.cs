@@ -3,8 +3,8 @@ using System.Globalization;
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
 /// <summary>
-/// Numbers as people and programs write them: with a decimal point or comma, thousands parted by the other of the two, by spaces or
-/// apostrophes, a sign of percent or of a currency on either side, an exponent.
+/// Parses common number formats: a decimal point or comma; thousands separated by the other mark, spaces or apostrophes; a percent or currency
+/// sign on either side; and an exponent.
 /// </summary>
 internal static class NumberText
 {
@@ -52,10 +52,10 @@ internal static class NumberText
         "AUD",
     ];
 
-    /// <summary>Whether this is a number in either way.</summary>
+    /// <summary>Checks whether a cell is a number under either decimal mark.</summary>
     public static bool IsNumber(ReadOnlySpan<char> cell) => TryRead(cell, out _);
 
-    /// <summary>Finds what number a cell may be.</summary>
+    /// <summary>Finds a cell's possible interpretations as a number.</summary>
     public static bool TryRead(ReadOnlySpan<char> cell, out NumberCell found)
     {
         found = default;
@@ -68,11 +68,11 @@ internal static class NumberText
         return point.IsNumber || comma.IsNumber;
     }
 
-    /// <summary>Reads a number with a known decimal mark; an infinite one is none.</summary>
+    /// <summary>Parses a finite number with a known decimal mark.</summary>
     public static bool TryParse(ReadOnlySpan<char> cell, char mark, out double value) =>
         TryParse(cell, mark, out value, out _);
 
-    /// <summary>As the other; tells the sign of percent or currency too.</summary>
+    /// <summary>Parses a 64-bit integer and also returns its percent or currency sign.</summary>
     public static bool TryParse(
         ReadOnlySpan<char> cell,
         char mark,
@@ -96,15 +96,15 @@ internal static class NumberText
         return known && double.IsFinite(value);
     }
 
-    /// <summary>A number's value with a decimal mark, for messages; NaN where it is none.</summary>
+    /// <summary>Parses a number for use in messages; NaN if invalid.</summary>
     public static double ValueOf(ReadOnlySpan<char> cell, char mark) =>
         TryParse(cell, mark, out double value) ? value : double.NaN;
 
-    /// <summary>Reads a whole number of 64 bits with a known decimal mark.</summary>
+    /// <summary>Parses a 64-bit integer with a known decimal mark.</summary>
     public static bool TryParse(ReadOnlySpan<char> cell, char mark, out long value) =>
         TryParse(cell, mark, out value, out _);
 
-    /// <summary>As the other; tells the sign of percent or currency too.</summary>
+    /// <summary>Parses a 64-bit integer and also returns its percent or currency sign.</summary>
     public static bool TryParse(
         ReadOnlySpan<char> cell,
         char mark,
@@ -130,7 +130,7 @@ internal static class NumberText
         );
     }
 
-    // Takes off signs, spaces, percent and currency.
+    // Strips signs, spaces, percent and currency symbols.
     private static bool TryUndress(
         ReadOnlySpan<char> cell,
         out ReadOnlySpan<char> core,
@@ -148,7 +148,7 @@ internal static class NumberText
             return false;
         if (!IsCore(core[0]) || !IsCore(core[^1]))
         {
-            // Words end here: a number has a digit at one end.
+            // Reject words early: a number starts or ends with a digit.
             if (
                 !char.IsAsciiDigit(core[0])
                 && !char.IsAsciiDigit(core[^1])
@@ -183,7 +183,7 @@ internal static class NumberText
         return 1;
     }
 
-    // As accountants write them: (1.6) and 1.6-.
+    // Accounting notation for negatives: (1.6) and 1.6-.
     private static int TakeLateSign(ref ReadOnlySpan<char> core, ref bool negative)
     {
         if (core is not (['(', .., ')'] or [>= '0' and <= '9', .., '-' or Minus]))
@@ -226,7 +226,7 @@ internal static class NumberText
             if (letter == mark || letter is 'e' or 'E')
                 break;
             letter = PartOf(letter, mark);
-            // Thousands: one to three digits first, then always three; as in India, then always two but for the last three.
+            // Digit groups: one to three digits, then threes; or Indian style, with twos before the final three.
             var isPair = groups > 0 && run == 2 && part == Comma;
             if (
                 letter == '\0'
@@ -277,7 +277,7 @@ internal static class NumberText
             && power.IndexOfAnyExceptInRange('0', '9') < 0;
     }
 
-    // What may part thousands beside a decimal mark; all spaces are one, and both apostrophes.
+    // Returns the thousands separator valid with this decimal mark, normalizing space and apostrophe variants.
     private static char PartOf(char letter, char mark) =>
         letter switch
         {
@@ -288,7 +288,7 @@ internal static class NumberText
             _ => '\0',
         };
 
-    // The same number as programs write it.
+    // Rewrites the number in invariant form.
     private static ReadOnlySpan<char> Plain(ReadOnlySpan<char> core, char mark, Span<char> plain)
     {
         var length = 0;

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>A spreadsheet saves a date that isn't shown as one as the days since 1900: 44941 is 15 January 2023.</summary>
+/// <summary>Detects spreadsheet serial dates (days since 1900), which appear when a date is saved unformatted. 44941 is 15 January 2023.</summary>
 internal static class SpreadsheetDay
 {
     // From 1954 to 2064.
     private const int FirstDay = 20_000;
     private const int LastDay = 60_000;
 
-    // From 2000 to 2034: where nothing else speaks of dates.
+    // From 2000 to 2034, used when nothing else suggests dates.
     private const int FirstRecentDay = 36_526;
     private const int LastRecentDay = 49_309;
 
@@ -42,16 +42,14 @@ internal static class SpreadsheetDay
         "_on",
     ];
 
-    /// <summary>Reads a number that may be such a day, with its time behind the point.</summary>
+    /// <summary>Parses a possible serial date, whose fraction is the time of day.</summary>
     public static bool TryRead(ReadOnlySpan<char> cell, out double day) =>
         double.TryParse(cell, NumberStyles.AllowDecimalPoint, null, out day);
 
-    /// <summary>Whether the day is one of those that most tables of today tell of.</summary>
+    /// <summary>Checks whether a serial date is in the range typical of current data.</summary>
     public static bool IsRecent(double day) => day is >= FirstRecentDay and <= LastRecentDay;
 
-    /// <summary>Says that a column of numbers may be one of dates; null when neither its name nor all of its numbers speak for it.</summary>
-    /// <param name="name">The column's name.</param>
-    /// <param name="facts">Of its cells.</param>
+    /// <summary>Returns a note that a numeric column may hold dates; null if neither its name nor its values suggest so.</summary>
     public static string? Note(string name, ColumnTypeEvidence facts) =>
         facts.FirstWord is { } first
         && TryRead(first, out var day)

@@ -4,7 +4,7 @@ using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Numbers with their unit beside them: 0.8 kg, 12 months, 10k.</summary>
+/// <summary>Parses numbers with a unit: 0.8 kg, 12 months, 10k.</summary>
 internal static class UnitText
 {
     private const int Longest = 12;
@@ -13,7 +13,7 @@ internal static class UnitText
         "0123456789.,'’+-\u2212 \u00A0\u202F"
     );
 
-    // Right behind the digits, and with capitals, only these: 3rd, 14a and "12 Elm" have none.
+    // Only these units may touch the digits or contain capitals, which excludes 3rd, 14a and "12 Elm".
     private static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> Known = new[]
     {
         "kg",
@@ -137,7 +137,7 @@ internal static class UnitText
         .ToFrozenSet(StringComparer.Ordinal)
         .GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>Parts a value into what may be a number and its unit.</summary>
+    /// <summary>Splits a cell into a candidate number and its unit.</summary>
     public static bool TryPart(
         ReadOnlySpan<char> cell,
         out ReadOnlySpan<char> number,
@@ -155,11 +155,11 @@ internal static class UnitText
         return Known.Contains(unit) || (number.Length < at && IsWord(unit));
     }
 
-    /// <summary>Whether two are one unit: day and days.</summary>
+    /// <summary>Checks whether two spellings, such as day and days, are the same unit.</summary>
     public static bool AreSame(ReadOnlySpan<char> one, ReadOnlySpan<char> other) =>
         RecordedUnits.AreSame(one, other);
 
-    // Hours of the clock have words too.
+    // "am" and "pm" are not units.
     private static bool IsWord(ReadOnlySpan<char> unit)
     {
         if (unit is "am" or "pm")
