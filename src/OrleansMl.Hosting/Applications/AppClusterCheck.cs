@@ -19,7 +19,13 @@ internal sealed partial class AppClusterCheck(
 {
     // Crashed silos stay in the membership table for a while and never send their metadata.
     private const int MaxPolls = 60;
+
+    // With SQLite, no other silo is expected, and overlooking one would split the data.
+    private const int MaxSqlitePolls = 600;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    private bool UsesSqlite => configuration.Storage.Database.Provider == DatabaseProvider.Sqlite;
 
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(
@@ -43,7 +49,7 @@ internal sealed partial class AppClusterCheck(
         // An application's tests may register a clock that stands still.
         for (
             var poll = 0;
-            poll < MaxPolls
+            poll < (UsesSqlite ? MaxSqlitePolls : MaxPolls)
                 && others.Exists(silo => metadata.GetSiloMetadata(silo).Metadata.IsEmpty);
             poll++
         )
@@ -61,10 +67,7 @@ internal sealed partial class AppClusterCheck(
         )
             return;
 
-        if (
-            database == nameof(DatabaseProvider.Sqlite)
-            || configuration.Storage.Database.Provider == DatabaseProvider.Sqlite
-        )
+        if (database == nameof(DatabaseProvider.Sqlite) || UsesSqlite)
             throw new InvalidOperationException(
                 $"OrleansMl's SQLite database supports only one silo, but {other.Endpoint} is already in the cluster. Set OrleansMl:ConnectionString to the same PostgreSQL database on every silo."
             );
