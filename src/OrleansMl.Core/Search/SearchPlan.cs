@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Search;
 
 /// <summary>
 /// Decides which trial to run next and which to prune. A trial depends only on the seed and on sufficiently older, finished trials, never on
-/// completion order, so the same seed yields the same trials on any number of slots.
+/// completion order, so the same seed yields the same trials for the same settings, however many slots are free.
 /// </summary>
 /// <param name="metrics">The metrics to optimize.</param>
 /// <param name="method">The sampling algorithm.</param>

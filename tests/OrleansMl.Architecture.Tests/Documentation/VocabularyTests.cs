@@ -5,9 +5,17 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>The manual and the messages use the terms of the field; see "One name per concept" in the glossary.</summary>
+/// <summary>The manual, messages, comments and identifiers use the terms of the field; see "One name per concept" in the glossary.</summary>
 public sealed partial class VocabularyTests
 {
+    // These are public API, JSON fields or stored values.
+    private static readonly string[] ReleasedNames =
+    [
+        "AccessRefusedException",
+        "Refused",
+        "RefusedAttacks",
+    ];
+
     [Theory]
     [InlineData("guides/training/hyperparameter-search.md", "hyperparameter,AutoML,pruning,Pareto")]
     [InlineData("guides/training/fine-tuning.md", "fine-tuning,warm start,transfer learning")]
@@ -74,6 +82,30 @@ public sealed partial class VocabularyTests
         );
     }
 
+    [Fact]
+    public void Comments_and_identifiers_have_no_nonstandard_terms()
+    {
+        string[] files = [.. SourceTree.Files("*.cs"), .. SourceTree.Files("*.razor")];
+
+        AssertNone(
+            files
+                .SelectMany(path =>
+                    InSource(path, File.ReadAllText(Path.Combine(SourceTree.Root, path)))
+                )
+                .Distinct()
+        );
+    }
+
+    [Theory]
+    [InlineData("Load(); // Read anew.", true)]
+    [InlineData("/// Then it goes\n    /// on.", true)]
+    [InlineData("@* A picture. *@", true)]
+    [InlineData("Task RefreshAnewAsync();", true)]
+    [InlineData("void A_run_goes_on() { }", true)]
+    [InlineData("Amend(\"refused\", AuditOutcome.Refused); // Stored as <c>refused</c>.", false)]
+    public void The_check_reads_comments_and_splits_identifiers(string code, bool isFound) =>
+        Assert.Equal(isFound, InSource("", code).Any());
+
     [Theory]
     [InlineData("Expected a whole number.", true)]
     [InlineData("The Data Set is read anew.", true)]
@@ -90,6 +122,21 @@ public sealed partial class VocabularyTests
 
     private static IEnumerable<string> Nonstandard(string source, string text) =>
         Term().Matches(Name().Replace(text, "")).Select(term => $"{source}: '{term}' in: {text}");
+
+    private static IEnumerable<string> InSource(string path, string code)
+    {
+        var tokens = Token().Matches(code);
+        var comments = tokens
+            .Where(token => token.Groups["comment"].Success)
+            .Select(token => CommentMarkup().Replace(token.Value, " "));
+        var identifiers = tokens
+            .Where(token => token.Groups["identifier"].Success)
+            .Select(token => token.Value)
+            .Except(ReleasedNames)
+            .Select(name => WordBoundary().Replace(name, " "));
+
+        return comments.Concat(identifiers).SelectMany(text => Nonstandard(path, text));
+    }
 
     private static List<string> Literals(string assembly)
     {
@@ -138,4 +185,17 @@ public sealed partial class VocabularyTests
     // Released identifiers keep their spelling: code spans, HTML tags, placeholders, JSON keys, enumerated values and records' members.
     [GeneratedRegex(@"`[^`]*`|<[^<>]*>|\{\w+\}|""\w+""|\| one of [\w, ]+|\w+ = $")]
     private static partial Regex Name();
+
+    // String and character literals are matched only to skip them.
+    [GeneratedRegex(
+        @"(?<comment>(//.*\s*)+|@\*[\s\S]*?\*@)|(?<quotes>""{3,})[\s\S]*?\k<quotes>|@""([^""]|"""")*""|""(\\.|[^""\\\n])*""|'\\?.'|(?<identifier>\w+)",
+        RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Token();
+
+    [GeneratedRegex(@"\s*//+\s*|<c>.*?</c>")]
+    private static partial Regex CommentMarkup();
+
+    [GeneratedRegex("_|(?<=[a-z0-9])(?=[A-Z])")]
+    private static partial Regex WordBoundary();
 }
