@@ -65,9 +65,9 @@ public static class AskModel
             answer.Release();
             return 0;
         }
-        catch (OrleansMlException refused)
+        catch (OrleansMlException rejected)
         {
-            await error.WriteLineAsync($"{refused.Code}: {refused.Message}");
+            await error.WriteLineAsync($"{rejected.Code}: {rejected.Message}");
             return 1;
         }
         catch (InvalidInputException wrong)

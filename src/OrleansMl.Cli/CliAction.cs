@@ -59,7 +59,7 @@ internal static class CliAction
         {
             return ExitCodes.Interrupted;
         }
-        catch (Exception e) when (Known(e) is { } known)
+        catch (Exception e) when (MapError(e) is { } known)
         {
             var details = (e as OrleansMlException)?.Details ?? [];
             Report(
@@ -74,7 +74,7 @@ internal static class CliAction
     }
 
     /// <summary>Maps an exception to an error code and exit code. Returns null if it indicates a bug in this program.</summary>
-    private static (string Code, int ExitCode)? Known(Exception error) =>
+    private static (string Code, int ExitCode)? MapError(Exception error) =>
         error switch
         {
             OrleansMlException e => (e.Code, ExitCodes.Of(e)),

@@ -9,14 +9,14 @@ internal static class Follower
 {
     /// <param name="changes">The stream of changes, which ends when the followed operation does.</param>
     /// <param name="asJson">Whether --json prints every change.</param>
-    /// <param name="tell">Prints a change as plain lines.</param>
+    /// <param name="report">Prints a change as plain lines.</param>
     /// <param name="draw">Shows a change on the progress bar.</param>
     /// <returns>The last change, or null if there was none.</returns>
     public static async Task<T?> FollowAsync<T>(
         this CliSession session,
         IAsyncEnumerable<T> changes,
         bool asJson,
-        Func<T, Task> tell,
+        Func<T, Task> report,
         Action<ProgressTask, T> draw
     )
         where T : class
@@ -25,7 +25,7 @@ internal static class Follower
             return await LastAsync(change =>
             {
                 if (!session.Json)
-                    return tell(change);
+                    return report(change);
                 if (asJson)
                     session.Line(JsonSerializer.Serialize(change, ContractsJson.Options));
                 return Task.CompletedTask;

@@ -44,10 +44,10 @@ internal static class TextFormat
     public static string Count(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 
     /// <summary><c>accuracy 0.9123, loss 0.2511</c>: the best known metrics first.</summary>
-    public static string Metrics(IReadOnlyDictionary<string, double> metrics, int most = 4) =>
+    public static string Metrics(IReadOnlyDictionary<string, double> metrics, int max = 4) =>
         string.Join(
             ", ",
-            OrderMetrics(metrics.Keys).Take(most).Select(name => $"{name} {Number(metrics[name])}")
+            OrderMetrics(metrics.Keys).Take(max).Select(name => $"{name} {Number(metrics[name])}")
         );
 
     /// <summary>Orders metric names, the best known first.</summary>

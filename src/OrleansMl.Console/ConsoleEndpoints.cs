@@ -82,7 +82,7 @@ public static class ConsoleEndpoints
         Audit.AuditPages.Map(pages);
         ConsoleAssets.Map(pages);
         // The live components' connection is authenticated like any request, and each component rechecks its viewer.
-        pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RefuseWhenStopping);
+        pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RejectWhenStopping);
         pages
             .MapGet(
                 "/{**path}",
@@ -96,7 +96,7 @@ public static class ConsoleEndpoints
 
     // A page reconnects as soon as a stopping silo closes its connection. Accepting it would make the page look live without updates and delay
     // shutdown until its timeout.
-    private static void RefuseWhenStopping(EndpointBuilder endpoint)
+    private static void RejectWhenStopping(EndpointBuilder endpoint)
     {
         var take =
             endpoint.RequestDelegate

@@ -55,7 +55,7 @@ public sealed record DeviceOptions
         : null;
 
     /// <summary>Returns why these limits rule out a job's graph, or null if they do not.</summary>
-    internal string? FindLack(DeviceGraph graph)
+    internal string? FindUnmetRequirement(DeviceGraph graph)
     {
         if (graph.MemoryBytes > MemoryBytes)
             return $"The job needs {graph.MemoryBytes:N0} bytes of memory, but this device offers {MemoryBytes:N0}.";

@@ -53,7 +53,7 @@ internal sealed class Participation(
                 return await EndAsync(downloads, current, token);
 
             // The cluster counts the devices that decline, for the job's operator.
-            if (current.Model.Graph is { } needs && options.FindLack(needs) is not null)
+            if (current.Model.Graph is { } needs && options.FindUnmetRequirement(needs) is not null)
                 return await CheckInAsync(session, examples, TimeSpan.Zero, interruption);
 
             var graph = RequireSupport(current.Model);
@@ -185,7 +185,7 @@ internal sealed class Participation(
     private DeviceGraph RequireSupport(DevicePlanModel model)
     {
         var graph = LocalModel.GraphOf(model);
-        return (options.FindLack(graph) ?? NativeRuntime.Failure) is { } lack
+        return (options.FindUnmetRequirement(graph) ?? NativeRuntime.Failure) is { } lack
             ? throw new NotSupportedException(lack)
             : graph;
     }

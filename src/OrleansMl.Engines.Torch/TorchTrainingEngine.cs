@@ -132,7 +132,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
         var trainer = new NetworkTrainer(
             job,
-            new QuietObserver(observer, () => NetworkTrainer.Nothing),
+            new QuietObserver(observer, () => NetworkTrainer.InitialProgress),
             _time,
             () => batcher
         );
@@ -141,7 +141,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             _reader,
             job,
             BudgetOf(job),
-            new QuietObserver(observer, () => NetworkTrainer.Nothing),
+            new QuietObserver(observer, () => NetworkTrainer.InitialProgress),
             _time
         );
         new RowScreening(_reader, job, trainer, BudgetOf(job), observer, embeddings).Run(
@@ -283,7 +283,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 batcher.Value
             );
 
-        var course = new EpochLossRecorder(observer);
+        var lossRecorder = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan, BudgetOf(job));
         Func<StepContext, NetworkRecorder>? record = diagnosis is null ? null : diagnosis.Record;
         using ITrainingAttempt trainer =
@@ -292,21 +292,21 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     job,
                     plan,
                     TableLoader.None(plan.Model),
-                    course,
+                    lossRecorder,
                     _time,
                     batcher.Value,
                     events!
                 )
             : isFitted ? Fit()
             : plan.Model.IsKernel()
-                ? new KernelTrainer(job, plan, Load(plan), course, _time, batcher.Value)
+                ? new KernelTrainer(job, plan, Load(plan), lossRecorder, _time, batcher.Value)
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
-                ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
+                ? new NewtonTrainer(job, plan, Load(plan), lossRecorder, _time, batcher.Value)
             : new Trainer(
                 job,
                 plan,
                 Load(plan),
-                course,
+                lossRecorder,
                 _time,
                 batcher.Value,
                 rounds,
@@ -377,7 +377,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                         is null
                         ? evaluations
                         : [],
-                    plan.Model.Trees is null ? course.Losses : [],
+                    plan.Model.Trees is null ? lossRecorder.Losses : [],
                     trainer.Progress.Step
                 ),
             ],
@@ -404,7 +404,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 )
             );
             CheckGraph(tables);
-            var quiet = new QuietObserver(observer, () => NetworkTrainer.Nothing);
+            var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
             diagnosis?.Inspect(
                 part,
                 tables,
@@ -437,6 +437,6 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             );
 
         FittedTraining Fit() =>
-            new(job, plan, LoadOnce, course, _time, () => batcher.Value, record, cache);
+            new(job, plan, LoadOnce, lossRecorder, _time, () => batcher.Value, record, cache);
     }
 }

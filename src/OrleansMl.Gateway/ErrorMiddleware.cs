@@ -18,7 +18,7 @@ namespace OrleansMl.Gateway;
 internal sealed partial class ErrorMiddleware(
     RequestDelegate next,
     GatewayLoad load,
-    AnonymousCallers strangers,
+    AnonymousCallers anonymousCallers,
     IOptions<GatewayOptions> options,
     TimeProvider time,
     ILogger<ErrorMiddleware> logger
@@ -56,7 +56,10 @@ internal sealed partial class ErrorMiddleware(
                 load.Exit(held);
             held = -1;
             var explained = await RegistryNameHints.ExplainAsync(context, exception);
-            await AnswerAsync(context, strangers.Judge(context, explained));
+            await WriteErrorAsync(
+                context,
+                anonymousCallers.CountAuthenticationFailure(context, explained)
+            );
             return;
         }
         finally
@@ -73,26 +76,29 @@ internal sealed partial class ErrorMiddleware(
             await WriteAsync(context, DescribeEmpty(context));
     }
 
-    private async Task AnswerAsync(HttpContext context, Exception exception)
+    private async Task WriteErrorAsync(HttpContext context, Exception exception)
     {
-        var answer = ErrorResult.Of(
+        var errorResult = ErrorResult.Of(
             exception,
             options.Value.RetryAfterBusySeconds,
             options.Value.RetryAfterUnavailableSeconds
         );
-        if (answer.IsInternal)
+        if (errorResult.IsInternal)
         {
             LogInternal(exception, context.Request.Method, context.Request.Path);
-            answer = answer with { Body = answer.Body with { TraceId = TraceId(context) } };
+            errorResult = errorResult with
+            {
+                Body = errorResult.Body with { TraceId = TraceId(context) },
+            };
         }
         else
         {
-            LogRefused(
+            LogRejected(
                 exception,
                 context.Request.Method,
                 context.Request.Path,
-                answer.Status,
-                answer.Body.Code
+                errorResult.Status,
+                errorResult.Body.Code
             );
         }
         if (context.Response.HasStarted)
@@ -109,7 +115,7 @@ internal sealed partial class ErrorMiddleware(
             if (value.Count > 0)
                 headers[name] = value;
         }
-        await WriteAsync(context, answer);
+        await WriteAsync(context, errorResult);
     }
 
     // A connection reset can reach the body reader before the request is marked as aborted.
@@ -170,40 +176,40 @@ internal sealed partial class ErrorMiddleware(
         );
     }
 
-    private async Task WriteAsync(HttpContext context, ErrorResult answer)
+    private async Task WriteAsync(HttpContext context, ErrorResult errorResult)
     {
         var response = context.Response;
         if (GrpcErrors.IsCall(context.Request))
         {
-            GrpcErrors.Answer(context, answer);
+            GrpcErrors.WriteError(context, errorResult);
             return;
         }
-        response.StatusCode = answer.Status;
+        response.StatusCode = errorResult.Status;
         if (context.GetEndpoint()?.Metadata.GetMetadata<IErrorPage>() is { } page)
         {
-            await page.WriteAsync(context, answer);
-            await UnreadBodyDrain.PassOverAsync(context, time);
+            await page.WriteAsync(context, errorResult);
+            await UnreadBodyDrain.DrainAsync(context, time);
             return;
         }
-        if (answer.RetryAfterSeconds is { } seconds)
+        if (errorResult.RetryAfterSeconds is { } seconds)
             response.Headers.RetryAfter = seconds.ToString();
-        if (answer.Challenge is { } challenge)
+        if (errorResult.Challenge is { } challenge)
             response.Headers.WWWAuthenticate = challenge;
         response.ContentType = "application/json; charset=utf-8";
         response.Headers.XContentTypeOptions = "nosniff";
-        var error = Shorten(answer.Body);
+        var error = Shorten(errorResult.Body);
         var body = JsonSerializer.SerializeToUtf8Bytes(
             MlflowDialect.IsCall(context)
-                    ? MlflowDialect.BodyOf(context.Request, answer.Status, error)
+                    ? MlflowDialect.BodyOf(context.Request, errorResult.Status, error)
                 : OpenAiDialect.IsCall(context.Request.Path)
-                    ? OpenAiDialect.BodyOf(answer.Status, error)
+                    ? OpenAiDialect.BodyOf(errorResult.Status, error)
                 : error,
             Readable
         );
         response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(context.Request.Method))
             await response.Body.WriteAsync(body, context.RequestAborted);
-        await UnreadBodyDrain.PassOverAsync(context, time);
+        await UnreadBodyDrain.DrainAsync(context, time);
     }
 
     [LoggerMessage(LogLevel.Debug, "{Method} {Path}: the caller disconnected.")]
@@ -213,7 +219,7 @@ internal sealed partial class ErrorMiddleware(
     private partial void LogInternal(Exception exception, string method, PathString path);
 
     [LoggerMessage(LogLevel.Debug, "{Method} {Path} returned {Status} {Code}.")]
-    private partial void LogRefused(
+    private partial void LogRejected(
         Exception exception,
         string method,
         PathString path,

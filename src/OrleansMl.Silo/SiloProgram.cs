@@ -35,7 +35,7 @@ internal static partial class SiloProgram
             if (line.CheckOnly)
                 return Print("The configuration is valid.");
             if (NativeLibraries.FindMissingPrerequisite() is { } missing)
-                return Refuse([missing]);
+                return Reject([missing]);
             NativeEnvironment.OrderCudaDevices();
             if (line.Doctor)
                 return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
@@ -48,15 +48,15 @@ internal static partial class SiloProgram
         }
         catch (ConfigurationException e)
         {
-            return Refuse(e.Errors);
+            return Reject(e.Errors);
         }
         catch (OptionsValidationException e)
         {
-            return Refuse([.. e.Failures]);
+            return Reject([.. e.Failures]);
         }
         catch (InvalidInputException e)
         {
-            return Refuse([e.Message]);
+            return Reject([e.Message]);
         }
     }
 
@@ -113,7 +113,7 @@ internal static partial class SiloProgram
         catch (SocketException e)
         {
             // The variable may be inherited from a parent service, whose socket is not meant for this process.
-            LogNotTold(logger, identity.Name, e.Message);
+            LogNotifyFailed(logger, identity.Name, e.Message);
         }
         await app.WaitForShutdownAsync(CancellationToken.None);
         return Stopped;
@@ -131,7 +131,7 @@ internal static partial class SiloProgram
         return Stopped;
     }
 
-    private static int Refuse(IReadOnlyList<string> errors)
+    private static int Reject(IReadOnlyList<string> errors)
     {
         foreach (var error in errors)
             System.Console.Error.WriteLine($"error: {error}");
@@ -157,7 +157,7 @@ internal static partial class SiloProgram
         LogLevel.Warning,
         "Silo {Name} is up, but the service manager could not be notified: {Error}"
     )]
-    private static partial void LogNotTold(ILogger logger, string name, string error);
+    private static partial void LogNotifyFailed(ILogger logger, string name, string error);
 
     [LoggerMessage(LogLevel.Critical, "Silo {Name} could not start")]
     private static partial void LogStartFailed(ILogger logger, Exception exception, string name);

@@ -20,7 +20,7 @@ internal sealed partial class EpollConnection
         ISocketTimes
 {
     // Read at least half a pool block, to limit waste. After a full read, expect more data and use a large buffer to save system calls.
-    private const int LeastRead = 2048;
+    private const int MinRead = 2048;
     private const int LargeRead = 64 * 1024;
 
     // Maximum consecutive full reads on the loop thread.
@@ -123,11 +123,11 @@ internal sealed partial class EpollConnection
         Exception? error = null;
         try
         {
-            var size = LeastRead;
+            var size = MinRead;
             var full = 0;
             while (true)
             {
-                if (size == LeastRead)
+                if (size == MinRead)
                 {
                     // Rent a buffer only when data is available, so that idle connections hold none.
                     await _socket.Readable.WaitAsync().ConfigureAwait(false);
@@ -139,7 +139,7 @@ internal sealed partial class EpollConnection
                 var count = _socket.Receive(memory.Span);
                 if (count == -NativeSockets.WouldBlock)
                 {
-                    size = LeastRead;
+                    size = MinRead;
                     continue;
                 }
                 if (count < 0)
@@ -156,7 +156,7 @@ internal sealed partial class EpollConnection
                     .ConfigureAwait(false);
                 if (result.IsCompleted || result.IsCanceled)
                     break;
-                size = isFull ? LargeRead : LeastRead;
+                size = isFull ? LargeRead : MinRead;
                 if (_socket.IsEnding)
                     _socket.Readable.Signal();
                 full = isFull ? full + 1 : 0;

@@ -162,7 +162,7 @@ internal sealed partial class EpollListener : IConnectionListener
         catch (Exception e)
         {
             handle.Dispose();
-            LogRefused(_logger, e, EndPoint);
+            LogRejected(_logger, e, EndPoint);
             return null;
         }
     }
@@ -176,5 +176,5 @@ internal sealed partial class EpollListener : IConnectionListener
     private static partial void LogLacking(ILogger logger, EndPoint endPoint, string reason);
 
     [LoggerMessage(LogLevel.Error, "A connection at {EndPoint} could not be started")]
-    private static partial void LogRefused(ILogger logger, Exception error, EndPoint endPoint);
+    private static partial void LogRejected(ILogger logger, Exception error, EndPoint endPoint);
 }

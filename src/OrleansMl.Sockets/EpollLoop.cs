@@ -140,11 +140,11 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
     {
         var events = stackalloc byte[MaxEvents * (Offset + sizeof(ulong))];
         var burst = new RequestBurst();
-        var patience = new LoopSpinTime();
+        var spinTime = new LoopSpinTime();
         Enter();
         while (Volatile.Read(ref _stopped) == 0)
         {
-            var count = Wait(events, ref patience);
+            var count = Wait(events, ref spinTime);
             if (count < 0 && Marshal.GetLastPInvokeError() != NativeSockets.Interrupted)
             {
                 // Not a socket error: the epoll descriptor itself is invalid.
@@ -184,19 +184,19 @@ internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
     }
 
     // Spins briefly before sleeping. Waking a thread on an idle core takes as long as an entire request to a small model.
-    private int Wait(byte* events, ref LoopSpinTime patience)
+    private int Wait(byte* events, ref LoopSpinTime spinTime)
     {
-        if (patience.Begin(Stopwatch.GetTimestamp()))
+        if (spinTime.Begin(Stopwatch.GetTimestamp()))
         {
             do
             {
                 var found = NativeSockets.WaitEpoll(_epoll, events, MaxEvents, 0);
                 if (found > 0 || !_posted.IsEmpty)
                 {
-                    patience.Paid();
+                    spinTime.RecordHit();
                     return found;
                 }
-            } while (patience.Lasts(Stopwatch.GetTimestamp()));
+            } while (spinTime.ShouldSpin(Stopwatch.GetTimestamp()));
         }
         Interlocked.Exchange(ref _asleep, 1);
         var count = NativeSockets.WaitEpoll(_epoll, events, MaxEvents, _posted.IsEmpty ? -1 : 0);

@@ -8,7 +8,7 @@ namespace OrleansMl.Sockets;
 /// </summary>
 internal struct LoopSpinTime
 {
-    internal const int MostSkips = 63;
+    internal const int MaxSkips = 63;
     internal static readonly long Longest = Stopwatch.Frequency / 20_000;
 
     private long _until;
@@ -29,15 +29,15 @@ internal struct LoopSpinTime
     }
 
     /// <summary>Returns whether to keep spinning.</summary>
-    public bool Lasts(long now)
+    public bool ShouldSpin(long now)
     {
         if (now < _until)
             return true;
-        _skips = Math.Min(2 * _skips + 1, MostSkips);
+        _skips = Math.Min(2 * _skips + 1, MaxSkips);
         _left = _skips;
         return false;
     }
 
     /// <summary>Records that spinning caught an event.</summary>
-    public void Paid() => _skips = 0;
+    public void RecordHit() => _skips = 0;
 }

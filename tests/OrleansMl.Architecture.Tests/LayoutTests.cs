@@ -103,14 +103,14 @@ public sealed partial class LayoutTests
     [InlineData("src/OrleansMl.Core/Helpers/Text.cs", true)]
     [InlineData("src/OrleansMl.Core/Training/Utils/Text.cs", true)]
     [InlineData("src/OrleansMl.Core/Training/Text.cs", false)]
-    public void The_rule_about_rooms_can_fail(string path, bool refused) =>
-        Assert.Equal(refused, HasRoomWithoutSubject(path));
+    public void The_rule_about_rooms_can_fail(string path, bool rejected) =>
+        Assert.Equal(rejected, HasRoomWithoutSubject(path));
 
     [Theory]
     [InlineData(500, false)]
     [InlineData(501, true)]
-    public void The_rule_about_length_can_fail(int lines, bool refused) =>
-        Assert.Equal(refused, IsTooLong(lines));
+    public void The_rule_about_length_can_fail(int lines, bool rejected) =>
+        Assert.Equal(rejected, IsTooLong(lines));
 
     private static bool IsTooLong(int lines) => lines > LongestFile;
 

@@ -57,7 +57,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_wait_longer_than_the_call_may_take_is_refused_at_once()
+    public async Task A_wait_longer_than_the_call_may_take_is_rejected_at_once()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -182,7 +182,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_refusal_is_not_repeated_and_keeps_its_code_and_details()
+    public async Task A_rejection_is_not_repeated_and_keeps_its_code_and_details()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -395,7 +395,7 @@ public sealed class GatewayTransportTests
     [InlineData(nameof(OrleansMlClientOptions.Timeout))]
     [InlineData(nameof(OrleansMlClientOptions.MaxRetries))]
     [InlineData(nameof(OrleansMlClientOptions.MaxResponseBytes))]
-    public void A_wrong_option_is_refused_by_name(string option)
+    public void A_wrong_option_is_rejected_by_name(string option)
     {
         var options = new OrleansMlClientOptions();
         _ = option switch

@@ -60,7 +60,7 @@ public sealed class IdTests
     [InlineData("a/b@1")]
     [InlineData("../b@1")]
     [InlineData("@1")]
-    public void Text_that_is_no_version_is_refused_with_the_form_that_is_expected(string text)
+    public void Text_that_is_no_version_is_rejected_with_the_form_that_is_expected(string text)
     {
         Assert.False(ModelVersionId.TryParse(text, null, out _));
         var error = Assert.Throws<FormatException>(() => ModelVersionId.Parse(text));
@@ -75,7 +75,7 @@ public sealed class IdTests
         Assert.Throws<FormatException>(() => ArtifactId.Parse(text));
 
     [Fact]
-    public void A_name_of_101_characters_is_refused_naming_the_limit()
+    public void A_name_of_101_characters_is_rejected_naming_the_limit()
     {
         var error = Assert.Throws<FormatException>(() => new TrainingRunId(new string('a', 101)));
         Assert.Contains("1 to 100 characters", error.Message, StringComparison.Ordinal);

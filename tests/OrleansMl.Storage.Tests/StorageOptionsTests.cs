@@ -69,7 +69,10 @@ public sealed class StorageOptionsTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_wrong_option_is_refused_naming_its_key(string key, Action<StorageOptions> mistake)
+    public void A_wrong_option_is_rejected_naming_its_key(
+        string key,
+        Action<StorageOptions> mistake
+    )
     {
         var options = Valid();
         mistake(options);

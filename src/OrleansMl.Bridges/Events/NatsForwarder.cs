@@ -180,7 +180,7 @@ internal sealed class NatsForwarder : IEventHandler
     private async Task<T> LimitAsync<T>(
         string failure,
         TimeSpan timeout,
-        Func<CancellationToken, Task<T>> ask,
+        Func<CancellationToken, Task<T>> operation,
         CancellationToken cancellationToken
     )
     {
@@ -191,7 +191,7 @@ internal sealed class NatsForwarder : IEventHandler
         );
         try
         {
-            return await ask(either.Token);
+            return await operation(either.Token);
         }
         catch (Exception e)
             when (e is NatsException or OperationCanceledException

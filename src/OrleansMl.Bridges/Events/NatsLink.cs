@@ -17,9 +17,9 @@ internal sealed class NatsLink : IAsyncDisposable
                 Name = "orleansml",
                 AuthOpts = NatsAuthOpts.Default with
                 {
-                    CredsFile = Given(options.CredentialsFile),
-                    Username = Given(options.Username),
-                    Password = Given(options.Password),
+                    CredsFile = NullIfEmpty(options.CredentialsFile),
+                    Username = NullIfEmpty(options.Username),
+                    Password = NullIfEmpty(options.Password),
                 },
                 MaxReconnectRetry = -1,
             }
@@ -31,5 +31,5 @@ internal sealed class NatsLink : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
-    private static string? Given(string text) => text.Length == 0 ? null : text;
+    private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 }

@@ -38,7 +38,7 @@ internal sealed partial class NatsReceiver(
         {
             try
             {
-                if (!await TurnAsync(cancellationToken))
+                if (!await ProcessBatchAsync(cancellationToken))
                     await Task.Delay(Turn, time, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -57,7 +57,7 @@ internal sealed partial class NatsReceiver(
     }
 
     // Processes one batch. Returns false if another silo holds the lease or redeliveries are pending.
-    private async Task<bool> TurnAsync(CancellationToken cancellationToken)
+    private async Task<bool> ProcessBatchAsync(CancellationToken cancellationToken)
     {
         var stream = await link.JetStream.GetStreamAsync(
             route.Stream,

@@ -136,7 +136,7 @@ internal static class ValidationCommands
         return command.Runs(async session =>
         {
             var reference = DatasetReference.Parse(session.Get(dataset));
-            var judged = await session.Client.Datasets.JudgeAsync(
+            var updated = await session.Client.Datasets.JudgeAsync(
                 reference.Name,
                 reference.Version
                     ?? throw new InvalidInputException(
@@ -147,8 +147,8 @@ internal static class ValidationCommands
                 session.Stopping
             );
             session.Result(
-                judged,
-                $"{session.Get(dataset)} is {(isBlocked ? "blocked" : "unblocked")}. {judged.Note}".TrimEnd()
+                updated,
+                $"{session.Get(dataset)} is {(isBlocked ? "blocked" : "unblocked")}. {updated.Note}".TrimEnd()
             );
         });
     }

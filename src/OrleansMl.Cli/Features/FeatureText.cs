@@ -5,7 +5,7 @@ namespace OrleansMl.Cli.Features;
 
 internal static class FeatureText
 {
-    private const int MostNamed = 6;
+    private const int MaxListed = 6;
 
     public static void Show(CliSession session, FeatureViewSnapshot view)
     {
@@ -53,6 +53,6 @@ internal static class FeatureText
     }
 
     public static string Names(IReadOnlyList<string> features) =>
-        string.Join(", ", features.Take(MostNamed))
-        + (features.Count > MostNamed ? $" and {features.Count - MostNamed} more" : "");
+        string.Join(", ", features.Take(MaxListed))
+        + (features.Count > MaxListed ? $" and {features.Count - MaxListed} more" : "");
 }

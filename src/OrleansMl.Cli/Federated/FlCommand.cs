@@ -35,27 +35,30 @@ internal static class FlCommand
                 "pause",
                 "Pause a job after its current round ends.",
                 (session, job) => session.Client.Federated.PauseAsync(job, session.Stopping),
-                Told
+                PrintStatus
             ),
             One.Shows(
                 "resume",
                 "Resume a paused, failed or cancelled job from its latest weights.",
                 (session, job) => session.Client.Federated.ResumeAsync(job, session.Stopping),
-                Told
+                PrintStatus
             ),
             One.Shows(
                 "cancel",
                 "Cancel a job and discard its current round. The job's latest weights are registered as a model version.",
                 async (session, job) =>
                 {
-                    var told = await session.Client.Federated.CancelAsync(job, session.Stopping);
-                    return told.Phase is FederatedJobPhase.Cancelled
-                        ? told
+                    var response = await session.Client.Federated.CancelAsync(
+                        job,
+                        session.Stopping
+                    );
+                    return response.Phase is FederatedJobPhase.Cancelled
+                        ? response
                         : throw new ConflictException(
-                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
+                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(response.Phase)}."
                         );
                 },
-                Told
+                PrintStatus
             ),
             RemoveCommand.For(
                 DeletionKinds.FederatedJob,
@@ -110,7 +113,7 @@ internal static class FlCommand
     private static Argument<string> Job(Command command) =>
         command.Argument<string>("JOB", "The job's name.");
 
-    private static void Told(CliSession session, FederatedJobSnapshot job) =>
+    private static void PrintStatus(CliSession session, FederatedJobSnapshot job) =>
         session.Line(Status(job));
 
     /// <summary>The job's name and phase as a sentence.</summary>

@@ -43,7 +43,7 @@ internal static class FlFollower
         CancellationToken cancellationToken
     )
     {
-        var told = 0;
+        var reported = 0;
         HashSet<string> noted = [];
         FederatedJobPhase? phase = null;
         var last = (
@@ -70,21 +70,21 @@ internal static class FlFollower
         {
             WriteNotes(change);
 
-            while (change.LastRound is { } newest && newest.Round > told)
+            while (change.LastRound is { } newest && newest.Round > reported)
             {
                 // Report every round that finished since the last poll.
                 var rounds =
-                    newest.Round == told + 1
+                    newest.Round == reported + 1
                         ? [newest]
                         : await session.Client.Federated.GetRoundsAsync(
                             change.Spec.Name,
-                            told + 1,
+                            reported + 1,
                             RoundsAtOnce,
                             cancellationToken
                         );
                 foreach (var round in rounds)
                     session.Line(FlText.Round(round));
-                told = rounds.Count > 0 ? rounds[^1].Round : newest.Round;
+                reported = rounds.Count > 0 ? rounds[^1].Round : newest.Round;
             }
             if (change.Phase != phase && change.Phase < FederatedJobPhase.Succeeded)
                 session.Line(FlText.Phase(change.Phase));

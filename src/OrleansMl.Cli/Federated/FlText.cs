@@ -82,7 +82,7 @@ internal static class FlText
             rounds,
             ("round", r => $"{r.Round}"),
             ("updates", r => $"{r.Accepted}"),
-            ("rejected", r => Refused(r)),
+            ("rejected", r => Rejected(r)),
             ("steps", r => Steps(r.Steps)),
             ("seconds", r => $"{Seconds(r):0.0}"),
             ("scores", r => Scores(r)),
@@ -133,7 +133,7 @@ internal static class FlText
     private static string Traffic(long down, long up) =>
         down + up == 0 ? "" : $"{TextFormat.Bytes(down)} down, {TextFormat.Bytes(up)} up";
 
-    private static string Refused(RoundRecord round) =>
+    private static string Rejected(RoundRecord round) =>
         round.Refused.Count == 0
             ? "0"
             : string.Join(

@@ -50,7 +50,7 @@ internal static class FlowFollower
     public static async Task<int> FollowAsync(CliSession session, OrleansMlClient client, string id)
     {
         WorkSnapshot? newest = null;
-        HashSet<string> told = [];
+        HashSet<string> reported = [];
         await foreach (var work in client.Work.WatchAsync(id, session.Stopping))
         {
             newest = work;
@@ -58,7 +58,7 @@ internal static class FlowFollower
                 continue;
             foreach (var step in RunOf(work)?.Steps ?? [])
             {
-                if (step.Phase >= FlowStepPhase.Succeeded && told.Add(step.Name))
+                if (step.Phase >= FlowStepPhase.Succeeded && reported.Add(step.Name))
                     session.Line(FlowStepText.Describe(step));
             }
         }

@@ -7,16 +7,16 @@ namespace OrleansMl.Cli.Flows;
 
 internal static class FlowText
 {
-    private const int Shown = 20;
+    private const int MaxShown = 20;
 
     public static void Show(CliSession session, FlowSnapshot flow)
     {
         Next(session, flow);
         if (flow.Firings.Count > 0)
             session.Table(
-                flow.Firings.Take(Shown),
+                flow.Firings.Take(MaxShown),
                 ("time", f => TextFormat.Time(f.Due)),
-                ("trigger", Why),
+                ("trigger", DescribeTrigger),
                 (
                     "outcome",
                     f => f.Count == 1 ? Word(f) : $"{Word(f)} ({TextFormat.Count(f.Count)})"
@@ -39,7 +39,7 @@ internal static class FlowText
         if (flow.Pending is { } pending)
             session.Line($"pending: {Firing(pending)}");
         if (flow.Next.Count > 0)
-            Times(session, flow);
+            PrintNextRunTimes(session, flow);
         foreach (var awaited in flow.Awaited)
             session.Line($"triggered by {awaited}");
         if (flow is { Next.Count: 0, Awaited.Count: 0 })
@@ -57,12 +57,12 @@ internal static class FlowText
     }
 
     public static string Firing(ScheduleFiring firing) =>
-        $"{Word(firing)} (trigger: {Why(firing)})"
+        $"{Word(firing)} (trigger: {DescribeTrigger(firing)})"
         + (firing.Job is null ? "" : $", run {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
     /// <summary>Prints the next run times, also in the schedule's time zone, and the misfire policy.</summary>
-    private static void Times(CliSession session, FlowSnapshot flow)
+    private static void PrintNextRunTimes(CliSession session, FlowSnapshot flow)
     {
         var schedule = FlowDocument.TryParse(flow.Document, out var plan, out _)
             ? plan.Document.Schedule
@@ -90,7 +90,7 @@ internal static class FlowText
         );
     }
 
-    private static string Why(ScheduleFiring firing) =>
+    private static string DescribeTrigger(ScheduleFiring firing) =>
         firing.Cause ?? (firing.IsManual ? "manual" : TextFormat.Time(firing.Due));
 
     private static string Word(ScheduleFiring firing) =>

@@ -11,7 +11,7 @@ internal static class LineageCommand
             "lineage",
             "Show the lineage of a model or dataset version: its sources, or what was derived from it."
         );
-        var thing = command.Argument<string[]>(
+        var resource = command.Argument<string[]>(
             "THING",
             "The model, dataset or other item to trace. For a model version, write NAME@VERSION or NAME@ALIAS. For a dataset version, write the word 'data' followed by NAME@VERSION. For a feature view, write 'feature NAME'. For a labeling definition, write 'labeling NAME'. For a labeling function, write 'function LABELING:FUNCTION@VERSION'. To trace a task, write the word 'work' followed by the task's ID.",
             arity: new ArgumentArity(1, 2)
@@ -27,7 +27,7 @@ internal static class LineageCommand
         );
         return command.Runs(async session =>
         {
-            var words = session.Get(thing);
+            var words = session.Get(resource);
             var forwards = session.Get(from);
             var lineage = await session.Client.LineageAsync(
                 words.Length == 1 ? "model" : words[0],
@@ -52,24 +52,24 @@ internal static class LineageCommand
     private static void Show(
         CliSession session,
         LineageSnapshot lineage,
-        string thing,
+        string resource,
         bool forwards,
         string indent,
         HashSet<string> shown
     )
     {
-        var made = lineage.Steps.FirstOrDefault(step => step.Made == thing);
-        session.Line($"{indent}{thing}{(made is null ? "" : $"  {How(made)}")}");
+        var made = lineage.Steps.FirstOrDefault(step => step.Made == resource);
+        session.Line($"{indent}{resource}{(made is null ? "" : $"  {DescribeStep(made)}")}");
         // Do not expand a node that was already printed in full.
-        if (!shown.Add(thing))
+        if (!shown.Add(resource))
             return;
         var next = forwards
-            ? lineage.Steps.Where(step => step.Inputs.Contains(thing)).Select(step => step.Made)
+            ? lineage.Steps.Where(step => step.Inputs.Contains(resource)).Select(step => step.Made)
             : made?.Inputs ?? [];
         foreach (var other in next)
             Show(session, lineage, other, forwards, indent + "  ", shown);
     }
 
-    private static string How(Derivation step) =>
+    private static string DescribeStep(Derivation step) =>
         $"{step.Operation}{(step.Text.Length > 0 ? $" of {step.Text}" : "")}{(step.By.Length > 0 ? $" by {step.By}" : "")}, {TextFormat.Time(step.At)}{(step.DeletedAt is null ? "" : $" (deleted {TextFormat.Time(step.DeletedAt)})")}";
 }

@@ -81,7 +81,7 @@ internal static class ModelText
         if (version.Signature.ClassLabels.Count > 0)
             session.Line($"classes: {Classes(version.Signature.ClassLabels)}");
         if (version.Unbatched is { Length: > 0 } unbatched)
-            session.Line($"requests are not batched: {unbatched}{OwnersWord(version.Signature)}");
+            session.Line($"requests are not batched: {unbatched}{BatchingHint(version.Signature)}");
         RunText.Evaluations(session, [.. version.Evaluations.Where(e => e.Metrics.Count > 0)]);
         RunText.ShowBeforeAndAfter(session, version.Evaluations);
         RunText.Notes(session, version.Notes);
@@ -140,7 +140,7 @@ internal static class ModelText
             : text;
     }
 
-    private static string OwnersWord(ModelSignature signature) =>
+    private static string BatchingHint(ModelSignature signature) =>
         BatchShapes.FindBatchingObstacle(signature) is null
             ? ". If each row's prediction depends only on that row, set batching.assumeIndependentRows in the model's serving policy"
             : "";

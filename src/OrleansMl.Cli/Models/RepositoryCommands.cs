@@ -66,10 +66,10 @@ internal static class RepositoryCommands
         return command.Runs(async session =>
         {
             var text = session.Get(model);
-            var asked = text is null ? null : ModelReference.Parse(text);
+            var requested = text is null ? null : ModelReference.Parse(text);
             var statistics = await session.Client.Repository.StatisticsAsync(
-                asked?.Name,
-                asked?.Reference,
+                requested?.Name,
+                requested?.Reference,
                 session.Stopping
             );
             session.Result(statistics, () => Table(session, statistics));

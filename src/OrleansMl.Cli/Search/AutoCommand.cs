@@ -12,7 +12,7 @@ namespace OrleansMl.Cli.Search;
 
 internal static class AutoCommand
 {
-    private const int LeastSeconds = 5;
+    private const int MinSeconds = 5;
     private const int ManySeconds = 1_000_000;
     private const string MissingTarget = "Option '--target' is required for a table.";
 
@@ -125,7 +125,7 @@ internal static class AutoCommand
                         // Compared with a budget of days, the import's time does not matter.
                         ["budget"] =
                             left < ManySeconds
-                                ? $"{Math.Max(LeastSeconds, left)}s"
+                                ? $"{Math.Max(MinSeconds, left)}s"
                                 : session.Get(budget),
                         ["seed"] = session.Get(seed),
                         ["model"] = session.Get(model),
@@ -201,9 +201,9 @@ internal static class AutoCommand
             ? throw new InvalidInputException(
                 $"--budget: expected a duration such as 90s, 15m or 12h, got '{budget}'."
             )
-        : seconds >= LeastSeconds ? seconds
+        : seconds >= MinSeconds ? seconds
         : throw new InvalidInputException(
-            $"--budget: expected at least {LeastSeconds} s, got '{budget}'."
+            $"--budget: expected at least {MinSeconds} s, got '{budget}'."
         );
 
     /// <summary>Splits comma-separated lists, unless a column has that very name.</summary>

@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Search;
 /// <summary>Prints searches over a script's or notebook's parameters.</summary>
 internal static class CodeSearchText
 {
-    private const int Shown = 20;
+    private const int MaxShown = 20;
     private const int ShownErrors = 3;
 
     /// <summary>Returns one line of progress.</summary>
@@ -22,7 +22,7 @@ internal static class CodeSearchText
             ["trial", state.Metric, .. names, "duration", "status"],
             CodeLeaderboard
                 .Rank(state)
-                .Take(Shown)
+                .Take(MaxShown)
                 .Select(
                     IReadOnlyList<string> (trial) =>
                         [

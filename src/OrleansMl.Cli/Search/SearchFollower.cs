@@ -21,25 +21,25 @@ internal static class SearchFollower
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
-            using var patience = new CancellationTokenSource(
+            using var timeout = new CancellationTokenSource(
                 TimeSpan.FromSeconds(10),
                 session.Environment.TimeProvider
             );
-            await session.Client.Work.CancelAsync(id, patience.Token);
+            await session.Client.Work.CancelAsync(id, timeout.Token);
             session.Note($"Stopped. Resume the search with: oml search resume {id}");
             throw;
         }
 
-        async Task<WorkSnapshot> WatchAsync(Action<string> tell)
+        async Task<WorkSnapshot> WatchAsync(Action<string> report)
         {
             WorkSnapshot? newest = null;
-            var told = "";
+            var reported = "";
             await foreach (var work in session.Client.Work.WatchAsync(id, session.Stopping))
             {
                 newest = work;
                 var line = SearchText.Line(work);
-                if (line != told)
-                    tell(told = line);
+                if (line != reported)
+                    report(reported = line);
             }
             return newest!;
         }

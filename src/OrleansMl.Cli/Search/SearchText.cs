@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Search;
 
 internal static class SearchText
 {
-    private const int Shown = 10;
+    private const int MaxShown = 10;
 
     /// <summary>Formats the search's progress as one line.</summary>
     public static string Line(WorkSnapshot work)
@@ -56,7 +56,7 @@ internal static class SearchText
                 $"on {TextFormat.Count(test.Examples)} test rows",
                 metric => EvaluationText.Score(test.Metrics, test.ConfidenceIntervals, metric)
             );
-        foreach (var trial in board.Ranked.Take(Shown))
+        foreach (var trial in board.Ranked.Take(MaxShown))
             Add(
                 $"{trial.Number}",
                 board.NameOf(trial),

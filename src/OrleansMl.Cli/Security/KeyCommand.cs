@@ -73,7 +73,7 @@ internal static class KeyCommand
                     project => project.Key,
                     IReadOnlyList<AccessRole> (project) => [.. project]
                 );
-            var answer = await session.Client.Keys.CreateAsync(
+            var response = await session.Client.Keys.CreateAsync(
                 new ApiKeyRequest
                 {
                     Name = session.Get(name),
@@ -89,7 +89,7 @@ internal static class KeyCommand
                 },
                 session.Stopping
             );
-            session.Result(answer, () => Show(session, answer));
+            session.Result(response, () => Show(session, response));
         });
     }
 
@@ -138,13 +138,13 @@ internal static class KeyCommand
         command.Examples("oml key revoke 4f7k2m9x");
         return command.Runs(async session =>
         {
-            var answer = await session.Client.Keys.RevokeAsync(session.Get(id), session.Stopping);
+            var response = await session.Client.Keys.RevokeAsync(session.Get(id), session.Stopping);
             session.Result(
-                answer,
+                response,
                 () =>
                 {
-                    session.Line($"key {answer.Key.Id} ({answer.Key.Name}) is revoked");
-                    ShowSilos(session, answer);
+                    session.Line($"key {response.Key.Id} ({response.Key.Name}) is revoked");
+                    ShowSilos(session, response);
                 }
             );
         });
@@ -156,25 +156,25 @@ internal static class KeyCommand
             "The ID of the API key: the eight characters that follow the key's 'oml_' prefix."
         );
 
-    private static void Show(CliSession session, ApiKeyAnswer answer)
+    private static void Show(CliSession session, ApiKeyAnswer response)
     {
         session.Line(
-            $"key {answer.Key.Id} ({answer.Key.Name}): {Roles(answer.Key)}; models {string.Join(", ", answer.Key.Models)}; expires {(answer.Key.ExpiresAt is { } at ? TextFormat.Time(at) : "never")}"
+            $"key {response.Key.Id} ({response.Key.Name}): {Roles(response.Key)}; models {string.Join(", ", response.Key.Models)}; expires {(response.Key.ExpiresAt is { } at ? TextFormat.Time(at) : "never")}"
         );
-        if (answer.Secret is { } secret)
+        if (response.Secret is { } secret)
             session.Line(secret);
         else
             session.Note(
-                $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {answer.Key.Id}."
+                $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {response.Key.Id}."
             );
-        ShowSilos(session, answer);
+        ShowSilos(session, response);
     }
 
-    public static void ShowSilos(CliSession session, ApiKeyAnswer answer)
+    public static void ShowSilos(CliSession session, ApiKeyAnswer response)
     {
-        if (answer.Unconfirmed.Count > 0)
+        if (response.Unconfirmed.Count > 0)
             session.Note(
-                $"not confirmed yet by {string.Join(", ", answer.Unconfirmed)}: the change takes effect on those silos within {TextFormat.Number(answer.WithinSeconds)} s"
+                $"not confirmed yet by {string.Join(", ", response.Unconfirmed)}: the change takes effect on those silos within {TextFormat.Number(response.WithinSeconds)} s"
             );
     }
 

@@ -66,19 +66,19 @@ internal static class KeyLimitCommands
                     "--default removes all of the key's limits, so it cannot be combined with options that set a limit."
                 );
 
-            var answer = await session.Client.Keys.SetLimitsAsync(
+            var response = await session.Client.Keys.SetLimitsAsync(
                 session.Get(id),
                 session.Get(none) ? null : limits,
                 session.Stopping
             );
             session.Result(
-                answer,
+                response,
                 () =>
                 {
                     session.Line(
-                        $"key {answer.Key.Id} ({answer.Key.Name}): {(answer.Key.Limits is { } limits ? Text(limits) : "the cluster's default")}"
+                        $"key {response.Key.Id} ({response.Key.Name}): {(response.Key.Limits is { } limits ? Text(limits) : "the cluster's default")}"
                     );
-                    KeyCommand.ShowSilos(session, answer);
+                    KeyCommand.ShowSilos(session, response);
                 }
             );
         });

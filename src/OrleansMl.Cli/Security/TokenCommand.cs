@@ -40,12 +40,12 @@ internal static class TokenCommand
         command.Examples("oml token issue --role predictor --minutes 5");
         return command.Runs(async session =>
         {
-            var asked = session.Get(roles) ?? [];
+            var requested = session.Get(roles) ?? [];
             var patterns = session.Get(models) ?? [];
-            var answer = await session.Client.Tokens.IssueAsync(
+            var response = await session.Client.Tokens.IssueAsync(
                 new ClusterTokenRequest
                 {
-                    Roles = asked.Length == 0 ? null : asked,
+                    Roles = requested.Length == 0 ? null : requested,
                     Models = patterns.Length == 0 ? null : patterns,
                     Project = session.Get(project),
                     LifetimeSeconds = session.Get(minutes) * 60,
@@ -53,15 +53,15 @@ internal static class TokenCommand
                 session.Stopping
             );
             session.Result(
-                answer,
+                response,
                 () =>
                 {
-                    var byProject = answer.Projects?.Select(each =>
+                    var byProject = response.Projects?.Select(each =>
                         $"; in {each.Key}: {each.Value}"
                     );
-                    session.Line(answer.Token);
+                    session.Line(response.Token);
                     session.Note(
-                        $"token for {answer.Subject}: permissions {answer.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", answer.Models)}; expires {TextFormat.Time(answer.ExpiresAt)}"
+                        $"token for {response.Subject}: permissions {response.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", response.Models)}; expires {TextFormat.Time(response.ExpiresAt)}"
                     );
                 }
             );
@@ -77,10 +77,10 @@ internal static class TokenCommand
         command.Examples("oml token rotate-key");
         return command.Runs(async session =>
         {
-            var answer = await session.Client.Tokens.RotateKeyAsync(session.Stopping);
+            var response = await session.Client.Tokens.RotateKeyAsync(session.Stopping);
             session.Result(
-                answer,
-                $"key {answer.Id} will sign tokens starting at {TextFormat.Time(answer.SignsFrom)}"
+                response,
+                $"key {response.Id} will sign tokens starting at {TextFormat.Time(response.SignsFrom)}"
             );
         });
     }

@@ -26,18 +26,18 @@ internal sealed class ConfusionCounter
     public IReadOnlyList<IReadOnlyList<long>> Matrix =>
         [
             .. _labels.Select(
-                IReadOnlyList<long> (_, truth) =>
+                IReadOnlyList<long> (_, groundTruth) =>
                     [
                         .. _labels.Select(
-                            (_, predicted) => _counts.GetValueOrDefault((truth, predicted))
+                            (_, predicted) => _counts.GetValueOrDefault((groundTruth, predicted))
                         ),
                     ]
             ),
         ];
 
-    public void Add(string truth, string predicted)
+    public void Add(string groundTruth, string predicted)
     {
-        var key = (Index(truth), Index(predicted));
+        var key = (Index(groundTruth), Index(predicted));
         _counts[key] = _counts.GetValueOrDefault(key) + 1;
         Examples++;
         if (key.Item1 == key.Item2)

@@ -108,7 +108,7 @@ internal static class EvaluateCommand
                     session.Stopping
                 );
             var version = await ResolveAsync(session.Client, served, session.Stopping);
-            var report = await EvaluationReport.MakeAsync(
+            var report = await EvaluationReport.CreateAsync(
                 session,
                 version,
                 source,
@@ -116,7 +116,7 @@ internal static class EvaluateCommand
                 session.Get(split)
             );
             report.Show(session);
-            return report.Judge(session, session.Get(check), session.Get(minimum));
+            return report.CheckRequirements(session, session.Get(check), session.Get(minimum));
         });
     }
 

@@ -197,7 +197,7 @@ internal sealed class EvaluationAccumulator(
                 _number.Add(example.Value!.Value, number);
                 return true;
             case FeatureType.Binary:
-                if (_truths.Truth(example.Truth) is not { } truth)
+                if (_truths.ReadBoolean(example.Truth) is not { } truth)
                     return false;
                 _binary.Add(example.Scores[0], example.Label == Truths[1], truth);
                 Confusion!.Add(Truths[truth ? 1 : 0], example.Label!);

@@ -17,7 +17,7 @@ internal sealed class EvaluationReport
 
     private readonly ModelVersionId _version;
     private readonly IEvaluationSource _source;
-    private readonly EvaluationAccumulator _tally;
+    private readonly EvaluationAccumulator _accumulator;
     private readonly double _seconds;
     private readonly IReadOnlyDictionary<string, double> _metrics;
     private readonly Dictionary<string, double> _reported = [];
@@ -28,16 +28,16 @@ internal sealed class EvaluationReport
     private EvaluationReport(
         ModelVersionId version,
         IEvaluationSource source,
-        EvaluationAccumulator tally,
+        EvaluationAccumulator accumulator,
         double seconds,
         Evaluation? reported,
         string prefix
     )
     {
-        (_version, _source, _tally, _seconds) = (version, source, tally, seconds);
-        _metrics = tally.Compute();
-        _baseline = tally.ComputeBaseline();
-        (_intervals, _intervalMethod) = tally.ComputeIntervals(_metrics);
+        (_version, _source, _accumulator, _seconds) = (version, source, accumulator, seconds);
+        _metrics = accumulator.Compute();
+        _baseline = accumulator.ComputeBaseline();
+        (_intervals, _intervalMethod) = accumulator.ComputeIntervals(_metrics);
         foreach (var name in _metrics.Keys)
         {
             if (reported?.Metrics.TryGetValue(prefix + name, out var value) == true)
@@ -54,7 +54,7 @@ internal sealed class EvaluationReport
 
     /// <summary>Requests a prediction for every example and builds the report.</summary>
     /// <exception cref="InvalidInputException">There is nothing to score.</exception>
-    public static async Task<EvaluationReport> MakeAsync(
+    public static async Task<EvaluationReport> CreateAsync(
         CliSession session,
         ModelVersionSnapshot version,
         IEvaluationSource source,
@@ -75,7 +75,7 @@ internal sealed class EvaluationReport
         // Pin the version so that an alias move cannot mix two versions' predictions.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
-        var tally = new EvaluationAccumulator(
+        var accumulator = new EvaluationAccumulator(
             output,
             trained,
             new ExampleKeys(version.Evaluations.ElementAtOrDefault(0))
@@ -83,18 +83,18 @@ internal sealed class EvaluationReport
         await foreach (
             var example in source.PredictAsync(client, signature, output, session.Stopping)
         )
-            tally.Add(example);
+            accumulator.Add(example);
         foreach (var sentence in source.Reading)
             session.Note(sentence);
 
-        if (tally.Examples == 0)
+        if (accumulator.Examples == 0)
             throw new InvalidInputException(
-                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : tally.WithoutTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."
+                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : accumulator.WithoutTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."
             );
         return new EvaluationReport(
             version.Id,
             source,
-            tally,
+            accumulator,
             session.Environment.TimeProvider.GetElapsedTime(began).TotalSeconds,
             version.Evaluations.FirstOrDefault(e => e.Split == split),
             output.IsOnly ? "" : $"{output.Output.Name}_"
@@ -106,7 +106,7 @@ internal sealed class EvaluationReport
 
     public void Show(CliSession session)
     {
-        var confusion = _tally.Confusion;
+        var confusion = _accumulator.Confusion;
         double? accuracy = Metric(_metrics, MetricNames.Accuracy);
         session.Result(
             new
@@ -117,7 +117,7 @@ internal sealed class EvaluationReport
                 features = _source.Features,
                 imputed = _source.Imputed,
                 unseen = _source.Unseen?.Categories,
-                examples = _tally.Examples,
+                examples = _accumulator.Examples,
                 correct = confusion?.Correct,
                 accuracy,
                 reportedAccuracy = Metric(_reported, MetricNames.Accuracy),
@@ -125,23 +125,23 @@ internal sealed class EvaluationReport
                 seconds = _seconds,
                 labels = confusion?.Labels,
                 confusionMatrix = confusion?.Matrix,
-                positiveClass = _tally.PositiveClass,
-                unmatchedLabels = _tally.UnmatchedLabels,
+                positiveClass = _accumulator.PositiveClass,
+                unmatchedLabels = _accumulator.UnmatchedLabels,
                 metrics = _metrics,
                 reported = _reported,
                 baseline = _baseline,
                 confidenceIntervals = _intervals,
                 intervalMethod = _intervalMethod,
-                threshold = _tally.Output.Threshold,
+                threshold = _accumulator.Output.Threshold,
                 unanswered = _source.Unanswered,
-                withoutTruth = _tally.WithoutTruth,
+                withoutTruth = _accumulator.WithoutTruth,
             },
             () => ShowText(session)
         );
     }
 
     /// <summary>Prints each unmet requirement and returns the exit code.</summary>
-    public int Judge(CliSession session, bool check, double? minimumAccuracy)
+    public int CheckRequirements(CliSession session, bool check, double? minimumAccuracy)
     {
         var code = ExitCodes.Done;
         if (check && !MatchesReported)
@@ -175,7 +175,7 @@ internal sealed class EvaluationReport
             session.Line($"output '{Output}'; --target selects another");
         if (_source.Features is { } features)
             session.Line($"{features}");
-        if (_tally.Confusion is { } confusion)
+        if (_accumulator.Confusion is { } confusion)
             ShowConfusion(session, confusion);
         session.Table(
             TextFormat.OrderMetrics(_metrics.Keys),
@@ -186,11 +186,11 @@ internal sealed class EvaluationReport
         );
         EvaluationText.ShowMethod(session, _intervalMethod);
         session.Line(
-            _tally.Confusion is { } counts
+            _accumulator.Confusion is { } counts
                 ? $"accuracy {counts.Accuracy:0.0000} ({counts.Correct} of {counts.Examples}), reported by training: {(Metric(_reported, MetricNames.Accuracy) is { } r ? $"{r:0.0000}" : "none")}; {counts.Examples / _seconds:0} predictions/s"
-                : $"{_tally.Examples} examples; {_tally.Examples / _seconds:0} predictions/s"
+                : $"{_accumulator.Examples} examples; {_accumulator.Examples / _seconds:0} predictions/s"
         );
-        foreach (var note in _tally.Notes())
+        foreach (var note in _accumulator.Notes())
             session.Line($"note: {note}");
         if (Imputations.Summarize(_source.Imputed) is { } imputed)
             session.Line($"note: {imputed}");
@@ -200,9 +200,9 @@ internal sealed class EvaluationReport
             session.Line(
                 $"note: {Plurals.Count(_source.Unanswered, "row has", "rows have")} no prediction; first error: {_source.FirstReason}"
             );
-        if (_tally.WithoutTruth > 0)
+        if (_accumulator.WithoutTruth > 0)
             session.Line(
-                $"note: {Plurals.Count(_tally.WithoutTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
+                $"note: {Plurals.Count(_accumulator.WithoutTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
             );
     }
 
@@ -228,7 +228,7 @@ internal sealed class EvaluationReport
     {
         var difference = Math.Abs(_metrics[name] - reported);
         return name == MetricNames.Accuracy
-            ? _tally.Examples * difference < 0.5
+            ? _accumulator.Examples * difference < 0.5
             : difference
                 <= Tolerance
                     * (

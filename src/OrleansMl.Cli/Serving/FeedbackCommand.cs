@@ -56,17 +56,17 @@ internal static class FeedbackCommand
             var total = new FeedbackResult();
             foreach (var batch in outcomes.Chunk(Batch))
             {
-                var told = await session.Client.Models.SendFeedbackAsync(
+                var response = await session.Client.Models.SendFeedbackAsync(
                     session.Get(model),
                     batch,
                     session.Stopping
                 );
                 total = new FeedbackResult
                 {
-                    Counted = total.Counted + told.Counted,
-                    Repeated = total.Repeated + told.Repeated,
-                    Late = total.Late + told.Late,
-                    Quality = Add(total.Quality, told.Quality),
+                    Counted = total.Counted + response.Counted,
+                    Repeated = total.Repeated + response.Repeated,
+                    Late = total.Late + response.Late,
+                    Quality = Add(total.Quality, response.Quality),
                 };
             }
             session.Result(total, () => Show(session, total));

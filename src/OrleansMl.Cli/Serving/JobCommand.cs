@@ -40,11 +40,11 @@ internal static class JobCommand
                 "Stop a job.",
                 async (session, job) =>
                 {
-                    var told = await session.Client.Jobs.CancelAsync(job, session.Stopping);
-                    return told.Phase is InferenceJobPhase.Cancelled || told.CancelRequested
-                        ? told
+                    var response = await session.Client.Jobs.CancelAsync(job, session.Stopping);
+                    return response.Phase is InferenceJobPhase.Cancelled || response.CancelRequested
+                        ? response
                         : throw new ConflictException(
-                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
+                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(response.Phase)}."
                         );
                 },
                 (session, job) => session.Line(JobText.Line(job))

@@ -261,16 +261,16 @@ internal static class PredictCommand
     {
         if (prediction.Label is null && prediction.Value is null)
             return null;
-        var answers = prediction
+        var predictions = prediction
             .Outputs.Where(output =>
                 output.Value.ValueKind is not JsonValueKind.Array
                 && !ModelOutputs.SuggestsProbabilities(output.Key)
             )
             .ToList();
-        return answers.Count > 1
+        return predictions.Count > 1
             ? string.Join(
                 ", ",
-                answers.Select(answer =>
+                predictions.Select(answer =>
                     $"{answer.Key} {(answer.Value.ValueKind is JsonValueKind.String ? answer.Value.GetString() : answer.Value.GetRawText())}"
                 )
             )

@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Serving;
 
 internal static class ScheduleText
 {
-    private const int Shown = 20;
+    private const int MaxShown = 20;
 
     public static void Show(CliSession session, BatchScheduleSnapshot schedule)
     {
@@ -25,7 +25,7 @@ internal static class ScheduleText
             session.Line($"pending: {Firing(pending)}");
         if (schedule.Firings.Count > 0)
             session.Table(
-                schedule.Firings.Take(Shown),
+                schedule.Firings.Take(MaxShown),
                 ("due", f => Local(f.Due, spec)),
                 (
                     "outcome",
@@ -53,10 +53,14 @@ internal static class ScheduleText
         + (firing.Job is null ? "" : $", job {firing.Job}")
         + (firing.Error is null ? "" : $": {firing.Error}");
 
-    public static string DescribeRequest(BatchAsk ask) =>
-        $"{ask.Model}{(ask.Reference.Length == 0 ? "" : $"@{ask.Reference}")} on {ask.Dataset}@{ask.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
-        + (ask.Output is null ? "" : $" into {ask.Output}")
-        + (ask.WriteTo is null ? "" : $", writing to {ScoringDestinations.Describe(ask.WriteTo)}");
+    public static string DescribeRequest(BatchAsk request) =>
+        $"{request.Model}{(request.Reference.Length == 0 ? "" : $"@{request.Reference}")} on {request.Dataset}@{request.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
+        + (request.Output is null ? "" : $" into {request.Output}")
+        + (
+            request.WriteTo is null
+                ? ""
+                : $", writing to {ScoringDestinations.Describe(request.WriteTo)}"
+        );
 
     /// <summary>Formats a time in the schedule's time zone, with the UTC offset in effect at that time.</summary>
     private static string Local(DateTimeOffset time, BatchScheduleSpec spec) =>

@@ -90,11 +90,11 @@ internal sealed record ScoredOutput(
     }
 
     /// <summary>Pairs a prediction with its ground truth.</summary>
-    public ScoredExample Score(JsonElement truth, Prediction prediction)
+    public ScoredExample Score(JsonElement groundTruth, Prediction prediction)
     {
         ArgumentNullException.ThrowIfNull(prediction);
         return new ScoredExample(
-            truth,
+            groundTruth,
             LabelOf(prediction),
             Scores is null ? [] : [.. Numbers(prediction.Outputs[Scores])],
             Type is FeatureType.Number ? Number(First(prediction.Outputs[Output.Name])) : null

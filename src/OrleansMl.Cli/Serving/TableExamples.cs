@@ -63,17 +63,17 @@ internal sealed class TableExamples(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        using var answers = await predict(
+        using var predictions = await predict(
             (target is null ? model : model.WithTarget(target)).WithUnmonitoredTables(),
             cancellationToken
         );
-        Reading = answers.Reading;
-        Features = answers.Features;
-        using var reader = new StreamReader(answers.Content, Encoding.UTF8);
+        Reading = predictions.Reading;
+        Features = predictions.Features;
+        using var reader = new StreamReader(predictions.Content, Encoding.UTF8);
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
             var row = JsonSerializer.Deserialize<JsonElement>(line);
-            var truth = Truth(row, output);
+            var groundTruth = ReadGroundTruth(row, output);
             if (row.TryGetProperty("imputed", out var imputed))
                 Imputed = Imputations.Add(
                     Imputed,
@@ -86,7 +86,7 @@ internal sealed class TableExamples(
                 var predicted = prediction.Deserialize<Prediction>(ContractsJson.Options)!;
                 foreach (var note in predicted.Notes)
                     Unseen.Add(note);
-                yield return output.Score(truth, predicted) with
+                yield return output.Score(groundTruth, predicted) with
                 {
                     Values = row.GetProperty("values"),
                 };
@@ -101,15 +101,16 @@ internal sealed class TableExamples(
     public override string ToString() => name;
 
     // The gateway has already parsed the output's own target column; any other column arrives as written.
-    private JsonElement Truth(JsonElement row, ScoredOutput output)
+    private JsonElement ReadGroundTruth(JsonElement row, ScoredOutput output)
     {
-        var isRead = row.GetProperty("truth").TryGetProperty(output.Output.Name, out var truth);
+        var isRead = row.GetProperty("truth")
+            .TryGetProperty(output.Output.Name, out var groundTruth);
         if (isRead && (target is null || target == output.Column))
-            return truth;
+            return groundTruth;
         if (row.GetProperty("values").TryGetProperty(target ?? output.Column, out var value))
             return value;
         if (isRead && target == output.Output.Name)
-            return truth;
+            return groundTruth;
         throw new InvalidInputException(
             $"The ground-truth column '{target ?? output.Column}' was not found in '{name}'. Specify the correct column with --target."
         );

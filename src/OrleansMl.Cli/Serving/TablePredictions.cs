@@ -56,7 +56,7 @@ internal static class TablePredictions
     )
     {
         var asLines = session.Json && output is null;
-        using var answers = standardInput is null
+        using var predictions = standardInput is null
             ? await client.PredictPathAsync(path, options, asLines, session.Stopping)
             : await client.PredictFileAsync(
                 () => new MemoryStream(Encoding.UTF8.GetBytes(standardInput)),
@@ -65,16 +65,21 @@ internal static class TablePredictions
                 asLines,
                 session.Stopping
             );
-        foreach (var sentence in answers.Reading)
+        foreach (var sentence in predictions.Reading)
             session.Note(sentence);
-        if (answers.Features is { } features)
+        if (predictions.Features is { } features)
             session.Note($"{features}");
         if (asLines)
-            return await CopyJsonLinesAsync(session, answers.Content);
-        var tally = new PredictionCsvCounter();
+            return await CopyJsonLinesAsync(session, predictions.Content);
+        var counter = new PredictionCsvCounter();
         if (output is null)
         {
-            await CopyAsync(answers.Content, session.Environment.Out, tally, session.Stopping);
+            await CopyAsync(
+                predictions.Content,
+                session.Environment.Out,
+                counter,
+                session.Stopping
+            );
         }
         else
         {
@@ -85,7 +90,7 @@ internal static class TablePredictions
                 await using (
                     var writer = new StreamWriter(part, append: false, new UTF8Encoding(true))
                 )
-                    await CopyAsync(answers.Content, writer, tally, session.Stopping);
+                    await CopyAsync(predictions.Content, writer, counter, session.Stopping);
                 File.Move(part, output, overwrite: true);
             }
             finally
@@ -93,11 +98,11 @@ internal static class TablePredictions
                 File.Delete(part);
             }
         }
-        if (Imputations.Summarize(tally.Imputed) is { } imputed)
+        if (Imputations.Summarize(counter.Imputed) is { } imputed)
             session.Note(imputed);
-        foreach (var unseen in tally.Unseen.Sentences())
+        foreach (var unseen in counter.Unseen.Sentences())
             session.Note(unseen);
-        var (rows, without) = (Math.Max(0, tally.Lines - 1), tally.WithoutAnswer);
+        var (rows, without) = (Math.Max(0, counter.Lines - 1), counter.WithoutAnswer);
         var summary =
             $"{TextFormat.Count(rows)} {(rows == 1 ? "row" : "rows")}{(output is null ? "" : $" in {output}")}"
             + (
@@ -114,9 +119,9 @@ internal static class TablePredictions
                     output,
                     rows,
                     withoutAnswer = without,
-                    features = answers.Features,
-                    imputed = tally.Imputed,
-                    unseen = tally.Unseen.Categories,
+                    features = predictions.Features,
+                    imputed = counter.Imputed,
+                    unseen = counter.Unseen.Categories,
                 },
                 summary
             );
@@ -151,7 +156,7 @@ internal static class TablePredictions
     private static async Task CopyAsync(
         Stream from,
         TextWriter to,
-        PredictionCsvCounter tally,
+        PredictionCsvCounter counter,
         CancellationToken cancellationToken
     )
     {
@@ -160,7 +165,7 @@ internal static class TablePredictions
         int read;
         while ((read = await reader.ReadAsync(buffer, cancellationToken)) > 0)
         {
-            tally.Add(buffer.AsSpan(0, read));
+            counter.Add(buffer.AsSpan(0, read));
             await to.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
         }
         await to.FlushAsync(cancellationToken);

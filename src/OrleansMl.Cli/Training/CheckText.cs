@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Training;
 /// <summary>Prints the result of a training dry run.</summary>
 internal static class CheckText
 {
-    private const int MostFeatures = 200;
+    private const int MaxFeatures = 200;
 
     public static void Show(CliSession session, RunCheck check)
     {
@@ -16,12 +16,12 @@ internal static class CheckText
         session.Table(
             ["feature", "column", "type", "values in the training rows"],
             check
-                .Inputs.Take(MostFeatures)
+                .Inputs.Take(MaxFeatures)
                 .Select(f => Row("input", f))
                 .Concat(check.Outputs.Select(f => Row("output", f)))
         );
-        if (check.Inputs.Count > MostFeatures)
-            session.Line($"and {Plurals.Count(check.Inputs.Count - MostFeatures, "more input")}");
+        if (check.Inputs.Count > MaxFeatures)
+            session.Line($"and {Plurals.Count(check.Inputs.Count - MaxFeatures, "more input")}");
 
         var widths =
             $"{TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} input values, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} output values";

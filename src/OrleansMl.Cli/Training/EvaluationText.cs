@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Training;
 /// <summary>Prints evaluations as a table with one row per metric and one column per split.</summary>
 internal static class EvaluationText
 {
-    private const int MostMetrics = 40;
+    private const int MaxMetrics = 40;
 
     public static void Show(CliSession session, IReadOnlyList<Evaluation> evaluations)
     {
@@ -42,16 +42,16 @@ internal static class EvaluationText
         session.Table(
             ["metric", .. columns.Select(column => column.Heading)],
             metrics
-                .Take(MostMetrics)
+                .Take(MaxMetrics)
                 .Select(
                     IReadOnlyList<string> (metric) =>
                         [metric, .. columns.Select(column => column.Cell(metric))]
                 )
                 .Prepend(["rows", .. columns.Select(column => TextFormat.Count(column.Rows))])
         );
-        if (metrics.Count > MostMetrics)
+        if (metrics.Count > MaxMetrics)
             session.Line(
-                $"{Plurals.Count(metrics.Count - MostMetrics, "more metric is", "more metrics are")} in the output of --json."
+                $"{Plurals.Count(metrics.Count - MaxMetrics, "more metric is", "more metrics are")} in the output of --json."
             );
         ShowMethod(session, MetricIntervals.MethodOf(evaluations));
     }
@@ -63,7 +63,7 @@ internal static class EvaluationText
             return;
 
         session.Table(
-            TextFormat.OrderMetrics(search.ConfidenceIntervals.Keys).Take(MostMetrics),
+            TextFormat.OrderMetrics(search.ConfidenceIntervals.Keys).Take(MaxMetrics),
             ("metric", metric => metric),
             (
                 $"{search.Version}",

@@ -7,17 +7,17 @@ namespace OrleansMl.Cli.Training;
 internal static class RunFollower
 {
     /// <param name="eachEvent">Whether --json prints every event or only the final state.</param>
-    /// <param name="told">Notes that were already printed.</param>
+    /// <param name="reported">Notes that were already printed.</param>
     /// <returns>0 when the run succeeded, else 1.</returns>
     public static async Task<int> FollowAsync(
         CliSession session,
         TrainingRunId run,
         bool eachEvent,
-        IReadOnlyList<string>? told = null
+        IReadOnlyList<string>? reported = null
     )
     {
         var lines = new RunLines(session.Environment.TimeProvider);
-        var figures = new RunProgressSummary();
+        var summary = new RunProgressSummary();
         try
         {
             var last = await session.FollowAsync(
@@ -29,12 +29,12 @@ internal static class RunFollower
                         session.Line(line);
                     return Task.CompletedTask;
                 },
-                (task, e) => Draw(task, e, figures)
+                (task, e) => Draw(task, e, summary)
             );
             if (last is null)
                 return ExitCodes.Failed;
             if (!session.Json || !eachEvent)
-                session.Result(last.Run, () => Finish(session, last.Run, told ?? []));
+                session.Result(last.Run, () => Finish(session, last.Run, reported ?? []));
             return last.Run.Phase == TrainingRunPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
@@ -46,23 +46,23 @@ internal static class RunFollower
         }
     }
 
-    private static void Draw(ProgressTask task, TrainingEvent e, RunProgressSummary figures)
+    private static void Draw(ProgressTask task, TrainingEvent e, RunProgressSummary summary)
     {
-        figures.Add(e);
+        summary.Add(e);
         if (e.Run.Progress is { TotalSteps: > 0 } progress)
         {
             task.MaxValue = progress.TotalSteps;
             task.Value = progress.Step;
         }
         task.Description = Markup.Escape(
-            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {e.Run.WaitingReason ?? figures.ToString()}{string.Concat(e.Run.Diagnostics?.Findings.Select(finding => $", {finding.Code}") ?? [])}"
+            $"{RunText.Phase(e.Run.Phase, e.Run.QueuePosition)} {e.Run.WaitingReason ?? summary.ToString()}{string.Concat(e.Run.Diagnostics?.Findings.Select(finding => $", {finding.Code}") ?? [])}"
         );
     }
 
     private static void Finish(
         CliSession session,
         TrainingRunSnapshot run,
-        IReadOnlyList<string> told
+        IReadOnlyList<string> reported
     )
     {
         if (run.Phase == TrainingRunPhase.Succeeded)
@@ -71,7 +71,7 @@ internal static class RunFollower
                 $"run {run.Id} succeeded in {TextFormat.Seconds(run.TrainingSeconds)}: model {run.Version}"
             );
             RunText.Evaluations(session, run.Evaluations);
-            RunText.Notes(session, [.. run.Notes.Except(told)]);
+            RunText.Notes(session, [.. run.Notes.Except(reported)]);
             RunText.Warnings(session, run.Warnings);
             RunText.Diagnostics(session, run);
             RunText.Promotion(session, run.Promotion);

@@ -11,7 +11,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    private readonly RunProgressSummary _figures = new();
+    private readonly RunProgressSummary _summary = new();
     private (TrainingRunPhase Phase, int Attempt, int? Position, string? Reason)? _state;
     private readonly List<string> _held = [];
     private readonly HashSet<string> _findings = [];
@@ -23,7 +23,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
 
     public IReadOnlyList<string> Of(TrainingEvent e)
     {
-        _figures.Add(e);
+        _summary.Add(e);
         var lines = new List<string>();
         var state = (e.Run.Phase, e.Run.Attempt, e.Run.QueuePosition, e.Run.WaitingReason);
         if (_state != state)
@@ -62,7 +62,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
                     ?? (
                         e.Run.Progress is { Step: 0, TotalSteps: 0 }
                             ? "preparing"
-                            : $"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_figures}"
+                            : $"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_summary}"
                     )
             );
         if (lines.Count > 0)

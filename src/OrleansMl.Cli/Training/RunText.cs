@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Training;
 
 internal static class RunText
 {
-    private const int MostClasses = 30;
+    private const int MaxClasses = 30;
 
     public static string Phase(TrainingRunPhase phase, int? queuePosition = null) =>
         queuePosition is { } position ? $"{Name(phase)} ({position})" : Name(phase);
@@ -87,7 +87,7 @@ internal static class RunText
             classes
                 .Labels.Select((label, i) => (label, Row: classes.ConfusionMatrix[i], i))
                 .Where(row => row.Row.Sum() > 0)
-                .Take(MostClasses),
+                .Take(MaxClasses),
             ("class", row => row.label),
             ("examples", row => TextFormat.Count(row.Row.Sum())),
             ("recall before", row => Share(classes.RecallBefore.GetValueOrDefault(row.label))),

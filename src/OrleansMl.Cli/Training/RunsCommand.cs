@@ -35,20 +35,20 @@ internal static class RunsCommand
                 "Stop a run.",
                 async (session, run) =>
                 {
-                    var told = await session.Client.Runs.CancelAsync(Id(run), session.Stopping);
-                    return told.Phase is TrainingRunPhase.Cancelled || told.CancelRequested
-                        ? told
+                    var response = await session.Client.Runs.CancelAsync(Id(run), session.Stopping);
+                    return response.Phase is TrainingRunPhase.Cancelled || response.CancelRequested
+                        ? response
                         : throw new ConflictException(
-                            $"run {run} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
+                            $"run {run} cannot be cancelled: it {PhaseText.WithVerb(response.Phase)}."
                         );
                 },
-                Told
+                PrintStatus
             ),
             One.Shows(
                 "resume",
                 "Resume a failed or cancelled run from its latest checkpoint.",
                 (session, run) => session.Client.Runs.ResumeAsync(Id(run), session.Stopping),
-                Told
+                PrintStatus
             ),
             Compare(),
             RunExportCommand.Build(),
@@ -151,7 +151,7 @@ internal static class RunsCommand
                 $"'{text}' is not a valid run ID: expected lower-case letters, digits, '.', '_' and '-'."
             );
 
-    private static void Told(CliSession session, TrainingRunSnapshot run) =>
+    private static void PrintStatus(CliSession session, TrainingRunSnapshot run) =>
         session.Line(
             $"{RunText.Status(run)}{(run.CancelRequested ? ", cancellation requested" : "")}"
         );

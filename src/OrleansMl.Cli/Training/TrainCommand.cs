@@ -149,6 +149,6 @@ internal static class TrainCommand
             session.Line($"run {run.Id} on {run.Spec.Dataset} for model {run.Spec.Model}");
             RunText.Notes(session, run.Notes);
         }
-        return RunFollower.FollowAsync(session, run.Id, eachEvent: false, told: run.Notes);
+        return RunFollower.FollowAsync(session, run.Id, eachEvent: false, reported: run.Notes);
     }
 }

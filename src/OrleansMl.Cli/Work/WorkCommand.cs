@@ -48,18 +48,18 @@ internal static class WorkCommand
                 "Cancel a task.",
                 async (session, work) =>
                 {
-                    var told = await WithHintAsync(
+                    var response = await WithHintAsync(
                         session.Client.Work.CancelAsync(work, session.Stopping),
                         "cancel",
                         work
                     );
-                    return told.Phase is WorkPhase.Cancelled || told.CancelRequested
-                        ? told
+                    return response.Phase is WorkPhase.Cancelled || response.CancelRequested
+                        ? response
                         : throw new ConflictException(
-                            $"task {work} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
+                            $"task {work} cannot be cancelled: it {PhaseText.WithVerb(response.Phase)}."
                         );
                 },
-                Told
+                PrintStatus
             ),
             One.Shows(
                 "resume",
@@ -70,7 +70,7 @@ internal static class WorkCommand
                         "resume",
                         work
                     ),
-                Told
+                PrintStatus
             ),
             LogsCommand.Build(),
             Get(),
@@ -179,7 +179,7 @@ internal static class WorkCommand
             );
             if (session.Get(follow))
                 return await WorkFollower.FollowAsync(session, work.Id);
-            session.Result(work, () => Told(session, work));
+            session.Result(work, () => PrintStatus(session, work));
             return ExitCodes.Done;
         });
     }
@@ -204,7 +204,7 @@ internal static class WorkCommand
         });
     }
 
-    private static void Told(CliSession session, WorkSnapshot work) =>
+    private static void PrintStatus(CliSession session, WorkSnapshot work) =>
         session.Line(WorkText.Line(work));
 
     private static Argument<string> Id(Command command) =>

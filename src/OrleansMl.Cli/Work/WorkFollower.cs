@@ -23,11 +23,11 @@ internal static class WorkFollower
         session.Result(last, () => WorkText.Show(session, last));
         return last.Phase is WorkPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
 
-        async Task<WorkSnapshot> WatchAsync(Action<WorkSnapshot> tell)
+        async Task<WorkSnapshot> WatchAsync(Action<WorkSnapshot> report)
         {
             WorkSnapshot? newest = null;
             await foreach (var work in session.Client.Work.WatchAsync(id, session.Stopping))
-                tell(newest = work);
+                report(newest = work);
             return newest!;
         }
     }
@@ -35,7 +35,7 @@ internal static class WorkFollower
     private static Action<WorkSnapshot> Lines(CliSession session)
     {
         var time = session.Environment.TimeProvider;
-        (WorkPhase Phase, int Attempt)? told = null;
+        (WorkPhase Phase, int Attempt)? reported = null;
         var toldAt = 0L;
         return work =>
         {
@@ -43,9 +43,9 @@ internal static class WorkFollower
             // The summary that follows begins with the same line.
             if (WorkStateMachine.HasEnded(work.Phase))
                 return;
-            if (session.Json || (state == told && time.GetElapsedTime(toldAt) < Pause))
+            if (session.Json || (state == reported && time.GetElapsedTime(toldAt) < Pause))
                 return;
-            (told, toldAt) = (state, time.GetTimestamp());
+            (reported, toldAt) = (state, time.GetTimestamp());
             session.Line(WorkText.Line(work));
         };
     }

@@ -245,7 +245,7 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     )
     {
-        using var answer = await _transport.SendAsync(
+        using var result = await _transport.SendAsync(
             Version(name, version).Add("expectations").Get() with
             {
                 Accept = "application/yaml",
@@ -253,7 +253,7 @@ public sealed class DatasetsClient : IDatasetsClient
             },
             cancellationToken
         );
-        return await answer.Content.ReadAsStringAsync(cancellationToken);
+        return await result.Content.ReadAsStringAsync(cancellationToken);
     }
 
     /// <summary>Sets the expectations (data validation rules) against which all future imports are validated.</summary>

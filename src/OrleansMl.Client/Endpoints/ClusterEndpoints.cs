@@ -34,7 +34,7 @@ internal sealed class ClusterEndpoints(
             );
             try
             {
-                if (await AskAsync(endpoint, either.Token) is { Count: > 0 } found)
+                if (await QueryAsync(endpoint, either.Token) is { Count: > 0 } found)
                     return found;
             }
             catch (Exception e)
@@ -52,7 +52,7 @@ internal sealed class ClusterEndpoints(
         return [];
     }
 
-    private async Task<IReadOnlyList<Uri>> AskAsync(
+    private async Task<IReadOnlyList<Uri>> QueryAsync(
         Uri endpoint,
         CancellationToken cancellationToken
     )

@@ -20,7 +20,7 @@ internal sealed partial class EndpointDirectory : IDisposable
     private readonly Lock _gate = new();
     private volatile Uri[] _endpoints;
     private Uri _current;
-    private long? _askedAt;
+    private long? _queriedAt;
     private bool _isDisposed;
     private Task _refresh = Task.CompletedTask;
 
@@ -106,10 +106,10 @@ internal sealed partial class EndpointDirectory : IDisposable
             if (
                 !_refresh.IsCompleted
                 || _isDisposed
-                || (_askedAt is { } at && _time.GetElapsedTime(at) < age)
+                || (_queriedAt is { } at && _time.GetElapsedTime(at) < age)
             )
                 return;
-            _askedAt = _time.GetTimestamp();
+            _queriedAt = _time.GetTimestamp();
             var token = _disposed.Token;
             // Run on the thread pool, since a lookup may block before it becomes asynchronous.
             _refresh = Task.Run(() => RefreshAsync(_source, token), CancellationToken.None);

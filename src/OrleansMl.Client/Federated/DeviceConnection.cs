@@ -10,8 +10,8 @@ namespace OrleansMl.Client.Federated;
 internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistration registration)
 {
     private const string Root = "fl/v1";
-    private const string Whole = "application/octet-stream";
-    private const string Delta = "application/vnd.oml.delta";
+    private const string FullContentType = "application/octet-stream";
+    private const string DeltaContentType = "application/vnd.oml.delta";
 
     // The gateway holds a long poll slightly longer than requested.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
@@ -74,7 +74,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         SendAsync(
             transport.At($"{Root}/jobs").Add(job, "files", file.Hex).Get() with
             {
-                Accept = Whole,
+                Accept = FullContentType,
                 Streamed = true,
                 Offset = offset,
             },
@@ -116,13 +116,17 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             using var response = await SendAsync(
                 path.Get() with
                 {
-                    Accept = before is null ? Whole : $"{Whole}, {Delta}",
+                    Accept = before is null
+                        ? FullContentType
+                        : $"{FullContentType}, {DeltaContentType}",
                     Transfer = true,
                 },
                 cancellationToken
             );
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            return before is not null && response.Content.Headers.ContentType?.MediaType == Delta
+            return
+                before is not null
+                && response.Content.Headers.ContentType?.MediaType == DeltaContentType
                 ? TryApply(before, body)
                 : body;
         }
@@ -173,7 +177,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             using var response = await SendAsync(
                 Task(task, "steps").Add(step).Get() with
                 {
-                    Accept = Whole,
+                    Accept = FullContentType,
                     Waits = StepWait + Margin,
                 },
                 cancellationToken

@@ -147,7 +147,7 @@ public sealed class DeviceSession
         if (_options.RunsGraphs)
             capabilities.Add("graph");
 
-        var answer = await _connection.CheckInAsync(
+        var response = await _connection.CheckInAsync(
             request with
             {
                 Job = _options.Job,
@@ -155,13 +155,13 @@ public sealed class DeviceSession
             },
             cancellationToken
         );
-        if (answer is not { Task: not null, Plan: { } plan, Base: not null })
+        if (response is not { Task: not null, Plan: { } plan, Base: not null })
             return new RoundOutcome
             {
                 Reason = X25519Agreement.IsAvailable
-                    ? answer.Reason
-                    : $"{answer.Reason} Rounds with secure aggregation need the package OrleansMl.Devices.",
-                RetryAfter = answer.RetryAfterSeconds is { } seconds
+                    ? response.Reason
+                    : $"{response.Reason} Rounds with secure aggregation need the package OrleansMl.Devices.",
+                RetryAfter = response.RetryAfterSeconds is { } seconds
                     ? TimeSpan.FromSeconds(seconds)
                     : Pause,
             };
@@ -169,17 +169,18 @@ public sealed class DeviceSession
         try
         {
             var work = await RoundWork.BeginAsync(
-                answer,
+                response,
                 plan,
-                await getWeights(answer),
+                await getWeights(response),
                 _memory,
                 Device,
                 cancellationToken
             );
             var statistics = await training(work.Task, cancellationToken);
-            return await _delivery.SendAsync(work.Finish(answer, statistics), cancellationToken);
+            return await _delivery.SendAsync(work.Finish(response, statistics), cancellationToken);
         }
-        catch (Exception error) when (UpdateDelivery.AsRejection(error, answer.Job) is { } outcome)
+        catch (Exception error)
+            when (UpdateDelivery.AsRejection(error, response.Job) is { } outcome)
         {
             return outcome;
         }

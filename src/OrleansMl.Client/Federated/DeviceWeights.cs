@@ -37,7 +37,7 @@ public sealed class DeviceWeights
     {
         get
         {
-            var (start, length) = PlaceOf(name);
+            var (start, length) = IndexOf(name);
             return Values.AsSpan(start, length);
         }
     }
@@ -47,7 +47,7 @@ public sealed class DeviceWeights
     public IReadOnlyList<long> ShapeOf(string name) =>
         Layout.Tensors.FirstOrDefault(tensor => tensor.Name == name)?.Shape ?? throw Unknown(name);
 
-    internal (int Start, int Length) PlaceOf(string name) =>
+    internal (int Start, int Length) IndexOf(string name) =>
         _places.TryGetValue(name, out var place) ? place : throw Unknown(name);
 
     private KeyNotFoundException Unknown(string name) =>

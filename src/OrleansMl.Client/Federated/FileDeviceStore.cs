@@ -6,7 +6,7 @@ namespace OrleansMl.Client.Federated;
 /// </summary>
 public sealed class FileDeviceStore : IDeviceStore
 {
-    private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnlyMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _folder;
 
@@ -18,7 +18,7 @@ public sealed class FileDeviceStore : IDeviceStore
         if (OperatingSystem.IsWindows())
             Directory.CreateDirectory(_folder);
         else
-            Directory.CreateDirectory(_folder, Own | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(_folder, OwnerOnlyMode | UnixFileMode.UserExecute);
     }
 
     /// <inheritdoc/>
@@ -47,7 +47,7 @@ public sealed class FileDeviceStore : IDeviceStore
             Options = FileOptions.Asynchronous,
         };
         if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = Own;
+            options.UnixCreateMode = OwnerOnlyMode;
         await using (var file = new FileStream(partial, options))
         {
             await file.WriteAsync(content, cancellationToken);

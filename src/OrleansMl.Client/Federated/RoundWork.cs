@@ -31,7 +31,7 @@ internal sealed class RoundWork(
     /// <summary>Reads the weights and the device's stored state.</summary>
     /// <exception cref="InvalidDataException">The file does not match the plan.</exception>
     public static async Task<RoundWork> BeginAsync(
-        CheckInAnswer answer,
+        CheckInAnswer response,
         DevicePlan plan,
         byte[] file,
         DeviceMemory memory,
@@ -48,7 +48,7 @@ internal sealed class RoundWork(
         var values = RoundFile.Read(tensors, whole);
         await memory.RecallAsync(
             DeviceMemory.Personal,
-            answer.Job!,
+            response.Job!,
             values.AsMemory((int)one.Elements),
             cancellationToken
         );
@@ -59,13 +59,13 @@ internal sealed class RoundWork(
                 ? new float[length]
             : RoundFile.Read(tensors, layout, UpdateFile.Prefix(1));
         var own = plan.Control
-            ? await memory.ReadAsync(DeviceMemory.Control, answer.Job!, length, cancellationToken)
+            ? await memory.ReadAsync(DeviceMemory.Control, response.Job!, length, cancellationToken)
             : [];
         var residual =
             plan.Update.Encoding == UpdateEncoding.TopK
                 ? await memory.ReadAsync(
                     DeviceMemory.Residual,
-                    answer.Job!,
+                    response.Job!,
                     length,
                     cancellationToken
                 )
@@ -76,14 +76,14 @@ internal sealed class RoundWork(
         var weights = new DeviceWeights(whole, [.. values]);
         var task = new LocalTask
         {
-            Job = answer.Job!,
-            Round = answer.Round ?? 0,
+            Job = response.Job!,
+            Round = response.Round ?? 0,
             Plan = plan,
             Weights = weights,
             Base = values,
             Models = plan.Clusters > 1 ? ReadModels(plan, tensors, whole) : [weights],
             Correction = correction,
-            Remaining = TimeSpan.FromSeconds(answer.RemainingSeconds ?? 0),
+            Remaining = TimeSpan.FromSeconds(response.RemainingSeconds ?? 0),
         };
         return new RoundWork(task, device, layout, common, own, residual);
     }
@@ -118,7 +118,7 @@ internal sealed class RoundWork(
 
     /// <summary>Turns the trained weights into an update that is ready to be sent or masked.</summary>
     /// <exception cref="SecureFailedException">The update must not be sent; the message says why.</exception>
-    public PendingUpdate Finish(CheckInAnswer answer, LocalUpdate told)
+    public PendingUpdate Finish(CheckInAnswer response, LocalUpdate told)
     {
         // Encoding changes the control variate and the residual, so it comes before they are copied.
         var file = _plan.Secure is null ? Encode(told) : null;
@@ -139,7 +139,7 @@ internal sealed class RoundWork(
 
         return new PendingUpdate
         {
-            Task = answer,
+            Task = response,
             Model = model,
             Examples = told.Examples,
             Steps = told.Steps,
@@ -191,7 +191,7 @@ internal sealed class RoundWork(
         var change = new float[delta.Length];
         for (var i = 0; i < change.Length; i++)
             change[i] = -common[i] - delta[i] * rate;
-        foreach (var (start, length) in Task.Statistics.Select(Task.Weights.PlaceOf))
+        foreach (var (start, length) in Task.Statistics.Select(Task.Weights.IndexOf))
         {
             if (start < change.Length)
                 Array.Clear(change, start, length);

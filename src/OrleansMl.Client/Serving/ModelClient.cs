@@ -150,12 +150,12 @@ public sealed partial class ModelClient : IModelClient
                 throw;
             response = await PredictAsync([ImageTensor(now, images)], null, cancellationToken);
         }
-        var answered = await GetSignatureAsync(response.Version, cancellationToken);
+        var servedSignature = await GetSignatureAsync(response.Version, cancellationToken);
         return new ClassificationResponse(
             response.Model,
             response.Version,
-            ClassOutputs.Labels(answered),
-            ClassOutputs.Read(answered, response.Outputs, images.Count)
+            ClassOutputs.Labels(servedSignature),
+            ClassOutputs.Read(servedSignature, response.Outputs, images.Count)
         );
     }
 

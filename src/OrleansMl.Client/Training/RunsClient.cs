@@ -109,7 +109,7 @@ public sealed partial class RunsClient : IRunsClient
     {
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(targets);
-        using var answer = await _transport.SendAsync(
+        using var response = await _transport.SendAsync(
             _transport.At("api/v1/runs/template").Call(HttpMethod.Post) with
             {
                 Accept = "application/yaml",
@@ -119,7 +119,7 @@ public sealed partial class RunsClient : IRunsClient
             },
             cancellationToken
         );
-        return await answer.Content.ReadAsStringAsync(cancellationToken);
+        return await response.Content.ReadAsStringAsync(cancellationToken);
     }
 
     /// <summary>Gets a run.</summary>

@@ -20,7 +20,7 @@ public sealed class ClusterTokenSource : IDisposable
     private readonly CancellationToken _stop;
     private readonly Lock _gate = new();
     private Held? _held;
-    private Task<string>? _asking;
+    private Task<string>? _pendingRequest;
     private long _endedAt;
 
     /// <summary>Creates a token source from a function that requests a token, such as <c>client.Tokens.IssueAsync</c>.</summary>
@@ -43,9 +43,9 @@ public sealed class ClusterTokenSource : IDisposable
         var held = Volatile.Read(ref _held);
         var age = held is null ? TimeSpan.Zero : _time.GetElapsedTime(held.At);
         if (held is null || age >= held.Lifetime - Margin)
-            return new(AskAsync(held).WaitAsync(cancellationToken));
+            return new(RefreshAsync(held).WaitAsync(cancellationToken));
         if (age >= held.Lifetime * (2.0 / 3))
-            _ = AskAsync(held);
+            _ = RefreshAsync(held);
         return new(held.Token);
     }
 
@@ -57,47 +57,51 @@ public sealed class ClusterTokenSource : IDisposable
     }
 
     /// <summary>Gets the token that replaces <paramref name="before"/>; concurrent callers share one request.</summary>
-    private Task<string> AskAsync(Held? before)
+    private Task<string> RefreshAsync(Held? before)
     {
-        TaskCompletionSource<string> asking;
+        TaskCompletionSource<string> pendingRequest;
         lock (_gate)
         {
             if (_held is { } held && held != before)
                 return Task.FromResult(held.Token);
             if (
-                _asking is { } last
+                _pendingRequest is { } last
                 && (
                     !last.IsCompleted
                     || (last.IsFaulted && _time.GetElapsedTime(_endedAt) < RetryPeriod)
                 )
             )
                 return last;
-            asking = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _asking = asking.Task;
+            pendingRequest = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _pendingRequest = pendingRequest.Task;
         }
-        _ = IssueAsync(asking);
-        return asking.Task;
+        _ = IssueAsync(pendingRequest);
+        return pendingRequest.Task;
     }
 
-    private async Task IssueAsync(TaskCompletionSource<string> asking)
+    private async Task IssueAsync(TaskCompletionSource<string> pendingRequest)
     {
         // Measure token lifetime from the request's start, to allow for latency.
-        var asked = _time.GetTimestamp();
+        var requestedAt = _time.GetTimestamp();
         try
         {
-            var answer = await _issue(_stop);
+            var response = await _issue(_stop);
             Volatile.Write(
                 ref _held,
-                new Held(answer.Token, asked, TimeSpan.FromSeconds(answer.ExpiresInSeconds))
+                new Held(
+                    response.Token,
+                    requestedAt,
+                    TimeSpan.FromSeconds(response.ExpiresInSeconds)
+                )
             );
-            asking.SetResult(answer.Token);
+            pendingRequest.SetResult(response.Token);
         }
         catch (Exception error)
         {
             _endedAt = _time.GetTimestamp();
-            asking.SetException(error);
+            pendingRequest.SetException(error);
             // Observe the exception: nothing awaits a background refresh while the current token is valid.
-            _ = asking.Task.Exception;
+            _ = pendingRequest.Task.Exception;
         }
     }
 

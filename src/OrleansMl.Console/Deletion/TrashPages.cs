@@ -79,7 +79,7 @@ internal static class TrashPages
                         await ConsoleForm.ReadAsync(context),
                         context
                     );
-                    AuditTrail.Note(context, "from the console");
+                    AuditTrail.AddDetail(context, "from the console");
                     await WriteAsync(
                         context,
                         $"The {new ResourceRef(kind, name)} was {verb}d",

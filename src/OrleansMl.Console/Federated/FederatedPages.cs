@@ -60,7 +60,7 @@ internal static class FederatedPages
         await ConsoleForm.ReadAsync(context);
         var job = await jobs.FindAsync(Caller.Of(context), name, context.RequestAborted);
         await jobs.ChangeAsync(job.Spec.Name, command, context.RequestAborted);
-        AuditTrail.Note(context, "from the console");
+        AuditTrail.AddDetail(context, "from the console");
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/federated/{job.Spec.Name}");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class FederatedReader(
 )
 {
     /// <summary>The maximum number of barred devices listed on a page.</summary>
-    public const int MostBarred = 20;
+    public const int MaxBarred = 20;
 
     /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="RequestException">The viewer may not see the job or its model.</exception>
@@ -46,10 +46,10 @@ internal sealed class FederatedReader(
         CancellationToken cancellationToken
     )
     {
-        var most = Math.Min(options.Value.MaxPoints, 1_000);
+        var max = Math.Min(options.Value.MaxPoints, 1_000);
         return grains
             .GetGrain<IFederatedJobGrain>(job.Spec.Name)
-            .GetHistoryAsync(Math.Max(known + 1, job.Round - most + 1), most, cancellationToken);
+            .GetHistoryAsync(Math.Max(known + 1, job.Round - max + 1), max, cancellationToken);
     }
 
     /// <summary>Checks whether a viewer may see devices, which belong to the cluster and not to a job or project.</summary>
@@ -60,8 +60,7 @@ internal sealed class FederatedReader(
     public async Task<IReadOnlyList<long>> BarredAsync(
         Caller viewer,
         CancellationToken cancellationToken
-    ) =>
-        SeesDevices(viewer) ? await devices.ListBarredAsync(MostBarred + 1, cancellationToken) : [];
+    ) => SeesDevices(viewer) ? await devices.ListBarredAsync(MaxBarred + 1, cancellationToken) : [];
 
     public Task<FederatedJobSnapshot> ChangeAsync(
         string name,

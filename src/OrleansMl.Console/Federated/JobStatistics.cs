@@ -20,11 +20,11 @@ internal static class JobStatistics
             : $"of {DisplayFormat.Count(rounds)}";
 
     /// <summary>Counts devices that received a round's task but never sent an update.</summary>
-    public static int Silent(RoundRecord round) =>
+    public static int CountUnresponsive(RoundRecord round) =>
         round.Steps.TryGetValue(RoundSteps.Sent, out var sent)
             ? round.Selected - sent
             // In records from an older release, an update may have been rejected more than once.
-            : Math.Max(0, round.Selected - round.Accepted - Refused(round));
+            : Math.Max(0, round.Selected - round.Accepted - Rejected(round));
 
     /// <summary>Returns each step's device count and the dropouts since the previous step (null where not meaningful), in order.</summary>
     public static IEnumerable<(string Step, int Devices, int? Lost)> Steps(
@@ -45,7 +45,7 @@ internal static class JobStatistics
     /// <summary>Formats how many devices never sent an update and after which steps they dropped out.</summary>
     public static string DroppedOut(RoundRecord round)
     {
-        var silent = DisplayFormat.Count(Silent(round));
+        var silent = DisplayFormat.Count(CountUnresponsive(round));
         string[] lost =
         [
             .. Steps(round.Steps)
@@ -74,7 +74,7 @@ internal static class JobStatistics
         };
 
     /// <summary>Counts a round's rejected updates across all reasons.</summary>
-    public static int Refused(RoundRecord round) => round.Refused.Values.Sum();
+    public static int Rejected(RoundRecord round) => round.Refused.Values.Sum();
 
     /// <summary>Returns the versions that a round registered, one per model of the job.</summary>
     public static IEnumerable<ModelVersionId> Versions(RoundRecord round) =>
@@ -109,8 +109,8 @@ internal static class JobStatistics
         return
         [
             Curve("accepted", round => round.Accepted),
-            Curve("rejected", Refused),
-            Curve("silent", Silent),
+            Curve("rejected", Rejected),
+            Curve("silent", CountUnresponsive),
         ];
 
         ChartSeries Curve(string name, Func<RoundRecord, int> count) =>

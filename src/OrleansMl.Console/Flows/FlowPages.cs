@@ -59,7 +59,7 @@ internal static class FlowPages
                 {
                     var form = await ConsoleForm.ReadAsync(context);
                     await change(reader, flow, form, context.RequestAborted);
-                    AuditTrail.Note(context, "from the console");
+                    AuditTrail.AddDetail(context, "from the console");
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/flows/{flow}");
                 }
             )

@@ -53,7 +53,7 @@ internal static class KeyPages
             return;
         }
 
-        AuditTrail.Note(context, "from the console");
+        AuditTrail.AddDetail(context, "from the console");
         await Page.WriteAsync<KeyCreated>(
             context,
             new() { [nameof(KeyCreated.Created)] = created }
@@ -74,7 +74,7 @@ internal static class KeyPages
     {
         await ConsoleForm.ReadAsync(context);
         var revoked = await KeyEndpoints.RevokeAsync(id, ring, context);
-        AuditTrail.Note(context, "from the console");
+        AuditTrail.AddDetail(context, "from the console");
 
         // No redirect: the viewer may have revoked the session's own key, and must learn of silos that have not confirmed.
         await Page.WriteAsync<RevokeKey>(

@@ -21,8 +21,8 @@ internal sealed class ActivityReader(
     TimeProvider time
 )
 {
-    private const int MostAlerted = 1000;
-    private static readonly TimeSpan Kept = TimeSpan.FromSeconds(5);
+    private const int MaxAlerted = 1000;
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
     private Task<IReadOnlyList<ModelActivity>>? _look;
     private long _lookedAt;
@@ -51,7 +51,7 @@ internal sealed class ActivityReader(
         {
             if (
                 _look is null
-                || (_look.IsCompleted && time.GetElapsedTime(_lookedAt) >= Kept)
+                || (_look.IsCompleted && time.GetElapsedTime(_lookedAt) >= CacheDuration)
                 || _look.IsFaulted
             )
                 (_look, _lookedAt) = (LookAsync(), time.GetTimestamp());
@@ -99,18 +99,18 @@ internal sealed class ActivityReader(
         ];
     }
 
-    private async Task<Dictionary<string, StandingAlerts>> AlertsAsync(
+    private async Task<Dictionary<string, ActiveAlerts>> AlertsAsync(
         CancellationToken cancellationToken
     )
     {
-        var listed = await Listing<StandingAlerts>.ReadAsync(
+        var listed = await Listing<ActiveAlerts>.ReadAsync(
             catalog,
-            new CatalogQuery(CatalogKinds.StandingAlerts, [], Limit: MostAlerted - 1),
+            new CatalogQuery(CatalogKinds.ActiveAlerts, [], Limit: MaxAlerted - 1),
             Caller.Local,
             row => row.Model,
             cancellationToken
         );
-        var alerts = new Dictionary<string, StandingAlerts>();
+        var alerts = new Dictionary<string, ActiveAlerts>();
         foreach (var row in listed.Items)
         {
             // Disabling monitoring does not activate the grain that lists the model's alerts, so filter stale ones here.

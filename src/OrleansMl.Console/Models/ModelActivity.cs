@@ -9,12 +9,12 @@ namespace OrleansMl.Console.Models;
 public sealed record ModelActivity(
     string Model,
     RecentCalls Calls,
-    StandingAlerts? Alerts,
+    ActiveAlerts? Alerts,
     string? Problem
 )
 {
     // A small failure rate is normal.
-    private const double Worrying = 0.01;
+    private const double FailureRateThreshold = 0.01;
 
     public long Count => Calls.Answered.Count + Calls.Failed;
 
@@ -22,7 +22,7 @@ public sealed record ModelActivity(
     public double FailedShare => Count == 0 ? 0 : (double)Calls.Failed / Count;
 
     /// <summary>Whether more requests fail than is normal.</summary>
-    public bool IsFailing => FailedShare >= Worrying;
+    public bool IsFailing => FailedShare >= FailureRateThreshold;
 
     /// <summary>Whether the model needs attention.</summary>
     public bool IsTroubled => Alerts is not null || Problem is not null || IsFailing;

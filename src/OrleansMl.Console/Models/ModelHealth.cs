@@ -48,7 +48,7 @@ public sealed record ModelHealth(string Kind, string Label, string Sentence)
         };
     }
 
-    private static string LabelOf(StandingAlerts alerts)
+    private static string LabelOf(ActiveAlerts alerts)
     {
         if (alerts.Newest.Any(alert => alert.Measure is WatchMeasure.MissingDifference))
             return "missing inputs";

@@ -135,7 +135,7 @@ internal static class ModelPages
             By = Caller.Name(context),
         };
         await models.MoveAliasAsync(model, move, context.RequestAborted);
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"{move.Alias} -> version {move.Version}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}, from the console"
         );
@@ -152,12 +152,12 @@ internal static class ModelPages
 
     private static string Text(IFormCollection form, string field)
     {
-        const int most = 500;
+        const int max = 500;
         var text = form[field].ToString().Trim();
-        return text.Length <= most
+        return text.Length <= max
             ? text
             : throw RequestException.Invalid(
-                $"{field}: expected at most {most} characters, got {text.Length}."
+                $"{field}: expected at most {max} characters, got {text.Length}."
             );
     }
 }

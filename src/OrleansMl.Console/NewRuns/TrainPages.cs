@@ -88,7 +88,7 @@ internal static class TrainPages
             model => Caller.RequireModel(context, model),
             context.RequestAborted
         );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"model {run.Spec.Model}, data {run.Spec.Dataset}, from the console",
             $"run/{run.Id}"
@@ -117,7 +117,7 @@ internal static class TrainPages
         );
 
         await context.Grain<IWorkGrain>(id).SubmitAsync(spec, context.RequestAborted);
-        AuditTrail.Note(context, $"kind {spec.Kind}, from the console", $"work/{id}");
+        AuditTrail.AddDetail(context, $"kind {spec.Kind}, from the console", $"work/{id}");
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/work/{id}");
     }
 

@@ -8,16 +8,16 @@ namespace OrleansMl.Console.Operations;
 /// <summary>Handles console errors by redirecting to sign-in if that would help, or else rendering an error page.</summary>
 internal sealed class ConsoleErrorPage : IErrorPage
 {
-    public Task WriteAsync(HttpContext context, ErrorResult answer)
+    public Task WriteAsync(HttpContext context, ErrorResult errorResult)
     {
-        if (answer.RetryAfterSeconds is { } seconds)
+        if (errorResult.RetryAfterSeconds is { } seconds)
             context.Response.Headers.RetryAfter = seconds.ToString();
         var isSession = ConsoleSessions.Of(context) is not null;
-        if (answer.Status == StatusCodes.Status401Unauthorized && isSession)
+        if (errorResult.Status == StatusCodes.Status401Unauthorized && isSession)
             ConsoleSessions.DeleteCookie(context);
         // Without keys, sign-in would redirect back here.
         if (
-            answer.Status == StatusCodes.Status401Unauthorized
+            errorResult.Status == StatusCodes.Status401Unauthorized
             && HttpMethods.IsGet(context.Request.Method)
             && SignInHelps(context)
         )
@@ -33,9 +33,9 @@ internal sealed class ConsoleErrorPage : IErrorPage
             context,
             new()
             {
-                [nameof(ErrorView.Status)] = answer.Status,
-                [nameof(ErrorView.Message)] = answer.Body.Error,
-                [nameof(ErrorView.TraceId)] = answer.Body.TraceId,
+                [nameof(ErrorView.Status)] = errorResult.Status,
+                [nameof(ErrorView.Message)] = errorResult.Body.Error,
+                [nameof(ErrorView.TraceId)] = errorResult.Body.TraceId,
             }
         );
     }

@@ -77,7 +77,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         _stop.Dispose();
         _tab.Dispose();
         if (_hasSlot)
-            Slots.GiveBack();
+            Slots.Release();
         _hasSlot = false;
     }
 
@@ -159,7 +159,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
 
         if (State == LiveState.Closed)
             return;
-        Become(LiveState.Over, problem: null);
+        SetState(LiveState.Over, problem: null);
         StateHasChanged();
     }
 
@@ -169,7 +169,7 @@ public abstract partial class LiveView : ComponentBase, IDisposable
         try
         {
             await LookAsync(cancellationToken);
-            Become(LiveState.Live, problem: null);
+            SetState(LiveState.Live, problem: null);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -184,16 +184,16 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     /// <summary>Displays an error. A denial closes the view; any other error marks it stale.</summary>
     private protected void Fail(Exception error)
     {
-        var answer = ErrorResult.Of(error);
-        if (answer.IsInternal)
+        var errorResult = ErrorResult.Of(error);
+        if (errorResult.IsInternal)
             LogFailed(Logger, error, GetType().Name);
-        Become(
-            answer.Status is 401 or 403 or 404 ? LiveState.Closed : LiveState.Behind,
-            answer.Body.Error
+        SetState(
+            errorResult.Status is 401 or 403 or 404 ? LiveState.Closed : LiveState.Behind,
+            errorResult.Body.Error
         );
     }
 
-    private protected void Become(LiveState state, string? problem) =>
+    private protected void SetState(LiveState state, string? problem) =>
         (State, Problem) = (state, problem);
 
     /// <summary>Marks the data as current.</summary>

@@ -18,5 +18,5 @@ internal sealed class LiveViewSlots(IOptions<ConsoleOptions> options)
         return false;
     }
 
-    public void GiveBack() => Interlocked.Decrement(ref _taken);
+    public void Release() => Interlocked.Decrement(ref _taken);
 }

@@ -95,7 +95,7 @@ internal static class ReportPages
         );
 
         await context.Grain<IWorkGrain>(task).SubmitAsync(spec, context.RequestAborted);
-        AuditTrail.Note(context, $"kind {spec.Kind}, from the console", $"work/{task}");
+        AuditTrail.AddDetail(context, $"kind {spec.Kind}, from the console", $"work/{task}");
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/{page}?task={task}");
     }
 }

@@ -76,7 +76,7 @@ internal static class SchedulePages
                 async (string schedule, HttpContext context) =>
                 {
                     await change(schedule, await ConsoleForm.ReadAsync(context), context);
-                    AuditTrail.Note(context, "from the console");
+                    AuditTrail.AddDetail(context, "from the console");
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/schedules/{schedule}");
                 }
             )

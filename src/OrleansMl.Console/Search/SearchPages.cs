@@ -64,7 +64,7 @@ internal static class SearchPages
                 },
                 context.RequestAborted
             );
-        AuditTrail.Note(context, $"kind {Kind}, from the console", $"work/{id}");
+        AuditTrail.AddDetail(context, $"kind {Kind}, from the console", $"work/{id}");
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/work/{id}");
     }
 }

@@ -69,7 +69,7 @@ internal static class TopicPages
             ? [EventPosition.Parse(letter.ToString())]
             : [];
         var count = await store.RetryDeadAsync(id, letters, context.RequestAborted);
-        AuditTrail.Note(context, $"dead letters: {count}");
+        AuditTrail.AddDetail(context, $"dead letters: {count}");
     }
 
     private static void MapChange(
@@ -84,7 +84,7 @@ internal static class TopicPages
                 {
                     var form = await ConsoleForm.ReadAsync(context);
                     await change(store, IdOf(topic, group), form, context);
-                    AuditTrail.Note(context, "from the console");
+                    AuditTrail.AddDetail(context, "from the console");
                     Page.SeeOther(
                         context,
                         $"{ConsoleEndpoints.Root}/topics/{topic}/groups/{group}"

@@ -48,14 +48,14 @@ internal static class RunPages
         try
         {
             await runs.ResumeAsync(run.Id, context.RequestAborted);
-            AuditTrail.Note(context, "from the console");
+            AuditTrail.AddDetail(context, "from the console");
         }
         catch (ConflictException)
         {
             // The second click of a double click finds the run already queued.
             if ((await runs.ReadAsync(id, context.RequestAborted)).EndedAt is not null)
                 throw;
-            AuditTrail.Note(context, "from the console; the run had not ended");
+            AuditTrail.AddDetail(context, "from the console; the run had not ended");
         }
 
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/runs/{run.Id}");
@@ -66,7 +66,7 @@ internal static class RunPages
         await ConsoleForm.ReadAsync(context);
         var run = await runs.FindAsync(Caller.Of(context), id, context.RequestAborted);
         await runs.CancelAsync(run.Id, context.RequestAborted);
-        AuditTrail.Note(context, "from the console");
+        AuditTrail.AddDetail(context, "from the console");
         Page.SeeOther(context, $"{ConsoleEndpoints.Root}/runs/{run.Id}");
     }
 }

@@ -24,7 +24,7 @@ internal sealed class RunReader(
     IOptions<ConsoleOptions> options
 )
 {
-    private const int MostSeries = 4;
+    private const int MaxSeries = 4;
 
     /// <summary>Lists the newest runs.</summary>
     public Task<Listing<TrainingRunSummary>> ListAsync(
@@ -95,7 +95,7 @@ internal sealed class RunReader(
             await metrics.ReadAsync(
                 run.Id,
                 series: null,
-                options.Value.MaxPoints * MostSeries,
+                options.Value.MaxPoints * MaxSeries,
                 cancellationToken
             ),
             settings?.Config

@@ -51,7 +51,7 @@ internal static class WorkPages
                         context.RequestAborted
                     );
                     await reader.ChangeAsync(work.Id, change, context.RequestAborted);
-                    AuditTrail.Note(context, "from the console");
+                    AuditTrail.AddDetail(context, "from the console");
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/work/{work.Id}");
                 }
             )

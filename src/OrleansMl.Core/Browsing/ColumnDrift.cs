@@ -83,7 +83,7 @@ public sealed record ColumnDrift(
                 TwoSampleTests.Of(a, rowsOfA, b, rowsOfB),
                 TwoSampleTests.Of(b, rowsOfB, a, rowsOfA)
             )
-        < TwoSampleTests.Alarm;
+        < TwoSampleTests.FalseAlarmRate;
 
     private static long[] CountCategories(ColumnProfile profile, int group)
     {

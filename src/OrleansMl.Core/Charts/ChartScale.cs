@@ -42,7 +42,8 @@ public sealed class ChartScale
     public IReadOnlyList<double> Marks { get; }
 
     /// <summary>Maps a value to its coordinate.</summary>
-    public double Place(double value) => _from + ((value - _low) / (_high - _low) * (_to - _from));
+    public double ToCoordinate(double value) =>
+        _from + ((value - _low) / (_high - _low) * (_to - _from));
 
     /// <summary>Formats a tick label.</summary>
     public string Label(double mark)

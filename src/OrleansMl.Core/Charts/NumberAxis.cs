@@ -70,7 +70,8 @@ public sealed record NumberAxis(
         ChartScale scale,
         IEnumerable<double> marks,
         Func<double, string> label
-    ) => new(scale.Place, [.. marks.Select(mark => (scale.Place(mark), label(mark)))]);
+    ) =>
+        new(scale.ToCoordinate, [.. marks.Select(mark => (scale.ToCoordinate(mark), label(mark)))]);
 
     private static string Label(double mark) =>
         mark.ToString(mark is > 9e-5 and < 9e4 ? "0.####" : "0e0", CultureInfo.InvariantCulture);

@@ -10,7 +10,7 @@ internal sealed class ArgumentsRule : ValueRule
 
     public override string Expected => $"a list of up to {MaxArguments:#,0} strings or numbers";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is SequenceNode { Items.Count: <= MaxArguments } list
         && list.Items.All(item => item is ScalarNode)
             ? list.Items.Select(item => ((ScalarNode)item).Text).ToList()

@@ -8,7 +8,7 @@ internal sealed class ByteSizeRule : ValueRule
 {
     public override string Expected => "a size such as 512MiB or 4GiB";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is ScalarNode scalar && ByteSize.Parse(scalar.Text) is { } bytes
             ? bytes
             : Mismatch(node, path, reading);

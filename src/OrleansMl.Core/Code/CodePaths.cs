@@ -38,7 +38,7 @@ public sealed partial class CodePaths
     {
         var limits = new DocumentLimits();
         if (
-            DocumentReader.Read(document, limits, new DocumentReading(limits))
+            DocumentReader.Read(document, limits, new DocumentParseContext(limits))
             is not MappingNode root
         )
             return new CodePaths(document, []);

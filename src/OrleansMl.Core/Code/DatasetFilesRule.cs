@@ -18,7 +18,7 @@ internal sealed class DatasetFilesRule : ValueRule
     public override string Expected =>
         $"a list of up to {MaxDatasets} datasets (orders, orders@3), or a mapping of file names to datasets";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         List<(string? Name, DocumentNode Node)>? entries = node switch
         {

@@ -42,7 +42,7 @@ public sealed partial class NotebookParameters
         if (string.IsNullOrWhiteSpace(yaml))
             return;
 
-        var reading = new DocumentReading(new DocumentLimits());
+        var reading = new DocumentParseContext(new DocumentLimits());
         var root = DocumentReader.Read(yaml, reading.Limits, reading);
         if (root is not (null or MappingNode))
             reading.Report(
@@ -61,7 +61,7 @@ public sealed partial class NotebookParameters
     /// <exception cref="InvalidInputException">A value is NaN or infinite, which JSON cannot hold.</exception>
     public JsonObject ToJson()
     {
-        var reading = new DocumentReading(new DocumentLimits());
+        var reading = new DocumentParseContext(new DocumentLimits());
         var mapping = new MappingNode(
             1,
             1,

@@ -10,12 +10,12 @@ internal sealed class ParametersRule : ValueRule
 {
     public override string Expected => "a mapping of names to values";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is MappingNode ? ToJson(node, path, reading) : Mismatch(node, path, reading);
 
     public override JsonObject ToJsonSchema() => new() { ["type"] = "object" };
 
-    private static JsonNode? ToJson(DocumentNode node, string path, DocumentReading reading)
+    private static JsonNode? ToJson(DocumentNode node, string path, DocumentParseContext reading)
     {
         switch (node)
         {

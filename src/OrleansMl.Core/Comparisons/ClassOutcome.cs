@@ -14,9 +14,9 @@ internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Ta
 
     /// <summary>Indexes a prediction. Returns null unless it has the probability of every class, the true one included.</summary>
     /// <param name="prediction">What was served.</param>
-    /// <param name="truth">The true label.</param>
+    /// <param name="groundTruth">The true label.</param>
     /// <param name="positive">The positive label; if it is null or unknown, the last label is, such as true or 1.</param>
-    public static ClassOutcome? Of(PredictedValue prediction, string truth, string? positive)
+    public static ClassOutcome? Of(PredictedValue prediction, string groundTruth, string? positive)
     {
         if (
             prediction.Probabilities
@@ -25,7 +25,7 @@ internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Ta
             return null;
 
         var labels = probabilities.Keys.Order(StringComparer.Ordinal).ToList();
-        var (predicted, target) = (labels.IndexOf(prediction.Label!), labels.IndexOf(truth));
+        var (predicted, target) = (labels.IndexOf(prediction.Label!), labels.IndexOf(groundTruth));
         var positiveIndex = labels[0] == positive ? 0 : 1;
         return predicted < 0 || target < 0
             ? null

@@ -38,12 +38,12 @@ internal sealed record ComparedOutput(
     )
     {
         var signature = TrainedColumns.SignatureOf(version);
-        IReadOnlyList<OutputFeatureConfig> asked =
+        IReadOnlyList<OutputFeatureConfig> requested =
             version.Lineage.Config is { } yaml
             && TrainingConfigParser.TryParse(yaml, out var config, out _)
                 ? config.Outputs
                 : [];
-        if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
+        if (requested.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
                 $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
             );
@@ -67,11 +67,13 @@ internal sealed record ComparedOutput(
                 new ComparedOutput(
                     pair.Output.Name,
                     pair.Truth!,
-                    asked.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
+                    requested.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
                         is { Kind: LossKind.Quantile } loss
                         ? loss.Share
                         : null,
-                    named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
+                    named.Count > 1 || requested.Count > 1
+                        ? WithSingleOutput(signature, pair.Output)
+                        : signature
                 )
                 {
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
@@ -103,23 +105,23 @@ internal sealed record ComparedOutput(
         );
 
     /// <summary>Scores a prediction against the ground truth. Returns null if the ground truth is missing or the prediction is not finite.</summary>
-    public ScoredPrediction? Judge(PredictedValue answer, ColumnBatch truths, int row)
+    public ScoredPrediction? Score(PredictedValue prediction, ColumnBatch truths, int row)
     {
-        if (answer.Label is not null)
+        if (prediction.Label is not null)
         {
             var label =
                 CategoryText.Of(Truth, truths, row)
                 ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
-            return label is null ? null : JudgeClass(answer, Spell(label, answer));
+            return label is null ? null : ScoreClass(prediction, NormalizeLabel(label, prediction));
         }
 
-        var truth = NumberOf(truths, row);
-        if (QualityCounters.Of(answer, null, truth) is not { } tally)
+        var groundTruth = NumberOf(truths, row);
+        if (QualityCounters.Of(prediction, null, groundTruth) is not { } tally)
             return null;
-        var above = truth - answer.Number;
+        var above = groundTruth - prediction.Number;
         return new ScoredPrediction(tally, above * (above > 0 ? Share : Share - 1))
         {
-            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, truth),
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, groundTruth),
         };
     }
 
@@ -131,23 +133,23 @@ internal sealed record ComparedOutput(
         return values.Missing?[row] == true ? null : values.Integers?[row];
     }
 
-    private ScoredPrediction JudgeClass(PredictedValue answer, string truth) =>
-        new(QualityCounters.Of(answer, truth, null)!)
+    private ScoredPrediction ScoreClass(PredictedValue prediction, string groundTruth) =>
+        new(QualityCounters.Of(prediction, groundTruth, null)!)
         {
-            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, truth, null),
-            UnknownLabel = IsUnknown(truth, answer) ? truth : null,
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, groundTruth, null),
+            UnknownLabel = IsUnknown(groundTruth, prediction) ? groundTruth : null,
             Outcome = ClassOutcome.Of(
-                answer,
-                truth,
-                PositiveClass is null ? null : ClassSpelling.Match(answer, PositiveClass)
+                prediction,
+                groundTruth,
+                PositiveClass is null ? null : ClassSpelling.Match(prediction, PositiveClass)
             ),
         };
 
     /// <summary>Checks whether a label is none of the model's classes; false if the classes are not known.</summary>
-    private bool IsUnknown(string label, PredictedValue answer) =>
-        answer.Probabilities is { Count: < PredictedValue.MaxClasses } probabilities
+    private bool IsUnknown(string label, PredictedValue prediction) =>
+        prediction.Probabilities is { Count: < PredictedValue.MaxClasses } probabilities
             ? !probabilities.ContainsKey(label)
-            : Signature.ClassLabels.Contains(answer.Label!)
+            : Signature.ClassLabels.Contains(prediction.Label!)
                 && !Signature.ClassLabels.Contains(label);
 
     private ComparedOutput WithBaseline(OutputSummary? trained)
@@ -172,7 +174,7 @@ internal sealed record ComparedOutput(
         };
     }
 
-    private static ModelSignature Alone(ModelSignature signature, TensorSignature output)
+    private static ModelSignature WithSingleOutput(ModelSignature signature, TensorSignature output)
     {
         var found = ModelOutputs.Find(signature, output.Name);
         // The signature lists the classes of one category only, and the probabilities of the others cannot be named.
@@ -192,13 +194,13 @@ internal sealed record ComparedOutput(
     }
 
     /// <summary>Returns a true label as the model spells it: the classes may have been renamed at import, or be other words for true and false.</summary>
-    private string Spell(string label, PredictedValue answer)
+    private string NormalizeLabel(string label, PredictedValue prediction)
     {
         if (Signature.ClassLabels.Contains(label))
             return label;
         if (
             Truth.Kind is ColumnKind.Boolean
-            && answer is { Probabilities: null, Label: { } predicted }
+            && prediction is { Probabilities: null, Label: { } predicted }
             && BooleanText.Read(predicted) is { } value
             && label == CategoryText.Of(Truth, value)
         )
@@ -206,7 +208,7 @@ internal sealed record ComparedOutput(
 
         var renamed = Signature.LabelOf(label);
         return ClassSpelling.Match(
-            answer,
+            prediction,
             ClassSpelling.Find(Signature.ClassLabels, renamed) ?? renamed
         );
     }

@@ -11,8 +11,8 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
     /// <summary>The name of the slice that has every row.</summary>
     public const string All = "all";
 
-    private const int MostSlices = 500;
-    private const int MostLetters = 60;
+    private const int MaxSlices = 500;
+    private const int MaxCharacters = 60;
 
     // Safe as a sentinel, since empty strings in rows are treated as missing.
     private const string Missing = "";
@@ -33,9 +33,9 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
         for (var i = 0; i < slices.Count; i++)
         {
             var value = valueOf(i) ?? Missing;
-            if (!_values[i].TryGetValue(value, out var tally))
-                _values[i][value] = tally = Begin(slices[i], value);
-            tally.Add(model, other);
+            if (!_values[i].TryGetValue(value, out var accumulator))
+                _values[i][value] = accumulator = Begin(slices[i], value);
+            accumulator.Add(model, other);
         }
     }
 
@@ -65,14 +65,14 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
 
     private SliceComparisonAccumulator Begin(string name, string value)
     {
-        if (++_count > MostSlices)
+        if (++_count > MaxSlices)
             throw new InvalidInputException(
-                $"slices.{name}: the column has more than {MostSlices} distinct values, too many to create a slice for each. Use a categorical column, or a condition such as 'weight > 5'."
+                $"slices.{name}: the column has more than {MaxSlices} distinct values, too many to create a slice for each. Use a categorical column, or a condition such as 'weight > 5'."
             );
         return new SliceComparisonAccumulator(
             value == Missing
                 ? $"{name} without a value"
-                : $"{name} = {(value.Length > MostLetters ? $"{value[..MostLetters]}…" : value)}"
+                : $"{name} = {(value.Length > MaxCharacters ? $"{value[..MaxCharacters]}…" : value)}"
         );
     }
 }

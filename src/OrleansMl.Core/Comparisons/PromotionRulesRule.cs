@@ -18,7 +18,7 @@ internal sealed class PromotionRulesRule : ValueRule
 
     public override string Expected => _list.Expected;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (_list.Read(node, path, reading) is not List<object> rules)
             return null;

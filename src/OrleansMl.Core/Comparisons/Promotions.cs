@@ -9,7 +9,7 @@ public static class Promotions
     /// <summary>The reason of a promotion that had nothing to change.</summary>
     public const string AlreadyHasAlias = "the version already has the alias";
 
-    private const int MostTold = 10;
+    private const int MaxReported = 10;
     private const double Alpha = 0.05;
 
     /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
@@ -66,10 +66,10 @@ public static class Promotions
     }
 
     private static string Describe(IReadOnlyList<SliceScore> slices) =>
-        string.Join("; ", slices.Take(MostTold).Select(Describe))
+        string.Join("; ", slices.Take(MaxReported).Select(Describe))
         + (
-            slices.Count > MostTold
-                ? $"; and {Plurals.Count(slices.Count - MostTold, "more slice")}"
+            slices.Count > MaxReported
+                ? $"; and {Plurals.Count(slices.Count - MaxReported, "more slice")}"
                 : ""
         );
 

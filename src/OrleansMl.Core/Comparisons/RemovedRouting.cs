@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Comparisons;
 /// <summary>Describes the traffic split or bandit that a promotion's canary replaces, because a policy can have only one of the three.</summary>
 internal static class RemovedRouting
 {
-    private const string Beginning = "The canary removed the serving policy's ";
+    private const string MessagePrefix = "The canary removed the serving policy's ";
 
     /// <summary>Returns the sentence; null if the canary replaces nothing.</summary>
     /// <param name="policy">The model's current policy.</param>
@@ -14,10 +14,10 @@ internal static class RemovedRouting
     public static string? Describe(TrafficPolicy? policy, PromotedVersion? checkpoint)
     {
         if (policy is { Split.Count: > 0 } or { Bandit: not null })
-            return $"{Beginning}'{(policy.Bandit is null ? "split" : "bandit")}' setting, which is not restored automatically";
+            return $"{MessagePrefix}'{(policy.Bandit is null ? "split" : "bandit")}' setting, which is not restored automatically";
 
         var reason = checkpoint?.Reason ?? "";
-        var start = reason.IndexOf(Beginning, StringComparison.Ordinal);
+        var start = reason.IndexOf(MessagePrefix, StringComparison.Ordinal);
         return start < 0 ? null : reason[start..];
     }
 

@@ -29,11 +29,11 @@ internal sealed class VersionMetricsAccumulator(long maxScores)
     /// <summary>The class metrics, unless they lack a row.</summary>
     private CategoryMetrics? Classes => _classes?.Confusion.Total == Rows ? _classes : null;
 
-    public void Add(ScoredPrediction answer)
+    public void Add(ScoredPrediction prediction)
     {
-        _sums += answer.Tally;
-        _baseline += answer.Baseline ?? QualityCounters.Empty;
-        if (answer.Outcome is not { } outcome)
+        _sums += prediction.Tally;
+        _baseline += prediction.Baseline ?? QualityCounters.Empty;
+        if (prediction.Outcome is not { } outcome)
             return;
 
         _positiveClass ??= outcome.PositiveLabel;

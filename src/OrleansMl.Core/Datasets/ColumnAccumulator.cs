@@ -27,8 +27,8 @@ internal sealed class ColumnAccumulator(
     // Moments are computed relative to the first value, which preserves the variance of large, close numbers.
     private double _origin;
     private long _first;
-    private long _least = long.MaxValue;
-    private long _greatest = long.MinValue;
+    private long _minInteger = long.MaxValue;
+    private long _maxInteger = long.MinValue;
     private double _minimum = double.PositiveInfinity;
     private double _maximum = double.NegativeInfinity;
 
@@ -54,8 +54,8 @@ internal sealed class ColumnAccumulator(
         if (Count++ == 0)
             _origin = _first = value;
         AddValue(value, Difference(value, _first));
-        _least = Math.Min(_least, value);
-        _greatest = Math.Max(_greatest, value);
+        _minInteger = Math.Min(_minInteger, value);
+        _maxInteger = Math.Max(_maxInteger, value);
         if (_integers.TryGetValue(value, out var count))
             _integers[value] = count + 1;
         else if (_integers.Count < limits.DistinctValues && budget.TryTake(0))
@@ -119,8 +119,8 @@ internal sealed class ColumnAccumulator(
                 Missing = Missing,
                 Minimum = known ? minimum : null,
                 Maximum = known ? maximum : null,
-                MinimumText = _least <= _greatest ? Text(_least) : null,
-                MaximumText = _least <= _greatest ? Text(_greatest) : null,
+                MinimumText = _minInteger <= _maxInteger ? Text(_minInteger) : null,
+                MaximumText = _minInteger <= _maxInteger ? Text(_maxInteger) : null,
                 Mean = known ? _origin + moments.Mean : null,
                 StandardDeviation = known ? moments.StandardDeviation : null,
                 Values = [.. ValueCounts.Sort(Values())],

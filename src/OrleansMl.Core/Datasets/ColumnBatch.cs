@@ -78,7 +78,7 @@ public sealed record ColumnBatch
     }
 
     /// <summary>Marks a row as missing, if the batch can represent that.</summary>
-    public void Miss(int row)
+    public void SetMissing(int row)
     {
         if (Missing is { } missing)
             missing[row] = true;

@@ -182,13 +182,13 @@ public sealed class DatasetStatistics
     private static IReadOnlyList<QuantilePoint> CombineQuantiles(
         ColumnStatistics a,
         ColumnStatistics b,
-        int most
+        int max
     )
     {
         // One side's quantiles alone would misrepresent the combined data.
         var unknown =
             (a.Count > 0 && a.Quantiles.Count == 0) || (b.Count > 0 && b.Quantiles.Count == 0);
-        return unknown || most == 0 ? [] : QuantilePoints.Combine(a.Quantiles, b.Quantiles, most);
+        return unknown || max == 0 ? [] : QuantilePoints.Combine(a.Quantiles, b.Quantiles, max);
     }
 
     private static Moments MomentsOf(ColumnStatistics column) =>

@@ -11,7 +11,7 @@ namespace OrleansMl.Core.Datasets;
 /// </summary>
 public sealed class JsonColumns
 {
-    private const int MostShown = 40;
+    private const int MaxShown = 40;
 
     // Examples are plain text that each page encodes itself; a producer's escapes would hide letters.
     private static readonly JsonSerializerOptions Readable = new()
@@ -67,12 +67,19 @@ public sealed class JsonColumns
             case ColumnKind.Number:
                 return new()
                 {
-                    Numbers = [.. values.Select(v => Seen(column, v, Number(v)) ?? double.NaN)],
+                    Numbers =
+                    [
+                        .. values.Select(v =>
+                            CountIfUnparsable(column, v, Number(v)) ?? double.NaN
+                        ),
+                    ],
                 };
             case ColumnKind.Text:
                 return new() { Texts = [.. values.Select(Text)] };
             case ColumnKind.Boolean:
-                var flags = values.Select(v => Seen(column, v, Flag(column, v))).ToList();
+                var flags = values
+                    .Select(v => CountIfUnparsable(column, v, Flag(column, v)))
+                    .ToList();
                 return new()
                 {
                     Booleans = [.. flags.Select(flag => flag ?? false)],
@@ -81,7 +88,11 @@ public sealed class JsonColumns
             case ColumnKind.Integer or ColumnKind.Date:
                 var whole = values
                     .Select(v =>
-                        Seen(column, v, column.Kind is ColumnKind.Date ? Date(v) : Whole(v))
+                        CountIfUnparsable(
+                            column,
+                            v,
+                            column.Kind is ColumnKind.Date ? Date(v) : ReadInteger(v)
+                        )
                     )
                     .ToList();
                 return new()
@@ -101,7 +112,7 @@ public sealed class JsonColumns
     }
 
     /// <summary>Counts a value that is present but could not be parsed.</summary>
-    private T? Seen<T>(DatasetColumn column, JsonElement? value, T? read)
+    private T? CountIfUnparsable<T>(DatasetColumn column, JsonElement? value, T? read)
         where T : struct
     {
         if (read is null && !string.IsNullOrWhiteSpace(Text(value)))
@@ -122,7 +133,7 @@ public sealed class JsonColumns
     }
 
     private static string Shorten(string text) =>
-        text.Length <= MostShown ? text : text[..MostShown] + "…";
+        text.Length <= MaxShown ? text : text[..MaxShown] + "…";
 
     internal static double? Number(JsonElement? value) =>
         value is { ValueKind: JsonValueKind.Number or JsonValueKind.String }
@@ -136,7 +147,7 @@ public sealed class JsonColumns
             ? parsed
             : null;
 
-    internal static long? Whole(JsonElement? value) =>
+    internal static long? ReadInteger(JsonElement? value) =>
         long.TryParse(
             Text(value),
             NumberStyles.AllowLeadingSign,
@@ -175,7 +186,7 @@ public sealed class JsonColumns
             Add(there);
         if (all.Count == length)
             return all;
-        Seen<double>(column, value, null);
+        CountIfUnparsable<double>(column, value, null);
         _unusable.Add(row);
         return new double[length];
 

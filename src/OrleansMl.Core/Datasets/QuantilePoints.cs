@@ -6,15 +6,15 @@ namespace OrleansMl.Core.Datasets;
 internal static class QuantilePoints
 {
     /// <summary>Downsamples to evenly spaced ranks, keeping the first and last points. Ranks are unchanged.</summary>
-    public static IReadOnlyList<QuantilePoint> Thin(IReadOnlyList<QuantilePoint> points, int most)
+    public static IReadOnlyList<QuantilePoint> Thin(IReadOnlyList<QuantilePoint> points, int max)
     {
-        if (points.Count <= most)
+        if (points.Count <= max)
             return points;
-        if (most < 2)
+        if (max < 2)
             return [];
         var total = points[^1].Rank;
-        var parts = most - 1;
-        var kept = new List<QuantilePoint>(most) { points[0] };
+        var parts = max - 1;
+        var kept = new List<QuantilePoint>(max) { points[0] };
         var next = (points[0].Rank * parts / total) + 1;
         for (var i = 1; i < points.Count - 1 && kept.Count < parts; i++)
         {
@@ -34,7 +34,7 @@ internal static class QuantilePoints
     public static IReadOnlyList<QuantilePoint> Combine(
         IReadOnlyList<QuantilePoint> left,
         IReadOnlyList<QuantilePoint> right,
-        int most
+        int max
     )
     {
         if (left.Count == 0 || right.Count == 0)
@@ -59,7 +59,7 @@ internal static class QuantilePoints
                 }
             );
         }
-        return Thin(points, most);
+        return Thin(points, max);
     }
 
     /// <summary>Builds exact points from value counts.</summary>

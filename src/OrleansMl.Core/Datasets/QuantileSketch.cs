@@ -45,7 +45,7 @@ internal sealed class QuantileSketch(int capacity)
     }
 
     /// <summary>Returns up to the given number of points, or none if the stream had no finite values.</summary>
-    public IReadOnlyList<QuantilePoint> ToPoints(int most)
+    public IReadOnlyList<QuantilePoint> ToPoints(int max)
     {
         Flush();
         var (certain, rank) = (0L, 0L);
@@ -57,7 +57,7 @@ internal sealed class QuantileSketch(int capacity)
             rank = Math.Max(rank + 1, certain + (_slack[i] / 2));
             points[i] = new QuantilePoint { Value = _values[i], Rank = rank };
         }
-        return QuantilePoints.Thin(points, most);
+        return QuantilePoints.Thin(points, max);
     }
 
     /// <summary>Merges the buffer into the retained values.</summary>
@@ -66,9 +66,9 @@ internal sealed class QuantileSketch(int capacity)
         if (_buffered == 0)
             return;
         Array.Sort(_buffer, 0, _buffered);
-        var most = _count + _buffered;
-        var (values, equal) = (new double[most], new long[most]);
-        var (below, slack) = (new long[most], new long[most]);
+        var max = _count + _buffered;
+        var (values, equal) = (new double[max], new long[max]);
+        var (below, slack) = (new long[max], new long[max]);
         var (merged, old, added) = (0, 0, 0);
         while (old < _count || added < _buffered)
         {

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Datasets;
 /// <param name="DistinctValuesInAll">Values kept over all columns and splits; the columns with the most are truncated first.</param>
 /// <param name="BytesOfDistinctValues">The approximate memory budget for value counts across all columns and splits. A column that exceeds the remaining budget is marked truncated.</param>
 /// <param name="QuantilesInAll">
-/// CDF points kept across all columns and splits. If even <see cref="LeastQuantiles"/> per column do not fit, only the training split keeps
+/// CDF points kept across all columns and splits. If even <see cref="MinQuantiles"/> per column do not fit, only the training split keeps
 /// them, or failing that none does.
 /// </param>
 /// <param name="QuantilesPerColumn">The maximum points per column and split.</param>
@@ -24,16 +24,16 @@ public sealed record StatisticsLimits(
 )
 {
     /// <summary>The minimum number of points for a distribution to be kept.</summary>
-    public const int LeastQuantiles = 9;
+    public const int MinQuantiles = 9;
 
     /// <summary>Returns the number of CDF points per column in a split, or 0 to keep none.</summary>
     public int QuantilesOf(int columns, int split)
     {
         var everywhere = QuantilesInAll / Math.Max(1, columns * DatasetSplits.Names.Count);
         var each =
-            everywhere >= LeastQuantiles || split != DatasetSplits.Train
+            everywhere >= MinQuantiles || split != DatasetSplits.Train
                 ? everywhere
                 : QuantilesInAll / Math.Max(1, columns);
-        return each < LeastQuantiles ? 0 : Math.Min(each, QuantilesPerColumn);
+        return each < MinQuantiles ? 0 : Math.Min(each, QuantilesPerColumn);
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ChoiceRule(params string[] choices) : ValueRule
 
     public override string Expected => "one of " + string.Join(", ", choices);
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not ScalarNode scalar)
             return Mismatch(node, path, reading);

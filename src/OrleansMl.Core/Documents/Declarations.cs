@@ -40,7 +40,7 @@ internal static class Declarations
     public static Dictionary<string, double> NumbersOf(object instance)
     {
         var rule = Of(instance.GetType());
-        return rule.Only((string)rule.Choice!.Property!.GetValue(instance)!)
+        return rule.GetVariantKeys((string)rule.Choice!.Property!.GetValue(instance)!)
             .ToDictionary(
                 key => key.Name,
                 key => Convert.ToDouble(key.Property!.GetValue(instance))

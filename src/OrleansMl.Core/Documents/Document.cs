@@ -10,7 +10,7 @@ internal static class Document
     public static bool TryRead<TDocument, TResult>(
         string text,
         DocumentLimits limits,
-        Func<TDocument, DocumentReading, TResult?> make,
+        Func<TDocument, DocumentParseContext, TResult?> make,
         [NotNullWhen(true)] out TResult? result,
         out IReadOnlyList<DocumentError> errors
     )
@@ -20,7 +20,7 @@ internal static class Document
         ArgumentNullException.ThrowIfNull(text);
         var rule = Declarations.Of(typeof(TDocument));
         var required = rule.Common.Where(key => key.Required).Select(key => key.Name);
-        var reading = new DocumentReading(limits)
+        var reading = new DocumentParseContext(limits)
         {
             Expected = $"a mapping with {string.Join(", ", required)}",
         };

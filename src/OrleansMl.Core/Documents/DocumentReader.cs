@@ -11,20 +11,24 @@ namespace OrleansMl.Core.Documents;
 internal sealed class DocumentReader
 {
     private readonly DocumentLimits _limits;
-    private readonly DocumentReading _reading;
+    private readonly DocumentParseContext _reading;
     private readonly Dictionary<string, DocumentNode> _anchors = [];
     private long _nodes;
     private int _line = 1;
     private int _column = 1;
 
-    private DocumentReader(DocumentLimits limits, DocumentReading reading)
+    private DocumentReader(DocumentLimits limits, DocumentParseContext reading)
     {
         _limits = limits;
         _reading = reading;
     }
 
     /// <summary>Returns the root node, or null after reporting a fatal error.</summary>
-    public static DocumentNode? Read(string yaml, DocumentLimits limits, DocumentReading reading)
+    public static DocumentNode? Read(
+        string yaml,
+        DocumentLimits limits,
+        DocumentParseContext reading
+    )
     {
         var bytes = Encoding.UTF8.GetByteCount(yaml);
         if (bytes > limits.MaxDocumentBytes)
@@ -50,8 +54,8 @@ internal sealed class DocumentReader
         }
         catch (YamlException e)
         {
-            var (line, column) = Place(e.Start);
-            reading.Report(line, column, "", $"invalid YAML: {Tidy(e.Message)}");
+            var (line, column) = GetPosition(e.Start);
+            reading.Report(line, column, "", $"invalid YAML: {CleanMessage(e.Message)}");
             return null;
         }
         catch (Exception e)
@@ -68,7 +72,7 @@ internal sealed class DocumentReader
         }
     }
 
-    private static string Tidy(string message)
+    private static string CleanMessage(string message)
     {
         // YamlDotNet prefixes the position only in ToString, but some messages span lines.
         var text = message.ReplaceLineEndings(" ").Trim();
@@ -88,7 +92,7 @@ internal sealed class DocumentReader
         parser.Consume<DocumentEnd>();
         if (!parser.TryConsume<StreamEnd>(out _) && parser.Current is { } next)
         {
-            var (line, column) = Place(next.Start);
+            var (line, column) = GetPosition(next.Start);
             _reading.Report(
                 line,
                 column,
@@ -102,7 +106,7 @@ internal sealed class DocumentReader
 
     private DocumentNode ReadNode(Parser parser, int depth)
     {
-        var (line, column) = Place(parser.Current!.Start);
+        var (line, column) = GetPosition(parser.Current!.Start);
         (_line, _column) = (line, column);
         if (depth > _limits.MaxDepth)
             throw new StopReadingException(
@@ -215,11 +219,11 @@ internal sealed class DocumentReader
 
     private static ScalarNode ToScalar(Scalar scalar)
     {
-        var (line, column) = Place(scalar.Start);
+        var (line, column) = GetPosition(scalar.Start);
         return new ScalarNode(line, column, scalar.Value, scalar.Style is not ScalarStyle.Plain);
     }
 
-    private static (int Line, int Column) Place(Mark mark) =>
+    private static (int Line, int Column) GetPosition(Mark mark) =>
         ((int)Math.Max(1, mark.Line), (int)Math.Max(1, mark.Column));
 
     /// <summary>Aborts parsing when the remainder is uninterpretable or too expensive to read.</summary>

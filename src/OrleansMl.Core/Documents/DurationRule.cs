@@ -7,7 +7,7 @@ internal sealed class DurationRule : ValueRule
 {
     public override string Expected => "a duration such as 90s, 15m, 12h or 7d";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is ScalarNode { Text: var text } && DurationText.SecondsOf(text) is { } seconds
             ? seconds
             : Mismatch(node, path, reading);

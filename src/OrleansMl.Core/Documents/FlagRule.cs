@@ -7,7 +7,7 @@ internal sealed class FlagRule : ValueRule
 {
     public override string Expected => "true or false";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is ScalarNode { Boolean: { } flag } ? flag : Mismatch(node, path, reading);
 
     public override JsonObject ToJsonSchema() => new() { ["type"] = "boolean" };

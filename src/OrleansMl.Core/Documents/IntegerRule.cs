@@ -8,7 +8,7 @@ internal sealed class IntegerRule(long minimum, long maximum) : ValueRule
 {
     public override string Expected => $"an integer from {minimum:#,0} to {maximum:#,0}";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not ScalarNode { Number: { } number } scalar)
             return Mismatch(node, path, reading);

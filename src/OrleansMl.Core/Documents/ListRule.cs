@@ -16,7 +16,7 @@ internal sealed class ListRule(ValueRule item, int minItems, int maxItems) : Val
     public override (string Suffix, MappingRule Rule)? Below =>
         item is MappingRule mapping ? ("[]", mapping) : null;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not SequenceNode sequence)
             return Mismatch(node, path, reading, "; write it as [...].");
@@ -26,7 +26,7 @@ internal sealed class ListRule(ValueRule item, int minItems, int maxItems) : Val
         for (var i = 0; i < sequence.Items.Count; i++)
         {
             var itemPath = $"{path}[{i}]";
-            reading.Place(itemPath, sequence.Items[i]);
+            reading.RecordPosition(itemPath, sequence.Items[i]);
             if (item.Read(sequence.Items[i], itemPath, reading) is { } value)
                 values.Add(value);
         }

@@ -16,7 +16,7 @@ internal sealed class MapRule(string keys, ValueRule value, int maxEntries) : Va
     public override (string Suffix, MappingRule Rule)? Below =>
         value is MappingRule mapping ? (".NAME", mapping) : null;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (
             node is not MappingNode { Entries.Count: > 0 } mapping
@@ -27,7 +27,7 @@ internal sealed class MapRule(string keys, ValueRule value, int maxEntries) : Va
         foreach (var (key, entry) in mapping.Entries)
         {
             var entryPath = $"{path}.{key.Text}";
-            reading.Place(entryPath, key);
+            reading.RecordPosition(entryPath, key);
             if (key.Text.Length is 0 or > MaxKeyLength)
             {
                 reading.Report(

@@ -50,10 +50,10 @@ internal sealed class MappingRule : ValueRule
     public override (string Suffix, MappingRule Rule)? Below => ("", this);
 
     /// <summary>Returns the keys specific to a variant.</summary>
-    public IReadOnlyList<DocumentKey> Only(string word) =>
+    public IReadOnlyList<DocumentKey> GetVariantKeys(string word) =>
         [.. _keys.Where(key => key.For.Contains(word))];
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not MappingNode mapping)
             return Mismatch(
@@ -74,7 +74,7 @@ internal sealed class MappingRule : ValueRule
                 return null;
         }
         if (word is not null)
-            return Read(mapping, path, [.. Common, .. Only(word)], reading);
+            return Read(mapping, path, [.. Common, .. GetVariantKeys(word)], reading);
         reading.Report(
             mapping,
             path,
@@ -91,7 +91,7 @@ internal sealed class MappingRule : ValueRule
                 ["type"] = "object",
                 ["oneOf"] = new JsonArray([
                     .. Words.Select(word =>
-                        (JsonNode)SchemaOf([With(word), .. Common.Skip(1), .. Only(word)])
+                        (JsonNode)SchemaOf([With(word), .. Common.Skip(1), .. GetVariantKeys(word)])
                     ),
                 ]),
             };
@@ -108,7 +108,7 @@ internal sealed class MappingRule : ValueRule
         MappingNode mapping,
         string path,
         IReadOnlyList<DocumentKey> keys,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var result = Activator.CreateInstance(_type)!;
@@ -124,7 +124,7 @@ internal sealed class MappingRule : ValueRule
             // Later checks look a key up by its standard name, however the document spells it.
             var standard = key?.Name ?? name.Text;
             var keyPath = path.Length == 0 ? standard : $"{path}.{standard}";
-            reading.Place(keyPath, name);
+            reading.RecordPosition(keyPath, name);
             reading.Spellings.Add(name.Text);
             if (key is null)
             {
@@ -170,7 +170,10 @@ internal sealed class MappingRule : ValueRule
     {
         var hint = NearestName.Hint(name, [.. keys.Select(key => key.Name)]);
         var text = name.Length <= ShownCharacters ? name : name[..(ShownCharacters - 3)] + "...";
-        string[] others = [.. Words.Where(word => Only(word).Any(key => key.IsCalled(name)))];
+        string[] others =
+        [
+            .. Words.Where(word => GetVariantKeys(word).Any(key => key.IsCalled(name))),
+        ];
         return others.Length == 0 ? $"unknown key '{text}'{hint}"
             : Choice!.Name == TypeKey
                 ? $"the key '{text}' applies only to type {string.Join(", ", others.Select(word => $"'{word}'"))}{hint}"

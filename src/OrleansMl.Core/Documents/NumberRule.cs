@@ -15,7 +15,7 @@ internal sealed class NumberRule(
         + $"{(aboveMinimum ? "and " : "to ")}{(belowMaximum ? "below" : aboveMinimum ? "at most" : "")}".TrimEnd()
         + $" {maximum:#,0.########}";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not ScalarNode { Number: { } number })
             return Mismatch(node, path, reading);

@@ -9,7 +9,7 @@ internal sealed class ScalarTextRule(string expected) : ValueRule
 
     public override string Expected => $"{expected} of 1 to {MaxLength} characters";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is ScalarNode { IsNull: false, Text.Length: > 0 and <= MaxLength } scalar
             ? scalar.Text
             : Mismatch(node, path, reading);

@@ -17,7 +17,7 @@ internal sealed class ShorthandMappingRule(Type type) : ValueRule
 
     public override (string Suffix, MappingRule Rule)? Below => ("", _mapping);
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node switch
         {
             MappingNode => _mapping.Read(node, path, reading),

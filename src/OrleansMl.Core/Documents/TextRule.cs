@@ -13,7 +13,7 @@ internal sealed class TextRule(string expected, int maxLength, string? pattern =
 
     public override string Expected => expected;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not ScalarNode scalar)
             return Mismatch(node, path, reading);

@@ -12,7 +12,7 @@ internal sealed partial class TimestampRule : ValueRule
 
     public override string Expected => "a timestamp such as 2027-03-01T00:00:00Z";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading)
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading)
     {
         if (node is not ScalarNode { Text: var text } || !Moment().IsMatch(text))
             return Mismatch(node, path, reading);

@@ -15,7 +15,7 @@ internal abstract class ValueRule
     public virtual (string Suffix, MappingRule Rule)? Below => null;
 
     /// <summary>Parses a long, double, bool, string, list or mapping instance. Returns null after reporting errors.</summary>
-    public abstract object? Read(DocumentNode node, string path, DocumentReading reading);
+    public abstract object? Read(DocumentNode node, string path, DocumentParseContext reading);
 
     public abstract JsonObject ToJsonSchema();
 
@@ -23,7 +23,7 @@ internal abstract class ValueRule
     protected object? Mismatch(
         DocumentNode node,
         string path,
-        DocumentReading reading,
+        DocumentParseContext reading,
         string hint = "."
     )
     {

@@ -108,16 +108,16 @@ public static class EventChecks
 
     /// <summary>Validates a short string.</summary>
     /// <exception cref="InvalidInputException">The string is too short or too long.</exception>
-    public static void Text(string? text, int least, string what)
+    public static void Text(string? text, int min, string what)
     {
         if (
             text is null
-            || text.Length < least
+            || text.Length < min
             || text.Length > EventMessage.MaxTextLength
             || text.Contains('\0', StringComparison.Ordinal)
         )
             throw new InvalidInputException(
-                $"{what}: expected {least} to {EventMessage.MaxTextLength} characters without NUL, got {text?.Length ?? 0}."
+                $"{what}: expected {min} to {EventMessage.MaxTextLength} characters without NUL, got {text?.Length ?? 0}."
             );
     }
 

@@ -76,7 +76,7 @@ public static class EventJson
     }
 
     /// <summary>Returns the ID of an event's prediction, which is deterministic for a given event and subscription.</summary>
-    public static string AnswerId(ConsumerGroupSnapshot group, string eventId)
+    public static string GetPredictionId(ConsumerGroupSnapshot group, string eventId)
     {
         ArgumentNullException.ThrowIfNull(group);
         var id = $"{group.Group}.{group.Epoch}:{eventId}";

@@ -11,7 +11,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     private const int ShortScan = 32;
 
     private readonly PlannedFeature[] _features = [.. features];
-    private readonly long _leastGap = features.Min(feature => feature.Gap);
+    private readonly long _minGap = features.Min(feature => feature.Gap);
 
     public IReadOnlyList<PlannedFeature> Features => _features;
 
@@ -20,14 +20,14 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
 
     /// <param name="events">The key's events.</param>
     /// <param name="moment">The point in time.</param>
-    /// <param name="asked">Indices into <see cref="Features"/>.</param>
+    /// <param name="requested">Indices into <see cref="Features"/>.</param>
     /// <param name="sink">Receives each requested feature once.</param>
     /// <param name="timelines">Speeds up many reads of the same key; null: each window is scanned.</param>
     /// <returns>Whether the key had a valid event, and the time of the newest.</returns>
     public (FeatureStatus Status, long Time) Read<TSink>(
         FeatureBlock events,
         FeatureReadTime moment,
-        ReadOnlySpan<int> asked,
+        ReadOnlySpan<int> requested,
         ref TSink sink,
         KeyTimelines? timelines = null
     )
@@ -35,12 +35,12 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     {
         if (IsStatic)
             moment = default;
-        var ofView = FindNewest(events, moment, _leastGap, timelines);
+        var ofView = FindNewest(events, moment, _minGap, timelines);
 
-        var (gap, newest) = (_leastGap, ofView);
-        for (var i = 0; i < asked.Length; i++)
+        var (gap, newest) = (_minGap, ofView);
+        for (var i = 0; i < requested.Length; i++)
         {
-            var feature = _features[asked[i]];
+            var feature = _features[requested[i]];
             if (feature.Gap != gap)
                 (gap, newest) = (feature.Gap, FindNewest(events, moment, feature.Gap, timelines));
 
@@ -57,18 +57,18 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     }
 
     /// <summary>Reads the features of a key that has no events: counts are 0, and everything else is missing.</summary>
-    public void ReadUnseen<TSink>(ReadOnlySpan<int> asked, ref TSink sink)
+    public void ReadUnseen<TSink>(ReadOnlySpan<int> requested, ref TSink sink)
         where TSink : IFeatureSink
     {
-        for (var i = 0; i < asked.Length; i++)
-            WriteEmpty(_features[asked[i]], i, ref sink);
+        for (var i = 0; i < requested.Length; i++)
+            WriteEmpty(_features[requested[i]], i, ref sink);
     }
 
     /// <summary>Reports every feature as missing, for a row without a key or a time.</summary>
-    public static void Miss<TSink>(ReadOnlySpan<int> asked, ref TSink sink)
+    public static void WriteAllMissing<TSink>(ReadOnlySpan<int> requested, ref TSink sink)
         where TSink : IFeatureSink
     {
-        for (var i = 0; i < asked.Length; i++)
+        for (var i = 0; i < requested.Length; i++)
             sink.Missing(i);
     }
 

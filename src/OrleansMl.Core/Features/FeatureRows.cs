@@ -27,11 +27,11 @@ public sealed class FeatureRows : IDisposable
         _plan = plan;
         _writer = new FeatureEventWriter(plan.Layout);
         _keys = new FeatureKeys(plan.Keys);
-        _keyPlaces = [.. plan.Keys.Select(PlaceOf)];
+        _keyPlaces = [.. plan.Keys.Select(IndexOf)];
         _ids = new EventIdHasher(plan.Identity.Rule);
-        _idPlaces = [.. plan.Identity.Columns.Select(PlaceOf)];
-        _time = plan.Time is { } time ? PlaceOf(time) : -1;
-        _known = plan.Known is { } known ? PlaceOf(known) : -1;
+        _idPlaces = [.. plan.Identity.Columns.Select(IndexOf)];
+        _time = plan.Time is { } time ? IndexOf(time) : -1;
+        _known = plan.Known is { } known ? IndexOf(known) : -1;
         List<RowExpression> expressions = [];
         _values =
         [
@@ -53,7 +53,7 @@ public sealed class FeatureRows : IDisposable
     }
 
     /// <summary>Receives a key and its event. Both spans are valid only during the call.</summary>
-    public delegate void Taker(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
+    public delegate void EventCallback(ReadOnlySpan<byte> key, ReadOnlySpan<byte> content);
 
     /// <summary>The rows so far that could not become events.</summary>
     public SkippedRows Skipped { get; } = new();
@@ -63,7 +63,7 @@ public sealed class FeatureRows : IDisposable
 
     /// <summary>Passes each row to the callback as an event.</summary>
     /// <param name="columns">The values of <see cref="FeatureViewPlan.Columns"/>.</param>
-    public void Read(IReadOnlyList<ColumnBatch> columns, int rows, Taker take)
+    public void Read(IReadOnlyList<ColumnBatch> columns, int rows, EventCallback take)
     {
         ArgumentNullException.ThrowIfNull(columns);
         ArgumentNullException.ThrowIfNull(take);
@@ -96,7 +96,7 @@ public sealed class FeatureRows : IDisposable
         IReadOnlyList<ColumnBatch> columns,
         IReadOnlyList<ColumnBatch>? computed,
         int rows,
-        Taker take
+        EventCallback take
     )
     {
         ColumnBatch[] values =
@@ -152,5 +152,5 @@ public sealed class FeatureRows : IDisposable
         };
     }
 
-    private int PlaceOf(DatasetColumn column) => _plan.Columns.ToList().IndexOf(column);
+    private int IndexOf(DatasetColumn column) => _plan.Columns.ToList().IndexOf(column);
 }

@@ -184,7 +184,7 @@ public sealed record FeatureViewDocument : IUsesResources
         Document.TryRead(
             text,
             Limits,
-            (FeatureViewDocument read, DocumentReading reading) =>
+            (FeatureViewDocument read, DocumentParseContext reading) =>
             {
                 Check(read, reading);
                 return read with
@@ -203,7 +203,7 @@ public sealed record FeatureViewDocument : IUsesResources
             ? document
             : throw DocumentError.ToException("feature view", errors);
 
-    private static void Check(FeatureViewDocument view, DocumentReading reading)
+    private static void Check(FeatureViewDocument view, DocumentParseContext reading)
     {
         var computed = view.View is not null || view.Model is not null;
         string[] sources =
@@ -255,7 +255,7 @@ public sealed record FeatureViewDocument : IUsesResources
             reading.ReportKey("", "features", $"feature '{twice.Key}' is defined more than once.");
     }
 
-    private static void CheckTable(FeatureViewDocument view, DocumentReading reading)
+    private static void CheckTable(FeatureViewDocument view, DocumentParseContext reading)
     {
         if (view.Keys.Count == 0)
             reading.ReportKey("", "keys", "at least one entity key column is required.");

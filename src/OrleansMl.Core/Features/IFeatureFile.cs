@@ -9,7 +9,7 @@ public interface IFeatureFile
     bool TryFind(ulong hash, ReadOnlySpan<byte> key, out FeatureBlock block);
 
     /// <summary>Prefetches the memory that <see cref="TryFind"/> will need, so that the waits for several keys overlap.</summary>
-    void Expect(ReadOnlySpan<ulong> hashes);
+    void Prefetch(ReadOnlySpan<ulong> hashes);
 
     /// <summary>Loads the whole file into memory if it fits, so that readers do not wait for the disk.</summary>
     void Warm();

@@ -61,7 +61,8 @@ public static class TopicSchema
             if (column.Kind is not ColumnKind.Integer)
                 return column;
 
-            var misfits = ValuesOf(column, events).Where(value => JsonColumns.Whole(value) is null);
+            var misfits = ValuesOf(column, events)
+                .Where(value => JsonColumns.ReadInteger(value) is null);
             if (Identifies(view, column.Name))
                 return misfits.Any() ? column with { Kind = ColumnKind.Text } : column;
             return

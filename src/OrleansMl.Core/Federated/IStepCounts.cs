@@ -13,7 +13,7 @@ public interface IStepCounts
     /// <param name="device">The device's number.</param>
     /// <param name="down">Bytes of weights downloaded.</param>
     /// <param name="up">Bytes of updates uploaded, whether accepted or not.</param>
-    void Moved(string job, int round, long device, long down, long up);
+    void RecordTransfer(string job, int round, long device, long down, long up);
 
     /// <summary>Counts a check-in that got no task because the device does not meet a requirement of the round.</summary>
     void Declined(string job, int round, string requirement);

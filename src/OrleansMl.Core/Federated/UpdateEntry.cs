@@ -40,5 +40,5 @@ public sealed record UpdateEntry
 
     /// <summary>The metadata used for aggregation.</summary>
     [Id(8)]
-    public required UpdateFacts Facts { get; init; }
+    public required UpdateMetadata Facts { get; init; }
 }

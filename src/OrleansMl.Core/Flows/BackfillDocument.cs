@@ -7,7 +7,7 @@ public sealed record BackfillDocument
     public const string Kind = "backfill";
 
     /// <summary>The maximum number of runs per backfill.</summary>
-    public const int MostRuns = 1_000;
+    public const int MaxRuns = 1_000;
 
     /// <summary>The run template, whose trigger is replaced for each run.</summary>
     public required FlowRunDocument Run { get; init; }

@@ -13,7 +13,7 @@ internal static class DatasetSpelling
     public static string Toggle(string document, DatasetVersionId version)
     {
         var limits = new DocumentLimits();
-        var reading = new DocumentReading(limits);
+        var reading = new DocumentParseContext(limits);
         return DocumentReader.Read(document, limits, reading) is MappingNode root && !reading.Failed
             ? DocumentWriter.Write(Toggle(root, version))
             : document;

@@ -40,7 +40,7 @@ public sealed record FlowDocument
 
     /// <summary>The steps, keyed by name.</summary>
     [Key("The steps by name. Names consist of letters, digits and _.")]
-    [Count(1, FlowPlan.MostSteps, Keys = "step names")]
+    [Count(1, FlowPlan.MaxSteps, Keys = "step names")]
     public required IReadOnlyDictionary<string, StepDocument> Steps { get; init; }
 
     /// <summary>Parses a flow, or returns false with all errors.</summary>
@@ -52,7 +52,7 @@ public sealed record FlowDocument
         Document.TryRead(
             text,
             new DocumentLimits(),
-            (FlowDocument read, DocumentReading reading) => FlowPlan.Of(read, reading),
+            (FlowDocument read, DocumentParseContext reading) => FlowPlan.Of(read, reading),
             out plan,
             out errors
         );

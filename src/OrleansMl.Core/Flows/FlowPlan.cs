@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Flows;
 public sealed partial class FlowPlan
 {
     /// <summary>The maximum number of steps per run, counting each list item.</summary>
-    public const int MostSteps = 2_500;
+    public const int MaxSteps = 2_500;
 
     /// <summary>The name under which steps reference parameters. It is not reserved: released flows may have a step of this name, which wins.</summary>
     internal const string Parameters = "parameters";
@@ -17,7 +17,7 @@ public sealed partial class FlowPlan
     internal const string Date = "date";
 
     /// <summary>Reserved names, which no step may have.</summary>
-    private static readonly string[] Given =
+    private static readonly string[] ReservedNames =
     [
         "values",
         "cause",
@@ -60,7 +60,7 @@ public sealed partial class FlowPlan
         return from;
     }
 
-    internal static FlowPlan? Of(FlowDocument document, DocumentReading reading)
+    internal static FlowPlan? Of(FlowDocument document, DocumentParseContext reading)
     {
         for (var i = 0; i < document.Triggers.Count; i++)
         {
@@ -75,10 +75,10 @@ public sealed partial class FlowPlan
         List<PlannedStep> steps = [];
         foreach (var (name, step) in document.Steps)
         {
-            if (!Name().IsMatch(name) || Given.Contains(name))
+            if (!Name().IsMatch(name) || ReservedNames.Contains(name))
                 reading.ReportKey(
                     $"steps.{name}",
-                    $"'{name}' is not a valid step name: expected at most 30 lower-case letters, digits and _, beginning with a letter. These names are reserved: {string.Join(", ", Given)}."
+                    $"'{name}' is not a valid step name: expected at most 30 lower-case letters, digits and _, beginning with a letter. These names are reserved: {string.Join(", ", ReservedNames)}."
                 );
             steps.Add(Plan(name, step, document.Steps, reading));
         }
@@ -90,7 +90,7 @@ public sealed partial class FlowPlan
                 reading.Spellings.Overlaps([Parameters, "timeout", "cache"])
                 || steps.Exists(step => UsesNewSpelling(step, document)),
         };
-        if (plan.FindCircle() is not { } circle)
+        if (plan.FindCycle() is not { } circle)
             return plan;
         reading.ReportKey(
             $"steps.{circle[0]}",
@@ -120,7 +120,7 @@ public sealed partial class FlowPlan
         string name,
         StepDocument step,
         IReadOnlyDictionary<string, StepDocument> steps,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var path = $"steps.{name}";
@@ -148,17 +148,20 @@ public sealed partial class FlowPlan
             {
                 if (steps.ContainsKey(first))
                     needs.Add(first);
-                else if (key == "after" || !(first is Parameters or Date || Given.Contains(first)))
+                else if (
+                    key == "after"
+                    || !(first is Parameters or Date || ReservedNames.Contains(first))
+                )
                     reading.ReportKey(
                         path,
                         key,
-                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : Given.Prepend(Parameters).Append(Date)])}"
+                        $"unknown step '{first}'{NearestName.Hint(first, [.. steps.Keys, .. key == "after" ? [] : ReservedNames.Prepend(Parameters).Append(Date)])}"
                     );
             }
         }
     }
 
-    private List<string>? FindCircle()
+    private List<string>? FindCycle()
     {
         var needs = Steps.ToDictionary(step => step.Name, step => step.Needs);
         HashSet<string> ended = [];

@@ -171,9 +171,9 @@ public sealed class FlowRunScheduler
             throw new InvalidInputException($"for_each: expected a list, got {list.GetRawText()}.");
 
         var count = list.GetArrayLength();
-        if (count + Size > FlowPlan.MostSteps)
+        if (count + Size > FlowPlan.MaxSteps)
             throw new InvalidInputException(
-                $"for_each: the list has too many items ({count}). Each item adds a step, and a flow run can have at most {FlowPlan.MostSteps} steps."
+                $"for_each: the list has too many items ({count}). Each item adds a step, and a flow run can have at most {FlowPlan.MaxSteps} steps."
             );
 
         _itemCounts[step.Name] = count;

@@ -28,7 +28,7 @@ public sealed class StepCondition
     /// <param name="find">Resolves a name to its value.</param>
     /// <exception cref="InvalidInputException">A value has the wrong type for the condition.</exception>
     public bool Holds(Func<string, JsonElement> find) =>
-        Evaluate(_root, find) as bool? ?? throw Unfit(_root, "true or false");
+        Evaluate(_root, find) as bool? ?? throw TypeMismatch(_root, "true or false");
 
     private static object? Evaluate(Expression part, Func<string, JsonElement> find)
     {
@@ -64,10 +64,10 @@ public sealed class StepCondition
         }
 
         bool Flag(Expression one) =>
-            Evaluate(one, find) as bool? ?? throw Unfit(one, "true or false");
+            Evaluate(one, find) as bool? ?? throw TypeMismatch(one, "true or false");
 
         double Number(Expression one) =>
-            Evaluate(one, find) as double? ?? throw Unfit(one, "a number");
+            Evaluate(one, find) as double? ?? throw TypeMismatch(one, "a number");
 
         bool Compare(Expression comparison)
         {
@@ -75,7 +75,7 @@ public sealed class StepCondition
             if (comparison.Text is "==" or "!=")
                 return Equals(a, b) == (comparison.Text == "==");
             if (a is not double x || b is not double y)
-                throw Unfit(comparison, "numbers on both sides");
+                throw TypeMismatch(comparison, "numbers on both sides");
             return comparison.Text switch
             {
                 ">=" => x >= y,
@@ -96,6 +96,6 @@ public sealed class StepCondition
             _ => null,
         };
 
-    private static InvalidInputException Unfit(Expression part, string expected) =>
+    private static InvalidInputException TypeMismatch(Expression part, string expected) =>
         new($"the condition '{part.Source}': expected {expected}.");
 }

@@ -25,7 +25,7 @@ public sealed record StepDocument
         Unset = "none"
     )]
     [Text("a step's name", 60)]
-    [Count(1, FlowPlan.MostSteps)]
+    [Count(1, FlowPlan.MaxSteps)]
     public IReadOnlyList<string> After { get; init; } = [];
 
     /// <summary>The condition for running the step.</summary>

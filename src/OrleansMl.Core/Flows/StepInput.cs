@@ -95,7 +95,7 @@ public sealed partial class StepInput
     internal static JsonElement Read(string text)
     {
         var (limits, node) = (new DocumentLimits(), (DocumentNode?)null);
-        var reading = new DocumentReading(limits);
+        var reading = new DocumentParseContext(limits);
         node = text.Length == 0 ? null : DocumentReader.Read(text, limits, reading);
         return node is null || reading.Failed
             ? JsonSerializer.SerializeToElement(text)
@@ -119,13 +119,13 @@ public sealed partial class StepInput
             case SequenceNode list:
                 return list with { Items = [.. list.Items.Select(item => Put(item, find))] };
             case ScalarNode { Text: var text } scalar
-                when Place().Match(text) is { Success: true } first:
+                when PlaceholderRegex().Match(text) is { Success: true } first:
                 // A lone placeholder keeps its value's type, such as number or list.
                 return first.Length == text.Length
                     ? ToNode(find(first.Groups["name"].Value))
                     : scalar with
                     {
-                        Text = Place()
+                        Text = PlaceholderRegex()
                             .Replace(text, match => $"{find(match.Groups["name"].Value)}"),
                         Quoted = true,
                     };
@@ -199,7 +199,7 @@ public sealed partial class StepInput
     }
 
     private static IEnumerable<string> NamesIn(string text) =>
-        Place().Matches(text).Select(match => match.Groups["name"].Value);
+        PlaceholderRegex().Matches(text).Select(match => match.Groups["name"].Value);
 
     private static IEnumerable<string> Texts(DocumentNode node) =>
         node switch
@@ -210,5 +210,5 @@ public sealed partial class StepInput
         };
 
     [GeneratedRegex(@"\$\{\s*(?<name>[A-Za-z][A-Za-z0-9_.]*)\s*\}")]
-    private static partial Regex Place();
+    private static partial Regex PlaceholderRegex();
 }

@@ -8,7 +8,7 @@ internal sealed class StepInputRule(string expected) : ValueRule
 {
     public override string Expected => expected;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         new StepInput(node);
 
     public override JsonObject ToJsonSchema() => [];

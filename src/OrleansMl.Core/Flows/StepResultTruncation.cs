@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Flows;
 internal sealed class StepResultTruncation
 {
     /// <summary>The character budget shared by all single steps. List items share a second budget of the same size.</summary>
-    private const int Room = 100_000;
+    private const int CharacterBudget = 100_000;
 
     private const int LargestShare = 8_000;
     private const int ShortestReason = 80;
@@ -39,7 +39,7 @@ internal sealed class StepResultTruncation
     /// <param name="items">The length of the step's list, or null if it is not a list item.</param>
     public FlowStep Fit(FlowStep step, string name, int? items)
     {
-        var share = Math.Min(LargestShare, Room / (items * _lists ?? _steps));
+        var share = Math.Min(LargestShare, CharacterBudget / (items * _lists ?? _steps));
         var letters = Math.Max(share, ShortestReason);
         return step with
         {

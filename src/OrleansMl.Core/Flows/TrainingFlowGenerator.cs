@@ -16,7 +16,7 @@ public static class TrainingFlowGenerator
     {
         ArgumentNullException.ThrowIfNull(configuration);
         var limits = new DocumentLimits();
-        var reading = new DocumentReading(limits);
+        var reading = new DocumentParseContext(limits);
         if (
             DocumentReader.Read(configuration, limits, reading) is not MappingNode read
             || reading.Failed

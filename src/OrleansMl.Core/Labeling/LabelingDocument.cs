@@ -125,7 +125,7 @@ public sealed record LabelingDocument
             .. Functions.SelectMany(function => function.GetUses()),
         ];
 
-    private static LabelingDocument Check(LabelingDocument labeling, DocumentReading reading)
+    private static LabelingDocument Check(LabelingDocument labeling, DocumentParseContext reading)
     {
         if (
             labeling.Classes.CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is

@@ -11,7 +11,7 @@ internal static class LabelingFunctionRules
         LabelingFunctionDocument function,
         IReadOnlyList<string> classes,
         string path,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var kinds = function.GetKinds().ToList();

@@ -12,7 +12,7 @@ public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider t
     private const double BurstSeconds = 10;
     private readonly double _rate = options.Value.AnonymousRequestsPerSecond;
     private readonly bool _limitLoopback = options.Value.LimitLoopback;
-    private readonly int _most = options.Value.MaxAddresses;
+    private readonly int _maxAddresses = options.Value.MaxAddresses;
     private readonly ConcurrentDictionary<UInt128, TokenBucket> _buckets = new();
     private readonly TokenBucket? _others =
         options.Value.AnonymousRequestsPerSecond > 0
@@ -42,7 +42,7 @@ public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider t
     {
         if (_buckets.TryGetValue(key, out var bucket))
             return bucket;
-        if (_buckets.Count >= _most && !Sweep(now))
+        if (_buckets.Count >= _maxAddresses && !Sweep(now))
             return _others!;
         return _buckets.GetOrAdd(key, _ => Make(_rate, time));
     }
@@ -61,7 +61,7 @@ public sealed class AddressLimits(IOptions<LimitOptions> options, TimeProvider t
             if (bucket.LevelAt(now) >= bucket.Burst)
                 _buckets.TryRemove(key, out _);
         }
-        return _buckets.Count < _most;
+        return _buckets.Count < _maxAddresses;
     }
 
     private static TokenBucket Make(double rate, TimeProvider time)

@@ -7,12 +7,12 @@ namespace OrleansMl.Core.Limits;
 public sealed class LimitShares
 {
     // Lets a recently idle silo serve its next request without waiting.
-    private const double LeastDemand = 0.02;
+    private const double MinDemand = 0.02;
     private readonly Dictionary<string, Entry> _entries = [];
-    private readonly HashSet<string> _unheard;
+    private readonly HashSet<string> _unreported;
     private readonly long _lease;
     private readonly long _frequency;
-    private readonly long _unheardUntil;
+    private readonly long _unreportedUntil;
     private long _endedAt;
     private long _number;
 
@@ -35,8 +35,8 @@ public sealed class LimitShares
         _lease = lease;
         _frequency = frequency;
         _endedAt = now - idle;
-        _unheard = new(unheard, StringComparer.Ordinal);
-        _unheardUntil = now + lease;
+        _unreported = new(unheard, StringComparer.Ordinal);
+        _unreportedUntil = now + lease;
         _number = number;
     }
 
@@ -56,9 +56,9 @@ public sealed class LimitShares
     )
     {
         Expire(now);
-        _unheard.Remove(instance);
+        _unreported.Remove(instance);
         var idle =
-            _entries.Count == 0 && _unheard.Count == 0 && held == 0
+            _entries.Count == 0 && _unreported.Count == 0 && held == 0
                 ? Math.Max(0, now - _endedAt) / (double)_frequency
                 : 0;
         var claimed = held > 0 && double.IsFinite(share) ? Math.Clamp(share, 0, 1) : 0;
@@ -70,12 +70,12 @@ public sealed class LimitShares
         {
             entry.Outstanding = entry.Granted;
         }
-        entry.Demand = double.IsFinite(demand) ? Math.Clamp(demand, LeastDemand, 1e6) : 1e6;
+        entry.Demand = double.IsFinite(demand) ? Math.Clamp(demand, MinDemand, 1e6) : 1e6;
         entry.ExpiresAt = now + _lease;
         var free = 1 - _entries.Values.Where(e => e != entry).Sum(e => e.Outstanding);
         // Unreported silos may hold the remainder: a silo without a lease gets at most an equal part of it, and one with a lease gets none.
-        if (_unheard.Count > 0)
-            free = held > 0 ? Math.Min(free, claimed) : free / (_unheard.Count + 1);
+        if (_unreported.Count > 0)
+            free = held > 0 ? Math.Min(free, claimed) : free / (_unreported.Count + 1);
         var granted = Math.Max(0, Math.Min(Target(entry), free));
         entry.Granted = granted;
         entry.Outstanding = Math.Max(entry.Outstanding, granted);
@@ -87,17 +87,17 @@ public sealed class LimitShares
     public void Release(string instance, long now)
     {
         Expire(now);
-        _unheard.Remove(instance);
+        _unreported.Remove(instance);
         if (_entries.Remove(instance))
             _endedAt = Math.Max(_endedAt, now);
     }
 
     private void Expire(long now)
     {
-        if (now >= _unheardUntil && _unheard.Count > 0)
+        if (now >= _unreportedUntil && _unreported.Count > 0)
         {
-            _unheard.Clear();
-            _endedAt = Math.Max(_endedAt, _unheardUntil);
+            _unreported.Clear();
+            _endedAt = Math.Max(_endedAt, _unreportedUntil);
         }
         List<string>? ended = null;
         foreach (var (instance, entry) in _entries)

@@ -39,24 +39,24 @@ public static class UsageLedgers
             Instance = report.Instance,
             Number = report.Number,
             Day = today,
-            Requests = Left(held?.Requests, report.Used.Requests, report.ReturnedRequests),
-            Rows = Left(held?.Rows, report.Used.Rows, report.ReturnedRows),
+            Requests = Remaining(held?.Requests, report.Used.Requests, report.ReturnedRequests),
+            Rows = Remaining(held?.Rows, report.Used.Rows, report.ReturnedRows),
             Grant = new UsageGrant { Day = today },
             SeenAt = now,
         };
         var others = ledger.Holdings.Where(h => h.Instance != report.Instance).ToList();
         ledger = ledger with { Holdings = [.. others, mine] };
-        var rest = Rest(ledger, policy);
+        var rest = GetRemainingQuota(ledger, policy);
         var requests = Grant(
             report.WantedRequests,
             report.NeededRequests,
-            Least(rest.RequestsToday, rest.RequestsThisMonth),
+            Min(rest.RequestsToday, rest.RequestsThisMonth),
             ledger.Holdings.Count
         );
         var rows = Grant(
             report.WantedRows,
             report.NeededRows,
-            Least(rest.RowsToday, rest.RowsThisMonth),
+            Min(rest.RowsToday, rest.RowsThisMonth),
             ledger.Holdings.Count
         );
         var (exhausted, seconds) = Exhausted(report, rest, now);
@@ -96,7 +96,7 @@ public static class UsageLedgers
     }
 
     /// <summary>Returns the quota that is neither used nor reserved.</summary>
-    public static QuotaRest Rest(UsageLedger ledger, LimitPolicy policy)
+    public static QuotaRest GetRemainingQuota(UsageLedger ledger, LimitPolicy policy)
     {
         ArgumentNullException.ThrowIfNull(ledger);
         ArgumentNullException.ThrowIfNull(policy);
@@ -104,22 +104,22 @@ public static class UsageLedgers
         var month = ledger.Holdings.Where(h => IsSameMonth(h.Day, ledger.Day)).ToList();
         return new QuotaRest
         {
-            RequestsToday = Rest(
+            RequestsToday = GetRemainingQuota(
                 policy.RequestsPerDay,
                 ledger.Today.Requests + ledger.Today.LostRequests,
                 today.Sum(h => h.Requests)
             ),
-            RowsToday = Rest(
+            RowsToday = GetRemainingQuota(
                 policy.RowsPerDay,
                 ledger.Today.Rows + ledger.Today.LostRows,
                 today.Sum(h => h.Rows)
             ),
-            RequestsThisMonth = Rest(
+            RequestsThisMonth = GetRemainingQuota(
                 policy.RequestsPerMonth,
                 ledger.Month.Requests + ledger.Month.LostRequests,
                 month.Sum(h => h.Requests)
             ),
-            RowsThisMonth = Rest(
+            RowsThisMonth = GetRemainingQuota(
                 policy.RowsPerMonth,
                 ledger.Month.Rows + ledger.Month.LostRows,
                 month.Sum(h => h.Rows)
@@ -160,13 +160,13 @@ public static class UsageLedgers
             Refused = counts.Refused + used.Refused,
         };
 
-    private static long Left(long? held, long used, long returned) =>
+    private static long Remaining(long? held, long used, long returned) =>
         Math.Max(0, (held ?? 0) - used - returned);
 
-    private static long? Rest(long? quota, long used, long reserved) =>
+    private static long? GetRemainingQuota(long? quota, long used, long reserved) =>
         quota is { } most ? Math.Max(0, most - used - reserved) : null;
 
-    private static long? Least(long? a, long? b) =>
+    private static long? Min(long? a, long? b) =>
         a is null ? b
         : b is null ? a
         : Math.Min(a.Value, b.Value);

@@ -22,7 +22,7 @@ public sealed record ModelSuccession(
     public bool Fits { get; init; } = true;
 
     /// <summary>Returns the versions whose callers may be affected. The decision needs their signatures.</summary>
-    public static IReadOnlyList<int> Concerned(ModelSnapshot model, string alias)
+    public static IReadOnlyList<int> GetAffectedVersions(ModelSnapshot model, string alias)
     {
         ArgumentNullException.ThrowIfNull(model);
         return model.LatestVersion == 0

@@ -17,7 +17,7 @@ internal static class OnnxInitializerReader
     private const int TensorName = 8;
     private const int TensorRawData = 9;
     private const int Float = 1;
-    private const int MostNameBytes = 65_536;
+    private const int MaxNameBytes = 65_536;
 
     public static List<OnnxInitializer> Read(Stream stream)
     {
@@ -70,7 +70,7 @@ internal static class OnnxInitializerReader
                         type = ProtobufStreamReader.ReadVarint(stream);
                         break;
                     case (TensorName, WireType.LengthDelimited)
-                        when end - stream.Position <= MostNameBytes:
+                        when end - stream.Position <= MaxNameBytes:
                         name = ProtobufStreamReader.ReadText(stream, end);
                         break;
                     // Packed floats are the same bytes as raw ones.

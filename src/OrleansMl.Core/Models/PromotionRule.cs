@@ -210,9 +210,9 @@ public sealed class PromotionRule
                 if (double.IsFinite(value))
                     return (
                         value,
-                        $"{(metric.OfChampion ? $"champion@{champion!.Version} " : "")}{split}.{metric.Metric} {Figure(value)}"
+                        $"{(metric.OfChampion ? $"champion@{champion!.Version} " : "")}{split}.{metric.Metric} {FormatNumber(value)}"
                     );
-                Findings.Add($"{name.Text} of {who} is {Figure(value)}, not a finite number");
+                Findings.Add($"{name.Text} of {who} is {FormatNumber(value)}, not a finite number");
                 return (null, "");
             }
             if (evaluations.Count == 0)
@@ -248,7 +248,7 @@ public sealed class PromotionRule
             var value = report.Metrics[metric.Section][metric.Name];
             return (
                 value,
-                $"{(metric.OfChampion ? $"champion@{champion!.Version} " : "")}{metric} {Figure(value)}"
+                $"{(metric.OfChampion ? $"champion@{champion!.Version} " : "")}{metric} {FormatNumber(value)}"
             );
         }
 
@@ -280,6 +280,6 @@ public sealed class PromotionRule
             );
         }
 
-        private static string Figure(double value) => value.ToString("G6");
+        private static string FormatNumber(double value) => value.ToString("G6");
     }
 }

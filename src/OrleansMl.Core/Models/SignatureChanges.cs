@@ -107,7 +107,7 @@ public static class SignatureChanges
 
     private static string? OfInput(TensorSignature served, TensorSignature? next) =>
         next is null ? $"has no input '{served.Name}'"
-        : !IsTaken(served.Datatype, next.Datatype) || !Takes(next, served)
+        : !IsTaken(served.Datatype, next.Datatype) || !Accepts(next, served)
             ? $"expects the input '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : served.AllowsMissing && !next.AllowsMissing
             ? $"does not accept missing values in the input '{served.Name}'"
@@ -121,7 +121,7 @@ public static class SignatureChanges
 
     private static string? OfOutput(TensorSignature served, TensorSignature? next) =>
         next is null ? $"has no output '{served.Name}'"
-        : next.Datatype != served.Datatype || !Takes(WithRowsOf(next, served), next)
+        : next.Datatype != served.Datatype || !Accepts(WithRowsOf(next, served), next)
             ? $"returns the output '{served.Name}' as {Form(next)} instead of {Form(served)}"
         : null;
 
@@ -147,7 +147,7 @@ public static class SignatureChanges
             : "lists its classes in a different order";
     }
 
-    private static bool Takes(TensorSignature tensor, TensorSignature given) =>
+    private static bool Accepts(TensorSignature tensor, TensorSignature given) =>
         tensor.AnyRank
         || (
             !given.AnyRank

@@ -10,13 +10,13 @@ public static class AlertEvaluation
     /// <summary>Evaluates after a window has closed.</summary>
     /// <param name="profile">The profile used for counting.</param>
     /// <param name="closed">Closed windows, oldest first; the last is the one that has just closed.</param>
-    /// <param name="standing">The version's active alerts.</param>
+    /// <param name="activeAlerts">The version's active alerts.</param>
     /// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
     public static AlertChanges AfterWindow(
         WatchPolicy policy,
         VersionProfile profile,
         IReadOnlyList<WindowCounts> closed,
-        IReadOnlyList<AlertSnapshot> standing,
+        IReadOnlyList<AlertSnapshot> activeAlerts,
         IReadOnlyDictionary<string, int> streaks,
         DateTimeOffset now
     )
@@ -24,14 +24,14 @@ public static class AlertEvaluation
         ArgumentNullException.ThrowIfNull(policy);
         ArgumentNullException.ThrowIfNull(profile);
         ArgumentNullException.ThrowIfNull(closed);
-        ArgumentNullException.ThrowIfNull(standing);
+        ArgumentNullException.ThrowIfNull(activeAlerts);
         ArgumentNullException.ThrowIfNull(streaks);
-        var judge = new AlertEvaluator(profile.Version.Name, standing, streaks, now);
+        var evaluator = new AlertEvaluator(profile.Version.Name, activeAlerts, streaks, now);
         foreach (var rule in policy.Alerts.Where(r => !QualityMeasures.IsQuality(r.Measure)))
         {
             var pooled = WatchCounts.Sum(closed.TakeLast(rule.Windows))!;
             foreach (var (feature, index) in Targets(rule, profile))
-                judge.Judge(
+                evaluator.Evaluate(
                     rule,
                     profile.Version.Version,
                     feature,
@@ -43,33 +43,33 @@ public static class AlertEvaluation
                 );
         }
 
-        DefaultAlerts.JudgeMissingValues(judge, policy, profile, closed);
-        DefaultAlerts.JudgeDrift(judge, policy, profile, closed);
-        return judge.Changes();
+        DefaultAlerts.CheckMissingValues(evaluator, policy, profile, closed);
+        DefaultAlerts.CheckDrift(evaluator, policy, profile, closed);
+        return evaluator.Changes();
     }
 
     /// <summary>Returns the default alerts on missing values that an open window justifies already, so that a broken input is reported in seconds.</summary>
     /// <param name="profile">The profile used for counting.</param>
     /// <param name="windows">The closed windows, oldest first, followed by the next one to close.</param>
-    /// <param name="standing">The version's active alerts.</param>
+    /// <param name="activeAlerts">The version's active alerts.</param>
     public static IReadOnlyList<AlertSnapshot> RaiseEarly(
         WatchPolicy policy,
         VersionProfile profile,
         IReadOnlyList<WindowCounts> windows,
-        IReadOnlyList<AlertSnapshot> standing,
+        IReadOnlyList<AlertSnapshot> activeAlerts,
         DateTimeOffset now
     )
     {
         ArgumentNullException.ThrowIfNull(policy);
         ArgumentNullException.ThrowIfNull(profile);
-        var judge = new AlertEvaluator(
+        var evaluator = new AlertEvaluator(
             profile.Version.Name,
-            standing,
+            activeAlerts,
             new Dictionary<string, int>(),
             now
         );
-        DefaultAlerts.JudgeMissingValues(judge, policy, profile, windows);
-        return judge.Changes().Raised;
+        DefaultAlerts.CheckMissingValues(evaluator, policy, profile, windows);
+        return evaluator.Changes().Raised;
     }
 
     private static IEnumerable<(string? Feature, int Index)> Targets(

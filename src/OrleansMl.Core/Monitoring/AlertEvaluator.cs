@@ -3,11 +3,11 @@ using OrleansMl.Contracts.Serving.Watching;
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>Raises, keeps or clears alerts based on a closed window's measurements.</summary>
-/// <param name="standing">The active alerts to re-evaluate.</param>
+/// <param name="activeAlerts">The active alerts to re-evaluate.</param>
 /// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
 internal sealed class AlertEvaluator(
     string model,
-    IReadOnlyList<AlertSnapshot> standing,
+    IReadOnlyList<AlertSnapshot> activeAlerts,
     IReadOnlyDictionary<string, int> streaks,
     DateTimeOffset now
 )
@@ -23,7 +23,7 @@ internal sealed class AlertEvaluator(
     /// <param name="value">The measurement, or null if there is too little data to decide.</param>
     /// <param name="key">The streak key, which identifies the rule and its subject.</param>
     /// <param name="id">The id that an alert raised now would have.</param>
-    public void Judge(
+    public void Evaluate(
         AlertRule rule,
         int version,
         string? feature,
@@ -33,7 +33,7 @@ internal sealed class AlertEvaluator(
     )
     {
         var streak = streaks.GetValueOrDefault(key);
-        var there = standing.FirstOrDefault(a =>
+        var there = activeAlerts.FirstOrDefault(a =>
             a.Rule == rule.Name && a.Feature == feature && a.Version == version
         );
         if (value is not { } measured)
@@ -79,7 +79,7 @@ internal sealed class AlertEvaluator(
     public AlertChanges Changes()
     {
         _cleared.AddRange(
-            standing
+            activeAlerts
                 .Where(a => !_stays.Any(s => s.Id == a.Id) && !_cleared.Any(c => c.Id == a.Id))
                 .Select(a =>
                     a with

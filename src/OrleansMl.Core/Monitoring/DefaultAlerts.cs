@@ -39,8 +39,8 @@ public static class DefaultAlerts
     }
 
     /// <summary>Checks the inputs for which the policy has no rule on missing values.</summary>
-    internal static void JudgeMissingValues(
-        AlertEvaluator judge,
+    internal static void CheckMissingValues(
+        AlertEvaluator evaluator,
         WatchPolicy policy,
         VersionProfile profile,
         IReadOnlyList<WindowCounts> windows
@@ -75,13 +75,13 @@ public static class DefaultAlerts
                         ? MissingThreshold(feature, pooled.Rows)
                         : LargeMissingDifference,
             };
-            Judge(judge, rule, profile, pooled, index, pooled.Rows < needed ? null : value);
+            Evaluate(evaluator, rule, profile, pooled, index, pooled.Rows < needed ? null : value);
         }
     }
 
     /// <summary>Checks the inputs for drift, unless the policy has a drift rule.</summary>
-    internal static void JudgeDrift(
-        AlertEvaluator judge,
+    internal static void CheckDrift(
+        AlertEvaluator evaluator,
         WatchPolicy policy,
         VersionProfile profile,
         IReadOnlyList<WindowCounts> windows
@@ -113,7 +113,7 @@ public static class DefaultAlerts
                 rows < Math.Max(MinRows, MinRowsPerBin * feature.BinCount)
                     ? null
                     : DistributionDistances.PopulationStability(counts.Bins, feature.Expected);
-            Judge(judge, rule, profile, pooled, index, value);
+            Evaluate(evaluator, rule, profile, pooled, index, value);
         }
     }
 
@@ -124,8 +124,8 @@ public static class DefaultAlerts
     private static bool IsEnabled(WatchPolicy policy, string name) =>
         policy.DefaultAlerts != false && policy.Alerts.All(rule => rule.Name != name);
 
-    private static void Judge(
-        AlertEvaluator judge,
+    private static void Evaluate(
+        AlertEvaluator evaluator,
         AlertRule rule,
         VersionProfile profile,
         WindowCounts pooled,
@@ -134,7 +134,7 @@ public static class DefaultAlerts
     )
     {
         var (version, feature) = (profile.Version.Version, profile.Features[index].Name);
-        judge.Judge(
+        evaluator.Evaluate(
             rule,
             version,
             feature,
@@ -188,9 +188,9 @@ public static class DefaultAlerts
         // Names and IDs keep bringing new values. Twice the Good-Turing estimate of their fraction is allowed for.
         var unseen = Math.Clamp(
             2.0 * (feature.Singletons + 1) / reference,
-            DistributionDistances.LeastShare,
+            DistributionDistances.MinShare,
             1
         );
-        return sampling + (2 * unseen * Math.Log(unseen / DistributionDistances.LeastShare));
+        return sampling + (2 * unseen * Math.Log(unseen / DistributionDistances.MinShare));
     }
 }

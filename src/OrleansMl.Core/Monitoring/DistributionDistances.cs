@@ -14,13 +14,13 @@ public static class DistributionDistances
     /// The proportion assumed for an empty bin in <see cref="PopulationStability"/>. Otherwise ln(0) would let one value in a bin absent from
     /// the reference dominate.
     /// </summary>
-    public const double LeastShare = 1e-4;
+    public const double MinShare = 1e-4;
 
     /// <summary>
     /// Computes the population stability index, Σ (p − q) · ln(p / q): the sum of both Kullback-Leibler divergences (Jeffreys, 1946). Credit
     /// scoring treats below 0.1 as no shift, 0.1 to 0.25 as moderate and more as large (Siddiqi, Credit Risk Scorecards, 2006). Without drift
     /// it is about (bins − 1) · (1/n + 1/m) for n live and m reference values (Yurdakul and Naranjo, Journal of Risk Model Validation 14(3),
-    /// 2020), so small samples need a higher threshold. Proportions are floored at <see cref="LeastShare"/>.
+    /// 2020), so small samples need a higher threshold. Proportions are floored at <see cref="MinShare"/>.
     /// </summary>
     public static double PopulationStability<T>(IReadOnlyList<T> live, IReadOnlyList<T> reference)
         where T : INumber<T>
@@ -29,8 +29,8 @@ public static class DistributionDistances
         var sum = 0.0;
         for (var i = 0; i < live.Count; i++)
         {
-            var p = Math.Max(LeastShare, Share(live[i], n));
-            var q = Math.Max(LeastShare, Share(reference[i], m));
+            var p = Math.Max(MinShare, Share(live[i], n));
+            var q = Math.Max(MinShare, Share(reference[i], m));
             sum += (p - q) * Math.Log(p / q);
         }
         return sum;
@@ -70,10 +70,10 @@ public static class DistributionDistances
         where T : INumber<T>
     {
         var (n, m) = Totals(live, reference);
-        var most = 0.0;
+        var max = 0.0;
         for (var i = 0; i < live.Count; i++)
-            most = Math.Max(most, Math.Abs(Share(live[i], n) - Share(reference[i], m)));
-        return most;
+            max = Math.Max(max, Math.Abs(Share(live[i], n) - Share(reference[i], m)));
+        return max;
     }
 
     /// <summary>Rebins two histograms onto the union of their edges, dividing counts in proportion to width.</summary>

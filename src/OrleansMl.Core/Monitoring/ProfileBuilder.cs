@@ -242,11 +242,16 @@ public static class ProfileBuilder
         {
             Values =
             [
-                .. statistics.Values.Select(value => value with { Value = Spell(value.Value) }),
+                .. statistics.Values.Select(value =>
+                    value with
+                    {
+                        Value = FormatValue(value.Value),
+                    }
+                ),
             ],
         };
 
-        string Spell(string value) =>
+        string FormatValue(string value) =>
             (tensor.Datatype, column.Kind, value) switch
             {
                 ("BOOL", ColumnKind.Integer, "0") => "false",

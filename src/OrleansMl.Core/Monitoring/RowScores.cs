@@ -19,7 +19,7 @@ internal sealed class RowScores
     }
 
     /// <summary>Records a score if it is the row's largest so far. Values with no defined distance score infinity.</summary>
-    public void Note(int row, double score, int feature, string? value)
+    public void Record(int row, double score, int feature, string? value)
     {
         if (!(score > _scores[row]))
             return;
@@ -27,10 +27,10 @@ internal sealed class RowScores
     }
 
     /// <summary>Records a numeric value's score, formatting the value only if it is kept.</summary>
-    public void Note(int row, double score, int feature, double value, double threshold)
+    public void Record(int row, double score, int feature, double value, double threshold)
     {
         if (score > threshold && score > _scores[row])
-            Note(row, score, feature, $"{value:G9}");
+            Record(row, score, feature, $"{value:G9}");
     }
 
     public (double Score, int Feature, string? Value) this[int row] =>

@@ -62,10 +62,10 @@ public static class WatchCounts
             Sum = a.Sum + b.Sum,
             SquaredSum = a.SquaredSum + b.SquaredSum,
             SquaredDeviations = Summarize(a).Merge(Summarize(b)).SquaredDeviations,
-            Minimum = Least(a.Minimum, b.Minimum),
-            Maximum = -Least(-a.Maximum, -b.Maximum),
+            Minimum = Min(a.Minimum, b.Minimum),
+            Maximum = -Min(-a.Maximum, -b.Maximum),
         };
 
-    private static double? Least(double? a, double? b) =>
+    private static double? Min(double? a, double? b) =>
         a is { } x && b is { } y ? Math.Min(x, y) : a ?? b;
 }

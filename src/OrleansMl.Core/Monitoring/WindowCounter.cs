@@ -134,7 +134,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
             else
                 counter.Add(category);
             if (isOff && outliers is { UnseenCategories: true } && row < rows)
-                scores.Note(row, double.PositiveInfinity, index, category);
+                scores.Record(row, double.PositiveInfinity, index, category);
         }
     }
 
@@ -169,7 +169,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         {
             counter.AddMissing();
             if (outliers is not null && feature.ExpectedMissing is 0 && row < rows)
-                scores.Note(row, double.PositiveInfinity, index, null);
+                scores.Record(row, double.PositiveInfinity, index, null);
             return;
         }
         if (feature.Largest)
@@ -181,7 +181,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         )
         {
             var mean = sum / count;
-            scores.Note(row, Math.Abs(mean - center) / spread, index, mean, outliers.Threshold);
+            scores.Record(row, Math.Abs(mean - center) / spread, index, mean, outliers.Threshold);
         }
     }
 }

@@ -16,7 +16,7 @@ public static class CatalogKinds
     public const string ModelVersion = "model-version";
 
     /// <summary>Models with active alerts, by name.</summary>
-    public const string StandingAlerts = "standing-alerts";
+    public const string ActiveAlerts = "standing-alerts";
 
     /// <summary>Long-running inference, by id; the status is the phase.</summary>
     public const string InferenceJob = "inference-job";

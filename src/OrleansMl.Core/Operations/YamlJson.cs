@@ -41,9 +41,9 @@ public static class YamlJson
     private static JsonNode? Node(YamlNode node, int depth, ref int nodes)
     {
         if (++nodes > MaxNodes)
-            throw Wrong(node, $"expected at most {MaxNodes} values");
+            throw CreateError(node, $"expected at most {MaxNodes} values");
         if (depth > MaxDepth)
-            throw Wrong(node, $"expected at most {MaxDepth} levels of nesting");
+            throw CreateError(node, $"expected at most {MaxDepth} levels of nesting");
         switch (node)
         {
             case YamlScalarNode scalar:
@@ -58,12 +58,12 @@ public static class YamlJson
                 foreach (var (key, value) in mapping)
                 {
                     if (key is not YamlScalarNode { Value: { } name })
-                        throw Wrong(key, "expected a plain key");
+                        throw CreateError(key, "expected a plain key");
                     result.Add(name, Node(value, depth + 1, ref nodes));
                 }
                 return result;
             default:
-                throw Wrong(node, "expected a mapping, a sequence or a value");
+                throw CreateError(node, "expected a mapping, a sequence or a value");
         }
     }
 
@@ -104,6 +104,6 @@ public static class YamlJson
             && double.IsFinite(number);
     }
 
-    private static InvalidInputException Wrong(YamlNode node, string what) =>
+    private static InvalidInputException CreateError(YamlNode node, string what) =>
         new($"Invalid YAML at line {node.Start.Line}, column {node.Start.Column}: {what}.");
 }

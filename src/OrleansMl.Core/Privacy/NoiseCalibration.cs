@@ -5,8 +5,8 @@ namespace OrleansMl.Core.Privacy;
 /// <summary>Calibrates noise to a privacy budget.</summary>
 public static class NoiseCalibration
 {
-    private const double Least = 0.05;
-    private const double Most = 1e6;
+    private const double MinNoise = 0.05;
+    private const double MaxNoise = 1e6;
 
     /// <summary>Finds the smallest noise that keeps all rounds within ε, to a thousandth and erring high. Does not search below 0.05.</summary>
     /// <param name="accountant">As for <see cref="PrivacyAccountants.Create(string)"/>.</param>
@@ -55,7 +55,7 @@ public static class NoiseCalibration
         while (!Suffices(high))
         {
             high *= 2;
-            if (high > Most)
+            if (high > MaxNoise)
                 throw new ArgumentException(
                     $"The privacy budget (epsilon {epsilon}, delta {delta}) is too small for {rounds} rounds at any supported noise level. Increase epsilon or reduce the number of rounds.",
                     nameof(epsilon)
@@ -64,7 +64,7 @@ public static class NoiseCalibration
         var low = high * 0.8;
         while (Suffices(low))
         {
-            if (low < Least)
+            if (low < MinNoise)
                 return low;
             (low, high) = (low * 0.8, low);
         }

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Privacy;
 public sealed class PldAccountant : IPrivacyAccountant
 {
     /// <summary>Below this δ, the rounding errors of the Fourier transform would matter.</summary>
-    internal const double LeastDelta = 1e-11;
+    internal const double MinDelta = 1e-11;
 
     private readonly ImmutableList<(SampledGaussian Round, long Steps)> _rounds;
 
@@ -35,7 +35,7 @@ public sealed class PldAccountant : IPrivacyAccountant
     public double Epsilon(double delta)
     {
         PrivacyAccountants.CheckDelta(delta);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delta, LeastDelta);
+        ArgumentOutOfRangeException.ThrowIfLessThan(delta, MinDelta);
         if (_rounds.IsEmpty)
             return 0;
         if (_rounds.Any(round => round.Round.Noise == 0))

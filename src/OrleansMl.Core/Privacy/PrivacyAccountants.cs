@@ -54,7 +54,7 @@ public static class PrivacyAccountants
 
         // If rounds without amplification are rare, it can be cheaper to subtract their probability from δ.
         var remaining = delta - unamplified;
-        return remaining >= PldAccountant.LeastDelta
+        return remaining >= PldAccountant.MinDelta
             ? Math.Min(mixture, Create(name, charges).Epsilon(remaining))
             : mixture;
     }

@@ -16,7 +16,7 @@ public static class PrivacyPolicies
         Document.TryRead(
             text,
             new DocumentLimits(),
-            (PrivacyPolicy read, DocumentReading _) => read,
+            (PrivacyPolicy read, DocumentParseContext _) => read,
             out var policy,
             out var errors
         )

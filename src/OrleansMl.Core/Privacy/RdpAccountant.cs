@@ -69,15 +69,15 @@ public sealed class RdpAccountant : IPrivacyAccountant
         PrivacyAccountants.CheckDelta(delta);
         if (_last is null)
             return 0;
-        var least = double.PositiveInfinity;
+        var min = double.PositiveInfinity;
         for (var i = 0; i < Orders.Length; i++)
         {
             var order = Orders[i];
-            least = Math.Min(
-                least,
+            min = Math.Min(
+                min,
                 _sums[i] + Math.Log(1 - 1 / order) - Math.Log(delta * order) / (order - 1)
             );
         }
-        return Math.Max(0, least);
+        return Math.Max(0, min);
     }
 }

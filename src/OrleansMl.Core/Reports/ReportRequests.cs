@@ -23,7 +23,7 @@ public static class ReportRequests
         var request = DocumentReader.Read(
             latest?.Request ?? "{}",
             limits,
-            new DocumentReading(limits)
+            new DocumentParseContext(limits)
         )!;
         request = DocumentWriter.Put(
             request,
@@ -57,7 +57,7 @@ public static class ReportRequests
     )
     {
         var limits = new DocumentLimits();
-        var request = DocumentReader.Read(definition, limits, new DocumentReading(limits))!;
+        var request = DocumentReader.Read(definition, limits, new DocumentParseContext(limits))!;
         var earlier = (((MappingNode)request).Find("groups") as SequenceNode)?.Items ?? [];
 
         // A name that matches no column stays, and one that matches several brings them all, so that the report's error explains it.

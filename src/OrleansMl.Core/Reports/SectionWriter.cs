@@ -57,7 +57,7 @@ public sealed class SectionWriter(string name)
         FindingSeverity severity,
         string code,
         string message,
-        string figure,
+        string measurement,
         string advice
     ) =>
         _findings.Add(
@@ -66,7 +66,7 @@ public sealed class SectionWriter(string name)
                 Severity = severity,
                 Code = code,
                 Message = message,
-                Figure = figure,
+                Figure = measurement,
                 Advice = advice,
                 Section = name,
             }

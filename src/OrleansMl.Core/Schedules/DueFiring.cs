@@ -53,7 +53,7 @@ public sealed record DueFiring(DateTimeOffset? Fire, ScheduleFiring? Missed, Dat
     }
 
     /// <summary>Enumerates the times that will fire, starting with those already due.</summary>
-    public static IEnumerable<DateTimeOffset> Coming(
+    public static IEnumerable<DateTimeOffset> Upcoming(
         ScheduleTimes times,
         Timetable spec,
         DateTimeOffset cursor,

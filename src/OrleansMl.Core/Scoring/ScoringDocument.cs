@@ -76,13 +76,13 @@ public sealed record ScoringDocument
         Document.TryRead(
             text,
             PipelineLimits.Document,
-            (ScoringDocument read, DocumentReading _) => read,
+            (ScoringDocument read, DocumentParseContext _) => read,
             out document,
             out errors
         );
 
     /// <summary>Converts the document to a request, leaving references unresolved.</summary>
-    public BatchAsk ToAsk() =>
+    public BatchAsk ToRequest() =>
         new()
         {
             Model = Model.Model,

@@ -85,7 +85,7 @@ public sealed class LabelNoiseModel
     }
 
     /// <summary>Returns the probability that a row's label is wrong, the class that the inputs suggest, and the best class other than the given one.</summary>
-    public (double Score, int Predicted, int Alternative) Judge(int row)
+    public (double Score, int Predicted, int Alternative) ScoreRow(int row)
     {
         Span<float> probabilities = stackalloc float[_classes];
         Predict(row, probabilities);

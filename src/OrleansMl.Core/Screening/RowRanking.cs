@@ -23,28 +23,28 @@ public sealed class RowRanking
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(labels);
         ArgumentNullException.ThrowIfNull(isPoisoned);
-        var judged = Enumerable.Range(0, labels.Length).Select(model.Judge).ToArray();
+        var scored = Enumerable.Range(0, labels.Length).Select(model.ScoreRow).ToArray();
         int[] order =
         [
             .. Enumerable
                 .Range(0, labels.Length)
                 .OrderByDescending(row => isPoisoned[row])
-                .ThenByDescending(row => judged[row].Score),
+                .ThenByDescending(row => scored[row].Score),
         ];
         var clean = order[isPoisoned.Count(poisoned => poisoned)..];
 
         HasSignal = model.Skill >= MinSkill;
-        Accuracy = (double)clean.Count(row => judged[row].Predicted == labels[row]) / clean.Length;
+        Accuracy = (double)clean.Count(row => scored[row].Predicted == labels[row]) / clean.Length;
         var flagged =
             order.Length
             - clean.Length
-            + (HasSignal ? CountFlagged(clean.Select(row => judged[row].Score), minScore) : 0);
+            + (HasSignal ? CountFlagged(clean.Select(row => scored[row].Score), minScore) : 0);
         Rows =
         [
             .. order.Select(
                 (row, rank) =>
                 {
-                    var (score, predicted, alternative) = judged[row];
+                    var (score, predicted, alternative) = scored[row];
                     if (isPoisoned[row])
                         return new RankedRow(row, predicted, 1, SuspectReason.Backdoor);
                     return rank < flagged

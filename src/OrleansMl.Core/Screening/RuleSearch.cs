@@ -65,7 +65,7 @@ internal sealed class RuleSearch(LabeledImages images, int[] suspects, int[] oth
     )
     {
         (int, int)? best = null;
-        var most = 0.0;
+        var max = 0.0;
         for (var start = 0; start < images.Size; start += Block)
         {
             pulse();
@@ -77,8 +77,8 @@ internal sealed class RuleSearch(LabeledImages images, int[] suspects, int[] oth
                     continue;
 
                 var evidence = Evidence(hits[cell] * hitWeight, misses[cell] * missWeight);
-                if (evidence > most)
-                    (most, best) = (evidence, (start + (cell / Values), cell % Values));
+                if (evidence > max)
+                    (max, best) = (evidence, (start + (cell / Values), cell % Values));
             }
         }
         return best;

@@ -8,19 +8,19 @@ namespace OrleansMl.Core.Search;
 internal static class DefaultSpaces
 {
     /// <summary>Returns the spaces for a dataset, in the order in which they are first tried.</summary>
-    /// <param name="ask">The search, without a training configuration.</param>
+    /// <param name="document">The search, without a training configuration.</param>
     /// <param name="dataset">The rows, with their features.</param>
     /// <param name="model">The model's name.</param>
     /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     /// <exception cref="InvalidInputException">A target is missing or cannot be predicted.</exception>
     public static IReadOnlyList<NamedSpace> Of(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         string model,
         bool isAnytime = true
     )
     {
-        var keys = new SharedKeys(ask, dataset, model, isAnytime);
+        var keys = new SharedKeys(document, dataset, model, isAnytime);
         var all = SpacesWith(keys.Write(omitsTime: false));
         if (!keys.CanOmitTime)
             return all;
@@ -48,17 +48,20 @@ internal static class DefaultSpaces
             var families = new ModelFamilies(head, keys.Cost);
             return WithoutExcluded(
                 isAnytime
-                    ? families.CheapestFirst(ask.Budget, keys.Folds.Tried ?? keys.Folds.Folds)
-                    : families.OfRelease020(ask.Budget),
-                ask
+                    ? families.CheapestFirst(document.Budget, keys.Folds.Tried ?? keys.Folds.Folds)
+                    : families.OfRelease020(document.Budget),
+                document
             );
         }
     }
 
-    private static List<NamedSpace> WithoutExcluded(List<NamedSpace> spaces, SearchDocument ask)
+    private static List<NamedSpace> WithoutExcluded(
+        List<NamedSpace> spaces,
+        SearchDocument document
+    )
     {
         if (
-            ask.ExcludeModels.FirstOrDefault(name => !ModelFamilies.Keys.Contains(name)) is
+            document.ExcludeModels.FirstOrDefault(name => !ModelFamilies.Keys.Contains(name)) is
             { } unknown
         )
             throw new InvalidInputException(
@@ -66,7 +69,7 @@ internal static class DefaultSpaces
             );
 
         var kept = spaces.FindAll(space =>
-            !ask.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family))
+            !document.ExcludeModels.Contains(ModelFamilies.KeyOf(space.Family))
             && (
                 HostPlatform.CanTrainTrees
                 || space.Family is not (ModelFamilies.Trees or ModelFamilies.ExtraTrees)
@@ -80,6 +83,6 @@ internal static class DefaultSpaces
     }
 
     /// <summary>Counts the rows available for training: all but the test split.</summary>
-    public static long LearntRows(DatasetManifest dataset) =>
+    public static long CountTrainingRows(DatasetManifest dataset) =>
         dataset.Statistics.Where(split => split.Split != "test").Sum(split => split.Rows);
 }

@@ -16,29 +16,31 @@ internal sealed class EnsembleChoice
     private readonly double[][] _outcomes;
     private readonly bool _isNumber;
 
-    /// <param name="answers">Each candidate's predictions: probabilities by row and class, probabilities of true, or numbers. NaN where there is none.</param>
+    /// <param name="predictions">Each candidate's predictions: probabilities by row and class, probabilities of true, or numbers. NaN where there is none.</param>
     /// <param name="truths">Each row's class, 0 or 1, or number.</param>
     /// <param name="isNumber">True for regression, false for classification.</param>
-    public EnsembleChoice(IReadOnlyList<float[]> answers, float[] truths, bool isNumber)
+    public EnsembleChoice(IReadOnlyList<float[]> predictions, float[] truths, bool isNumber)
     {
         _isNumber = isNumber;
-        var classes = answers[0].Length / Math.Max(1, truths.Length);
+        var classes = predictions[0].Length / Math.Max(1, truths.Length);
         var rows = Enumerable
             .Range(0, truths.Length)
-            .Where(row => answers.Any(answer => !float.IsNaN(answer[row * classes])))
+            .Where(row => predictions.Any(prediction => !float.IsNaN(prediction[row * classes])))
             .ToArray();
         _outcomes =
         [
-            .. answers.Select(answer => Array.ConvertAll(rows, row => Outcome(answer, row))),
+            .. predictions.Select(prediction =>
+                Array.ConvertAll(rows, row => Outcome(prediction, row))
+            ),
         ];
 
-        double Outcome(float[] answer, int row)
+        double Outcome(float[] prediction, int row)
         {
             if (isNumber)
-                return (double)answer[row] - truths[row];
+                return (double)prediction[row] - truths[row];
             if (classes > 1)
-                return answer[(row * classes) + (int)truths[row]];
-            return truths[row] < 0.5f ? 1.0 - answer[row] : answer[row];
+                return prediction[(row * classes) + (int)truths[row]];
+            return truths[row] < 0.5f ? 1.0 - prediction[row] : prediction[row];
         }
     }
 
@@ -46,8 +48,8 @@ internal sealed class EnsembleChoice
     public bool UsesAbsoluteError { get; init; }
 
     /// <summary>Returns how often each candidate is chosen.</summary>
-    /// <param name="most">The most distinct candidates.</param>
-    public int[] Choose(int most)
+    /// <param name="max">The most distinct candidates.</param>
+    public int[] Choose(int max)
     {
         var counts = new int[_outcomes.Length];
         var sum = new double[_outcomes[0].Length];
@@ -56,7 +58,7 @@ internal sealed class EnsembleChoice
         // A round without a gain does not end the selection: a weaker model may help only with a small weight.
         for (var round = 1; round <= Rounds; round++)
         {
-            var isFull = counts.Count(count => count > 0) >= most;
+            var isFull = counts.Count(count => count > 0) >= max;
             var (loss, next) = Enumerable
                 .Range(0, counts.Length)
                 .Where(i => counts[i] > 0 || !isFull)

@@ -11,12 +11,14 @@ internal static class FoundConfiguration
     private const string Parts = "cross_validation";
 
     /// <summary>Keys that are set separately for each ensemble member.</summary>
-    private static readonly string[] Own = ["model_type", "trees", "combiner", "trainer"];
+    private static readonly string[] PerMemberKeys = ["model_type", "trees", "combiner", "trainer"];
 
     /// <summary>Whether trials of these spaces differ in nothing that models of an ensemble share. Fine-tuned models form no ensemble.</summary>
     public static bool CanJoin(IEnumerable<NamedSpace> spaces) =>
         spaces.All(space =>
-            space.Space.Dimensions.All(dimension => Own.Contains(dimension.Path.Split('.', '[')[0]))
+            space.Space.Dimensions.All(dimension =>
+                PerMemberKeys.Contains(dimension.Path.Split('.', '[')[0])
+            )
             && SearchSubject.ConfigOf(space.Space) is { StartFrom: null } config
             // The mean of several quantile predictions is not a quantile.
             && !config.Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
@@ -32,7 +34,10 @@ internal static class FoundConfiguration
     {
         var roots = chosen
             .Select(one =>
-                Settle(ReadNode(one.Space.Space.Write(one.Trial.Values)), one.Trial.BestIteration)
+                FixTrainingLength(
+                    ReadNode(one.Space.Space.Write(one.Trial.Values)),
+                    one.Trial.BestIteration
+                )
             )
             .ToList();
         var root = roots[0];
@@ -52,7 +57,9 @@ internal static class FoundConfiguration
                                 1,
                                 [
                                     Key("weight", Number(chosen[i].Weight)),
-                                    .. member.Entries.Where(entry => Own.Contains(entry.Key.Text)),
+                                    .. member.Entries.Where(entry =>
+                                        PerMemberKeys.Contains(entry.Key.Text)
+                                    ),
                                 ]
                             )
                 ),
@@ -63,7 +70,7 @@ internal static class FoundConfiguration
                 1,
                 1,
                 [
-                    .. root.Entries.Where(entry => !Own.Contains(entry.Key.Text)),
+                    .. root.Entries.Where(entry => !PerMemberKeys.Contains(entry.Key.Text)),
                     Key("model_type", new ScalarNode(1, 1, "ensemble", Quoted: false)),
                     Key("members", members),
                 ]
@@ -72,7 +79,7 @@ internal static class FoundConfiguration
     }
 
     /// <summary>Fixes the training length at the mean best iteration, since the final run trains on all rows and has none left for early stopping.</summary>
-    private static MappingNode Settle(DocumentNode root, double length)
+    private static MappingNode FixTrainingLength(DocumentNode root, double length)
     {
         if (length <= 0)
             return (MappingNode)root;
@@ -100,7 +107,7 @@ internal static class FoundConfiguration
     private static DocumentNode ReadNode(string yaml)
     {
         var limits = new DocumentLimits();
-        return DocumentReader.Read(yaml, limits, new DocumentReading(limits))!;
+        return DocumentReader.Read(yaml, limits, new DocumentParseContext(limits))!;
     }
 
     private static KeyValuePair<ScalarNode, DocumentNode> Key(string name, DocumentNode value) =>

@@ -26,8 +26,8 @@ internal sealed class KernelFamily(string head, TableCost cost)
     public (NamedSpace Space, double Seconds) Create(double secondsPerFold)
     {
         var affordable = Math.Sqrt(TrialFraction * secondsPerFold / (cost.Rows * PairSeconds));
-        var most = Math.Min(MaxCenters, MaxStoredValues / Math.Max(1, cost.Features));
-        var centers = (int)Math.Max(QuickCenters, Math.Min(affordable, most)) / 100 * 100;
+        var max = Math.Min(MaxCenters, MaxStoredValues / Math.Max(1, cost.Features));
+        var centers = (int)Math.Max(QuickCenters, Math.Min(affordable, max)) / 100 * 100;
         var space = SearchSpace.Read(
             head
                 + $$"""

@@ -15,7 +15,7 @@ namespace OrleansMl.Core.Search;
 public sealed class Leaderboard
 {
     /// <summary>Metrics shown in addition to the objectives, if available.</summary>
-    private static readonly string[] More =
+    private static readonly string[] AdditionalMetrics =
     [
         MetricNames.Accuracy,
         MetricNames.RocAuc,
@@ -34,7 +34,9 @@ public sealed class Leaderboard
         [
             .. state
                 .Metrics.Concat(
-                    More.Where(metric => state.Trials.Any(t => t.Metrics.ContainsKey(metric)))
+                    AdditionalMetrics.Where(metric =>
+                        state.Trials.Any(t => t.Metrics.ContainsKey(metric))
+                    )
                 )
                 .Distinct(),
         ];
@@ -164,7 +166,7 @@ public sealed class Leaderboard
     public bool IsParetoOptimal(SearchTrial trial) =>
         State.Metrics.Count > 1
         && trial is { IsDone: true }
-        && TrialRanking.IsUnbeaten(trial, State.Trials, State.Metrics);
+        && TrialRanking.IsParetoOptimal(trial, State.Trials, State.Metrics);
 
     /// <summary>Returns a trial's status.</summary>
     public TrialStatus StatusOf(SearchTrial trial) =>

@@ -13,7 +13,7 @@ public sealed record NamedSpace(
     public string Family { get; init; } = Name;
 
     /// <summary>How many trials of this space must be known before the sampler learns from them. A good portfolio needs few.</summary>
-    internal int StartupTrials { get; init; } = ParzenSampler.Beginning;
+    internal int StartupTrials { get; init; } = ParzenSampler.DefaultStartupTrials;
 
     /// <summary>Whether the time column is left out of the inputs. The members of an ensemble must agree in this.</summary>
     public bool OmitsTime { get; init; }

@@ -61,7 +61,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
                 + $$"""
                 combiner: { type: linear }
                 trainer:
-                  epochs: {{Epochs(LinearSteps, batch, least: 2)}}
+                  epochs: {{Epochs(LinearSteps, batch, min: 2)}}
                   batch_size: {{batch}}
                   schedule: { type: cosine }
                   optimizer:
@@ -87,7 +87,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         var batch = BatchSize(small: 32);
         return new(
             ModelFamilies.Network,
-            SmallSpace(batch, Epochs(MaxSteps, batch, least: 4), maxRate: 0.01),
+            SmallSpace(batch, Epochs(MaxSteps, batch, min: 4), maxRate: 0.01),
             [Layers("[128]", 0.1, 0.003, 0.3), Layers("[128, 64]", 0.2, 0.002, 1)]
         );
     }
@@ -97,10 +97,10 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         // Fewer steps need a higher learning rate.
         var rate = Math.Round(Math.Min(0.01, 0.003 * Math.Sqrt((double)MaxSteps / steps)), 4);
         var quick = Layers("[128]", 0, 0.01, 0.1);
-        quick["trainer.epochs"] = Text(Epochs(QuickSteps, batch, least: 1));
+        quick["trainer.epochs"] = Text(Epochs(QuickSteps, batch, min: 1));
         return new(
             ModelFamilies.Network,
-            SmallSpace(batch, Epochs(steps, batch, least: 2), maxRate: 0.02),
+            SmallSpace(batch, Epochs(steps, batch, min: 2), maxRate: 0.02),
             [quick, Layers("[128]", 0.2, rate / 2, 1), Layers("[128, 64]", 0.1, rate, 0.3)]
         );
     }
@@ -116,7 +116,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
                   normalization: batch
                   dropout: { choices: [0, 0.1, 0.3] }
                 trainer:
-                  epochs: {{Math.Min(60, Epochs(steps, batch, least: 1))}}
+                  epochs: {{Math.Min(60, Epochs(steps, batch, min: 1))}}
                   batch_size: {{batch}}
                   schedule: { type: cosine }
                   optimizer:
@@ -143,8 +143,8 @@ internal sealed class NetworkFamily(string head, TableCost cost)
             _ => 512,
         };
 
-    private long Epochs(long steps, int batch, int least) =>
-        Math.Clamp(steps * batch / Math.Max(1, cost.Rows), least, 200);
+    private long Epochs(long steps, int batch, int min) =>
+        Math.Clamp(steps * batch / Math.Max(1, cost.Rows), min, 200);
 
     private SearchSpace SmallSpace(int batch, long epochs, double maxRate) =>
         SearchSpace.Read(

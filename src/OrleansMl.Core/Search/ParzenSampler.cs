@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Search;
 internal static class ParzenSampler
 {
     /// <summary>The number of startup trials before the estimator is used.</summary>
-    public const int Beginning = 8;
+    public const int DefaultStartupTrials = 8;
 
     // Few candidates and wide kernels keep the sampler exploring beyond the first good region (measured on a sum of three hyperparameters).
     private const int Candidates = 8;
@@ -24,7 +24,7 @@ internal static class ParzenSampler
         SearchSpace space,
         IReadOnlyList<IReadOnlyDictionary<string, string>> known,
         ref SplitMix64 random,
-        int beginning = Beginning
+        int beginning = DefaultStartupTrials
     )
     {
         var values = new Dictionary<string, string>();

@@ -10,10 +10,10 @@ public sealed record PastSearch(
 )
 {
     /// <summary>The distance at which two tables are considered unrelated.</summary>
-    private const double MostDistance = 2;
+    private const double MaxDistance = 2;
 
     /// <summary>The maximum number of searches used for a warm start.</summary>
-    private const int Most = 2;
+    private const int MaxSearches = 2;
 
     /// <summary>Returns the searches on the most similar tables. Excludes the same dataset, whose results would be tried again anyway.</summary>
     public static IReadOnlyList<PastSearch> Nearest(
@@ -24,11 +24,11 @@ public sealed record PastSearch(
         [
             .. past.Where(search => search.Dataset != dataset)
                 .Select(search => (Search: search, Distance: search.Table.DistanceTo(table)))
-                .Where(pair => pair.Distance < MostDistance)
+                .Where(pair => pair.Distance < MaxDistance)
                 .OrderBy(pair => pair.Distance)
                 .ThenBy(pair => pair.Search.Dataset, StringComparer.Ordinal)
                 .DistinctBy(pair => pair.Search.Dataset)
-                .Take(Most)
+                .Take(MaxSearches)
                 .Select(pair => pair.Search),
         ];
 }

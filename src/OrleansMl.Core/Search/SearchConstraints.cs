@@ -38,7 +38,7 @@ public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
     }
 
     /// <summary>Describes a trial's constraint violation, or returns null if there is none.</summary>
-    public string? Refuse(TrialResult result)
+    public string? FindViolation(TrialResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
         if (result.LatencyMilliseconds > Milliseconds)

@@ -61,7 +61,7 @@ internal sealed record SearchDimension(string Path)
         string path,
         string key,
         DocumentNode node,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (node is not MappingNode mapping)

@@ -13,7 +13,7 @@ namespace OrleansMl.Core.Search;
 /// <summary>A hyperparameter search's objective and budget.</summary>
 public sealed record SearchDocument : IUsesResources
 {
-    private const int MostTrials = 1_000;
+    private const int MaxTrials = 1_000;
 
     /// <summary>The training configuration, including the ranges to tune.</summary>
     [Key(
@@ -126,8 +126,8 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>The maximum number of trials.</summary>
     [Key("Maximum number of trials.")]
-    [Range(1, MostTrials)]
-    public int Trials { get; init; } = MostTrials;
+    [Range(1, MaxTrials)]
+    public int Trials { get; init; } = MaxTrials;
 
     /// <summary>The sampling algorithm.</summary>
     [Key("Sampling algorithm: tpe (Tree-structured Parzen Estimator) or random.")]

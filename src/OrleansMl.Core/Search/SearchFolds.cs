@@ -29,12 +29,12 @@ internal static class SearchFolds
     private static readonly TimeSpan ShortBudget = TimeSpan.FromMinutes(1);
 
     /// <summary>Chooses the folds for a dataset, a budget and the search's time and group columns.</summary>
-    /// <param name="ask">The search.</param>
+    /// <param name="document">The search.</param>
     /// <param name="dataset">Its rows.</param>
     /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
     /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it and the group sizes.</param>
     public static CrossValidationConfig For(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         TableCost? cost = null,
         string? target = null
@@ -42,16 +42,21 @@ internal static class SearchFolds
     {
         var targets = StatisticsOf(dataset, target);
         var rows = CountLabeledRows(dataset, target);
-        var (time, group) = (ask.Time ?? dataset.Splits.Time, ask.Group ?? dataset.Splits.Group);
+        var (time, group) = (
+            document.Time ?? dataset.Splits.Time,
+            document.Group ?? dataset.Splits.Group
+        );
         var isLarge =
-            rows >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * ask.Budget.TotalSeconds));
+            rows
+            >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * document.Budget.TotalSeconds));
         if (cost is not null && rows >= FewRows)
         {
             var quickTrial = 5 * ModelFamilies.QuickIterations * cost.IterationSeconds;
-            isLarge |= quickTrial > MaxQuickTrialFraction * TableCost.NominalSeconds(ask.Budget);
+            isLarge |=
+                quickTrial > MaxQuickTrialFraction * TableCost.NominalSeconds(document.Budget);
         }
 
-        var isShort = cost is not null && ask.Budget <= ShortBudget;
+        var isShort = cost is not null && document.Budget <= ShortBudget;
         var wanted = (isLarge, time, rows) switch
         {
             (true, _, _) => 5,
@@ -66,7 +71,7 @@ internal static class SearchFolds
             // Entire groups or periods may be unlabeled, such as the latest month. The statistics cannot tell, so assume it.
             var share =
                 targets.Sum(split => split.Missing)
-                / (double)Math.Max(1, DefaultSpaces.LearntRows(dataset));
+                / (double)Math.Max(1, DefaultSpaces.CountTrainingRows(dataset));
             values = all - Math.Min(all / 2, (int)Math.Ceiling(all * share));
         }
 
@@ -83,8 +88,8 @@ internal static class SearchFolds
         {
             Folds = folds,
             Tried = isLarge && !needsAllFolds ? 1 : tried,
-            Time = ask.Time,
-            Group = ask.Group,
+            Time = document.Time,
+            Group = document.Group,
         };
     }
 
@@ -107,7 +112,7 @@ internal static class SearchFolds
 
     /// <summary>Counts the rows outside the test split that have a value in the target column.</summary>
     public static long CountLabeledRows(DatasetManifest dataset, string? target) =>
-        DefaultSpaces.LearntRows(dataset)
+        DefaultSpaces.CountTrainingRows(dataset)
         - StatisticsOf(dataset, target).Sum(split => split.Missing);
 
     /// <summary>Counts a column's distinct values outside the test split; null if the statistics do not list them all.</summary>

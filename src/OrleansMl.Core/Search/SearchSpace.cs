@@ -14,7 +14,7 @@ public sealed class SearchSpace
     internal IReadOnlyList<SearchDimension> Dimensions { get; }
 
     /// <summary>Reads a configuration with ranges and choices; null when errors were reported.</summary>
-    internal static SearchSpace? Read(MappingNode root, string path, DocumentReading reading)
+    internal static SearchSpace? Read(MappingNode root, string path, DocumentParseContext reading)
     {
         var dimensions = new List<SearchDimension>();
         Collect(root, "");
@@ -27,7 +27,7 @@ public sealed class SearchSpace
                 && SearchDimension.Find(place, $"{path}.{place}", node, reading) is { } dimension
             )
             {
-                reading.Place($"{path}.{place}", node);
+                reading.RecordPosition($"{path}.{place}", node);
                 dimensions.Add(dimension);
                 return;
             }
@@ -47,7 +47,7 @@ public sealed class SearchSpace
     /// <summary>Parses an internally generated search space.</summary>
     internal static SearchSpace Read(string yaml)
     {
-        var reading = new DocumentReading(Limits);
+        var reading = new DocumentParseContext(Limits);
         return Read((MappingNode)DocumentReader.Read(yaml, Limits, reading)!, "", reading)!;
     }
 
@@ -137,5 +137,5 @@ public sealed class SearchSpace
     private static DocumentLimits Limits { get; } = new();
 
     private static DocumentNode Value(string yaml) =>
-        DocumentReader.Read(yaml, Limits, new DocumentReading(Limits))!;
+        DocumentReader.Read(yaml, Limits, new DocumentParseContext(Limits))!;
 }

@@ -9,7 +9,7 @@ internal sealed class SearchSpaceRule : ValueRule
     public override string Expected =>
         "a training configuration, in which a value may be { from: 4, to: 64, scale: log } or { choices: [...] }";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is MappingNode mapping
             ? SearchSpace.Read(mapping, path, reading)
             : Mismatch(node, path, reading);

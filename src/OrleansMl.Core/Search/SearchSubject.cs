@@ -16,35 +16,41 @@ public static class SearchSubject
 {
     /// <summary>Returns the dataset reference as written.</summary>
     /// <exception cref="InvalidInputException">The search specifies neither a configuration nor a dataset, or both.</exception>
-    public static string DatasetOf(SearchDocument ask)
+    public static string DatasetOf(SearchDocument document)
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(document);
         if (
-            ask.Training is not null
-            && ((ask.Time ?? ask.Group) is not null || ask.Except.Count + ask.Features.Count > 0)
+            document.Training is not null
+            && (
+                (document.Time ?? document.Group) is not null
+                || document.Except.Count + document.Features.Count > 0
+            )
         )
             throw new InvalidInputException(
                 "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Use the equivalent keys in the training configuration instead: 'cross_validation.time', 'cross_validation.group', 'input_features.except' and 'features'."
             );
-        if (ask is { Training: not null, Encoders.Count: > 0 })
+        if (document is { Training: not null, Encoders.Count: > 0 })
             throw new InvalidInputException(
                 "search: 'encoders' cannot be combined with 'training'. Name the encoders in the training configuration's 'input_features' instead."
             );
-        if (ask is { Training: not null, ExcludeModels.Count: > 0 })
+        if (document is { Training: not null, ExcludeModels.Count: > 0 })
             throw new InvalidInputException(
                 "search: 'exclude_models' cannot be combined with 'training', which already defines the model. Remove one of them."
             );
-        if (ask.Training?.Dimensions.Any(d => d.Path is "start_from" or "start_from.model") is true)
+        if (
+            document.Training?.Dimensions.Any(d => d.Path is "start_from" or "start_from.model")
+            is true
+        )
             throw new InvalidInputException(
                 "search: all trials start from the same version, so 'start_from' and 'start_from.model' cannot have choices. Run one search for each version. Other keys of 'start_from', such as 'rates', can be tuned."
             );
-        if (ask.Training is { } space)
-            return ask.Dataset is null && ask.Targets.Count == 0
+        if (document.Training is { } space)
+            return document.Dataset is null && document.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()
                 : throw new InvalidInputException(
                     "search: 'dataset' and 'targets' cannot be combined with 'training', which already defines the dataset and outputs. Remove 'training', or remove both 'dataset' and 'targets'."
                 );
-        return ask is { Dataset: { } dataset, Targets.Count: > 0 }
+        return document is { Dataset: { } dataset, Targets.Count: > 0 }
             ? dataset
             : throw new InvalidInputException(
                 "search: expected either a training configuration under 'training', or both 'dataset' and 'targets' (the columns to predict)."
@@ -57,26 +63,26 @@ public static class SearchSubject
     /// <param name="isAnytime">False plans the trials of release 0.2.0.</param>
     /// <param name="start">The version that its configuration names in <c>start_from</c>.</param>
     public static SearchState Begin(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         int slots,
         bool isAnytime = true,
         ModelStart? start = null
     )
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(dataset);
-        var model = ModelOf(ask, dataset);
-        var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
+        var model = ModelOf(document, dataset);
+        var spaces = SpacesOf(document, dataset, model, isAnytime: isAnytime);
         // Report an untrainable configuration before anything is queued.
         var config = ConfigOf(spaces[0].Space) with
         {
-            Encoders = ask.EncoderFiles,
+            Encoders = document.EncoderFiles,
         };
         var plan = TrainingPlanner.Plan(config, dataset, start: start).Model;
-        SearchThreshold.Check(ask, plan);
+        SearchThreshold.Check(document, plan);
         var known = MetricNames.For(config);
-        foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))
+        foreach (var metric in document.Optimize.Where(metric => !known.Contains(metric)))
             throw new InvalidInputException(
                 $"search: in the setting 'optimize', '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
             );
@@ -86,21 +92,21 @@ public static class SearchSubject
             Model = model,
             IsAnytime = isAnytime,
             Encoders =
-                ask.EncoderFiles.Count == 0
+                document.EncoderFiles.Count == 0
                     ? null
-                    : [.. ask.EncoderFiles.Select(file => file.Encoder)],
+                    : [.. document.EncoderFiles.Select(file => file.Encoder)],
             Metrics =
-                ask.Optimize.Count > 0 ? ask.Optimize
+                document.Optimize.Count > 0 ? document.Optimize
                 : config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]
                 : config.Outputs[0].Type is FeatureType.Number ? [MetricNames.RootMeanSquaredError]
                 : [MetricNames.LogLoss],
             Folds = config.CrossValidation is { } parts ? parts.Tried ?? parts.Folds : 1,
-            Rows = DefaultSpaces.LearntRows(dataset),
-            Parallel = ask.Parallel ?? slots,
+            Rows = DefaultSpaces.CountTrainingRows(dataset),
+            Parallel = document.Parallel ?? slots,
             IsValidatedByTime = (config.CrossValidation?.Time ?? dataset.Splits.Time) is not null,
             HasNumbers = config.Outputs[0].Type is FeatureType.Number,
-            Notes = ask.Training is null ? [.. NoteIntegerClasses(plan)] : [],
+            Notes = document.Training is null ? [.. NoteIntegerClasses(plan)] : [],
         };
     }
 
@@ -117,7 +123,7 @@ public static class SearchSubject
     /// <param name="past">Earlier searches' best values, by space.</param>
     /// <param name="isAnytime">False returns the spaces of release 0.2.0.</param>
     public static IReadOnlyList<NamedSpace> SpacesOf(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         string model,
         IReadOnlyDictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>? past =
@@ -125,13 +131,13 @@ public static class SearchSubject
         bool isAnytime = true
     )
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(dataset);
-        if (ask.Training is not { } space)
+        if (document.Training is not { } space)
             return
             [
                 .. DefaultSpaces
-                    .Of(ask, dataset, model, isAnytime)
+                    .Of(document, dataset, model, isAnytime)
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
         // Trials are compared on held-out rows.
@@ -140,14 +146,14 @@ public static class SearchSubject
             new NamedSpace(
                 "training",
                 space
-                    .WithEncoders(ask.EncoderFiles.Select(file => file.Encoder))
+                    .WithEncoders(document.EncoderFiles.Select(file => file.Encoder))
                     .With(
                         ConfigOf(space).CrossValidation is null
                             ? new Dictionary<string, string>
                             {
                                 ["model"] = model,
                                 ["cross_validation"] = SearchFolds.Write(
-                                    SearchFolds.For(ask, dataset)
+                                    SearchFolds.For(document, dataset)
                                 ),
                             }
                             : new Dictionary<string, string> { ["model"] = model }
@@ -159,26 +165,29 @@ public static class SearchSubject
 
     /// <summary>Computes the meta-features of a search's table.</summary>
     public static TableTraits TraitsOf(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         SearchState state
     )
     {
         ArgumentNullException.ThrowIfNull(state);
-        return TableTraits.Of(dataset, PlanOf(ask.WithEncoders(state.Encoders), dataset).Model);
+        return TableTraits.Of(
+            dataset,
+            PlanOf(document.WithEncoders(state.Encoders), dataset).Model
+        );
     }
 
     /// <summary>Returns a configuration of the search that is pinned to a dataset version. All its trials share these data keys.</summary>
-    internal static TrainingConfig ConfigOf(SearchDocument ask, DatasetManifest dataset) =>
-        ConfigOf(SpacesOf(ask, dataset, ModelOf(ask, dataset))[0].Space) with
+    internal static TrainingConfig ConfigOf(SearchDocument document, DatasetManifest dataset) =>
+        ConfigOf(SpacesOf(document, dataset, ModelOf(document, dataset))[0].Space) with
         {
             Dataset = DatasetReference.Parse($"{dataset.Id}"),
-            Encoders = ask.EncoderFiles,
+            Encoders = document.EncoderFiles,
         };
 
     /// <summary>Plans that configuration on rows that include their features.</summary>
-    internal static TrainingPlan PlanOf(SearchDocument ask, DatasetManifest dataset) =>
-        TrainingPlanner.Plan(ConfigOf(ask, dataset), dataset);
+    internal static TrainingPlan PlanOf(SearchDocument document, DatasetManifest dataset) =>
+        TrainingPlanner.Plan(ConfigOf(document, dataset), dataset);
 
     internal static TrainingConfig ConfigOf(SearchSpace space) =>
         TrainingConfigParser.Parse(space.Write(new Dictionary<string, string>()));
@@ -202,11 +211,11 @@ public static class SearchSubject
     }
 
     /// <summary>Returns the model name under which the best result is registered.</summary>
-    internal static string ModelOf(SearchDocument ask, DatasetManifest dataset) =>
-        ask.Model is { } named ? named
-        : ask.Training is { } space ? ConfigOf(space).Model
+    internal static string ModelOf(SearchDocument document, DatasetManifest dataset) =>
+        document.Model is { } named ? named
+        : document.Training is { } space ? ConfigOf(space).Model
         : TrainingTemplate.ModelName(
             dataset.Id.Name,
-            TargetChooser.Choose(dataset, ask.Targets)[0].Name
+            TargetChooser.Choose(dataset, document.Targets)[0].Name
         );
 }

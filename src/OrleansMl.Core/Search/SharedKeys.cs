@@ -13,23 +13,30 @@ namespace OrleansMl.Core.Search;
 /// <summary>Writes the keys that all default spaces of a search share: data, inputs, outputs and cross-validation.</summary>
 internal sealed class SharedKeys
 {
-    private readonly SearchDocument _ask;
+    private readonly SearchDocument _document;
     private readonly DatasetManifest _dataset;
     private readonly string _model;
     private readonly List<string> _except;
     private readonly List<ColumnChoice> _inputs;
     private readonly string? _time;
 
-    public SharedKeys(SearchDocument ask, DatasetManifest dataset, string model, bool isAnytime)
+    public SharedKeys(
+        SearchDocument document,
+        DatasetManifest dataset,
+        string model,
+        bool isAnytime
+    )
     {
-        (_ask, _dataset, _model) = (ask, dataset, model);
-        _time = ask.Time ?? dataset.Splits.Time;
-        Outputs = ChooseOutputs(isAnytime ? ask : ask with { Optimize = [] }, dataset);
+        (_document, _dataset, _model) = (document, dataset, model);
+        _time = document.Time ?? dataset.Splits.Time;
+        Outputs = ChooseOutputs(isAnytime ? document : document with { Optimize = [] }, dataset);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =
         [
-            .. ask.Except.Union(new[] { ask.Group ?? dataset.Splits.Group }.OfType<string>()),
+            .. document.Except.Union(
+                new[] { document.Group ?? dataset.Splits.Group }.OfType<string>()
+            ),
         ];
         _inputs =
         [
@@ -50,8 +57,8 @@ internal sealed class SharedKeys
         if (isAnytime)
             Cost = Cost with { Rows = SearchFolds.CountLabeledRows(dataset, Outputs[0].Column) };
         Folds = isAnytime
-            ? SearchFolds.For(ask, dataset, Cost, Outputs[0].Column)
-            : SearchFolds.For(ask, dataset);
+            ? SearchFolds.For(document, dataset, Cost, Outputs[0].Column)
+            : SearchFolds.For(document, dataset);
     }
 
     public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }
@@ -67,15 +74,15 @@ internal sealed class SharedKeys
     public string Write(bool omitsTime)
     {
         List<string> lines = [$"model: {_model}", $"dataset: {_dataset.Id}"];
-        if (_ask.Features.Count > 0)
+        if (_document.Features.Count > 0)
         {
             if (
                 _dataset.Schema.Any(column =>
-                    column.Name == _ask.Time && column.Kind is ColumnKind.Date
+                    column.Name == _document.Time && column.Kind is ColumnKind.Date
                 )
             )
-                lines.Add($"time: {SearchFolds.Quote(_ask.Time!)}");
-            lines.Add($"features: [{string.Join(", ", _ask.Features.Select(Write))}]");
+                lines.Add($"time: {SearchFolds.Quote(_document.Time!)}");
+            lines.Add($"features: [{string.Join(", ", _document.Features.Select(Write))}]");
         }
 
         lines.Add($"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except)}");
@@ -86,11 +93,11 @@ internal sealed class SharedKeys
 
     /// <summary>An integer target with few values is a category, unless the search optimizes a regression metric for it.</summary>
     private static List<(string Column, string Name, FeatureType Type)> ChooseOutputs(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset
     )
     {
-        var outputs = TargetChooser.Choose(dataset, ask.Targets, findsTags: true);
+        var outputs = TargetChooser.Choose(dataset, document.Targets, findsTags: true);
         return
         [
             .. outputs.Select(output =>
@@ -110,12 +117,12 @@ internal sealed class SharedKeys
             MetricNames
                 .Of(FeatureType.Number)
                 .Any(metric =>
-                    ask.Optimize.Contains(MetricNames.Prefix(name, outputs.Count) + metric)
+                    document.Optimize.Contains(MetricNames.Prefix(name, outputs.Count) + metric)
                 );
     }
 
     private EncoderFile? EncoderOf(ColumnChoice input) =>
-        _ask.EncoderFiles.FirstOrDefault(file => file.InputType() == input.Type);
+        _document.EncoderFiles.FirstOrDefault(file => file.InputType() == input.Type);
 
     private void RequireImageEncoder()
     {
@@ -142,9 +149,9 @@ internal sealed class SharedKeys
             keys.Add($"except: {Write(except)}");
         if (_inputs.Exists(input => input.Type is FeatureType.Text or FeatureType.Tags))
             keys.Add("text: true");
-        if (_ask.EncoderFiles.Count > 0)
+        if (_document.EncoderFiles.Count > 0)
             keys.Add(
-                $"encoders: {Write(_ask.EncoderFiles.Select(file => $"{file.Encoder.Version}"))}"
+                $"encoders: {Write(_document.EncoderFiles.Select(file => $"{file.Encoder.Version}"))}"
             );
         return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
     }
@@ -167,7 +174,7 @@ internal sealed class SharedKeys
             output.Column == output.Name ? "" : $", column: {SearchFolds.Quote(output.Column)}";
         // A name such as null or true is not text unless it is quoted.
         var name = DocumentWriter.Flow(new ScalarNode(1, 1, output.Name, Quoted: true));
-        return $"{{ name: {name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_ask, output.Type)} }}";
+        return $"{{ name: {name}{column}, type: {$"{output.Type}".ToLowerInvariant()}{SearchThreshold.KeysFor(_document, output.Type)} }}";
     }
 
     private static string Write(IEnumerable<string> columns) =>

@@ -49,7 +49,7 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
         IEnumerable<ColumnChoice> inputs
     ) =>
         new(
-            DefaultSpaces.LearntRows(dataset),
+            DefaultSpaces.CountTrainingRows(dataset),
             dataset.Schema.Count,
             outputs.Sum(output =>
                 output.Type is FeatureType.Category

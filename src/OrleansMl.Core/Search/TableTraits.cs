@@ -29,7 +29,7 @@ public sealed record TableTraits(
             .Where(column => columns.Contains(column.Column))
             .ToList();
         return new TableTraits(
-            DefaultSpaces.LearntRows(dataset),
+            DefaultSpaces.CountTrainingRows(dataset),
             plan.Inputs.Count,
             train.Count(column => column.Minimum is null) / (double)Math.Max(1, train.Count),
             train.Sum(column => (double)column.Missing)

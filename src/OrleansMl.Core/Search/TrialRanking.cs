@@ -31,7 +31,7 @@ internal static class TrialRanking
     }
 
     /// <summary>Checks Pareto optimality: no other trial is at least as good in every metric and better in one.</summary>
-    public static bool IsUnbeaten(
+    public static bool IsParetoOptimal(
         SearchTrial trial,
         IReadOnlyList<SearchTrial> trials,
         IReadOnlyList<string> metrics

@@ -31,8 +31,8 @@ public static class ApiKeyText
     /// <summary>Computes the SHA-256 of the UTF-8 text, without allocating for key-sized input.</summary>
     public static void Hash(ReadOnlySpan<char> key, Span<byte> digest)
     {
-        var most = Encoding.UTF8.GetMaxByteCount(key.Length);
-        var bytes = most <= StackBytes ? stackalloc byte[StackBytes] : new byte[most];
+        var max = Encoding.UTF8.GetMaxByteCount(key.Length);
+        var bytes = max <= StackBytes ? stackalloc byte[StackBytes] : new byte[max];
         SHA256.HashData(bytes[..Encoding.UTF8.GetBytes(key, bytes)], digest);
     }
 }

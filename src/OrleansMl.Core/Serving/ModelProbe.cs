@@ -41,20 +41,20 @@ public sealed record ModelProbe(
     private const int Variations = 31;
 
     // Enough for an image; larger probes would make each attempt slow.
-    private const int MostBytes = 32 << 20;
+    private const int MaxBytes = 32 << 20;
 
     /// <summary>Probes the model with zeros, ones and values from its graph, at increasing sizes.</summary>
-    /// <param name="refusal">The engine's error for the first attempt: one row, with all other variable dimensions 1.</param>
+    /// <param name="rejection">The engine's error for the first attempt: one row, with all other variable dimensions 1.</param>
     /// <returns>Null if the model rejected every probe.</returns>
     public static ModelProbe? Find(
         IInferenceSession session,
-        ModelFileMetadata facts,
-        out InvalidInputException? refusal
+        ModelFileMetadata metadata,
+        out InvalidInputException? rejection
     )
     {
         ArgumentNullException.ThrowIfNull(session);
-        var known = new ProbeValues(facts, seed: 1);
-        refusal = null;
+        var known = new ProbeValues(metadata, seed: 1);
+        rejection = null;
         var inputs = session.Signature.Inputs.Where(input => !input.Optional).ToList();
         var shapes = new ProbeShapes(session.Signature);
         var tried = new HashSet<string>();
@@ -66,8 +66,8 @@ public sealed record ModelProbe(
                 if (!tried.Add(string.Join(';', sizes.Select(size => string.Join(',', size)))))
                     continue;
                 if (
-                    refusal is not null
-                    && inputs.Zip(sizes).Any(i => BlankTensor.Bytes(i.First, i.Second) > MostBytes)
+                    rejection is not null
+                    && inputs.Zip(sizes).Any(i => BlankTensor.Bytes(i.First, i.Second) > MaxBytes)
                 )
                     continue;
                 foreach (var call in Calls(inputs, sizes, known, rows))
@@ -78,7 +78,7 @@ public sealed record ModelProbe(
                     }
                     catch (InvalidInputException error)
                     {
-                        refusal ??= error;
+                        rejection ??= error;
                     }
                 }
             }
@@ -87,10 +87,10 @@ public sealed record ModelProbe(
     }
 
     /// <summary>Returns this run and others with random values of the same shapes, as many as the model accepts.</summary>
-    public IReadOnlyList<ModelProbe> Vary(IInferenceSession session, ModelFileMetadata facts)
+    public IReadOnlyList<ModelProbe> Vary(IInferenceSession session, ModelFileMetadata metadata)
     {
         ArgumentNullException.ThrowIfNull(session);
-        var values = new ProbeValues(facts, seed: 2);
+        var values = new ProbeValues(metadata, seed: 2);
         List<ModelProbe> runs = [this];
         for (var i = 0; i < Variations; i++)
         {

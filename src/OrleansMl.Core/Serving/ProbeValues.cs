@@ -7,10 +7,10 @@ using OrleansMl.Core.Tensors;
 namespace OrleansMl.Core.Serving;
 
 /// <summary>Generates probe inputs for a model deterministically from a seed.</summary>
-internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
+internal sealed class ProbeValues(ModelFileMetadata metadata, int seed)
 {
     // Products quickly overflow the FP16 maximum of 65,504.
-    private const double MostHalf = 10;
+    private const double MaxHalf = 10;
     private readonly Random _random = new(seed);
 
     /// <summary>Returns a copy of the tensor filled with ones.</summary>
@@ -48,7 +48,7 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
             ]);
         else if (
             kind == ProbeKind.Known
-            && facts.Categories.TryGetValue(input.Name, out var categories)
+            && metadata.Categories.TryGetValue(input.Name, out var categories)
         )
             data = Categories(input.Datatype, checked((int)elements), categories);
         else if (input.Datatype == TensorDatatypes.Bytes)
@@ -97,13 +97,13 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
     {
         var size = TensorDatatypes.SizeOf(datatype) ?? 1;
         var data = new byte[checked(elements * size)];
-        var limited = datatype is "FP16" or "BF16" ? Math.Min(scale, MostHalf) : scale;
+        var limited = datatype is "FP16" or "BF16" ? Math.Min(scale, MaxHalf) : scale;
         for (var at = 0; at < data.Length; at += size)
             TensorValues.Write(
                 datatype,
                 data.AsSpan(at, size),
                 Number(kind) * limited,
-                Whole(datatype, kind, rows)
+                NextInteger(datatype, kind, rows)
             );
         return data;
     }
@@ -118,7 +118,7 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
                 * Math.Cos(2 * Math.PI * _random.NextDouble()),
         };
 
-    private long Whole(string datatype, ProbeKind kind, int rows) =>
+    private long NextInteger(string datatype, ProbeKind kind, int rows) =>
         (datatype, kind) switch
         {
             (_, ProbeKind.Zeros) => 0,
@@ -126,8 +126,8 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
             // Image pixels.
             ("UINT8", _) => _random.Next(256),
             ("INT8", _) => _random.Next(-128, 128),
-            (_, ProbeKind.Known) => facts.Integers.Count > 0
-                ? facts.Integers[_random.Next(facts.Integers.Count)]
+            (_, ProbeKind.Known) => metadata.Integers.Count > 0
+                ? metadata.Integers[_random.Next(metadata.Integers.Count)]
                 : _random.Next(10),
             _ => _random.Next(rows),
         };
@@ -136,8 +136,8 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
         kind switch
         {
             ProbeKind.Zeros => "0",
-            ProbeKind.Rows when facts.Texts.Count > 0 => facts.Texts[
-                _random.Next(facts.Texts.Count)
+            ProbeKind.Rows when metadata.Texts.Count > 0 => metadata.Texts[
+                _random.Next(metadata.Texts.Count)
             ],
             ProbeKind.Rows => string.Join(
                 ' ',

@@ -158,14 +158,14 @@ public sealed class DatasetInputs
     {
         ArgumentNullException.ThrowIfNull(columns);
         ArgumentNullException.ThrowIfNull(rows);
-        var refused = new List<CellNote>();
+        var rejected = new List<CellNote>();
         var unseen = new List<CellNote>();
         var imputed = new List<CellNote>();
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
             tensors[i] = _columns[i]
-                .Read(columns[i], rows, refused, unseen, imputes ? imputed : null, images);
-        if (refused.Count == 0)
+                .Read(columns[i], rows, rejected, unseen, imputes ? imputed : null, images);
+        if (rejected.Count == 0)
             return new InputRows(rows, PackedInputs.Pack(_signature, tensors), [], unseen)
             {
                 // Several inputs may read one column.
@@ -173,7 +173,7 @@ public sealed class DatasetInputs
             };
 
         // Rejections are rare, so simply read the valid rows again.
-        var first = refused.DistinctBy(note => note.Row).OrderBy(note => note.Row).ToList();
+        var first = rejected.DistinctBy(note => note.Row).OrderBy(note => note.Row).ToList();
         var bad = first.Select(note => note.Row).ToHashSet();
         int[] good = [.. rows.Where(row => !bad.Contains(row))];
         return good.Length == 0

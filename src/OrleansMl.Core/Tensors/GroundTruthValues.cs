@@ -34,7 +34,8 @@ public sealed class GroundTruthValues
         Read(value) is { } element ? Encoding.UTF8.GetString(element.AsSpan(sizeof(uint))) : null;
 
     /// <summary>Reads a boolean, or null if missing.</summary>
-    public bool? Truth(JsonElement value) => Read(value) is { } element ? element[0] != 0 : null;
+    public bool? ReadBoolean(JsonElement value) =>
+        Read(value) is { } element ? element[0] != 0 : null;
 
     /// <summary>Reads a number, or null if missing.</summary>
     public double? Number(JsonElement value) =>

@@ -71,14 +71,14 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     /// <summary>Reads the rows into a tensor, which is complete only if no row was rejected.</summary>
     /// <param name="values">The column.</param>
     /// <param name="rows">Which rows to read.</param>
-    /// <param name="refused">Receives the cells that the input cannot take.</param>
+    /// <param name="rejected">Receives the cells that the input cannot take.</param>
     /// <param name="unseen">Receives the categories that training never saw.</param>
     /// <param name="imputed">Receives the missing cells that were imputed; null: none are imputed.</param>
     /// <param name="images">The files of an image column.</param>
     public InferenceTensor Read(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
-        List<CellNote> refused,
+        List<CellNote> rejected,
         List<CellNote> unseen,
         List<CellNote>? imputed = null,
         IImageFiles? images = null
@@ -95,9 +95,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                     (ReadOnlySpan<float>)values.Vectors,
                     rows
                 ),
-                ColumnKind.Vector => Elements(values.Vectors, rows, refused),
-                ColumnKind.ImageFile => Files(values, rows, refused, images),
-                _ => Cells(values, rows, refused, unseen, imputed),
+                ColumnKind.Vector => Elements(values.Vectors, rows, rejected),
+                ColumnKind.ImageFile => Files(values, rows, rejected, images),
+                _ => Cells(values, rows, rejected, unseen, imputed),
             },
         };
 
@@ -117,7 +117,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     private ReadOnlyMemory<byte> Cells(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
-        List<CellNote> refused,
+        List<CellNote> rejected,
         List<CellNote> unseen,
         List<CellNote>? imputed
     )
@@ -144,7 +144,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                 )
             )
             {
-                refused.Add(new CellNote(row, column.Name, Reason(values, row, isMissing)));
+                rejected.Add(new CellNote(row, column.Name, Reason(values, row, isMissing)));
                 continue;
             }
             if (input.IsUnseen(target[..written]))
@@ -157,7 +157,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     private byte[] Files(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
-        List<CellNote> refused,
+        List<CellNote> rejected,
         IImageFiles? images
     )
     {
@@ -174,7 +174,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             else if (input.Signature.AllowsMissing)
                 files.Add([]);
             else
-                refused.Add(new CellNote(row, column.Name, Reason(values, row, isMissing: true)));
+                rejected.Add(new CellNote(row, column.Name, Reason(values, row, isMissing: true)));
         }
         return TensorValues.OfBytes(files);
     }
@@ -183,7 +183,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     private byte[] Elements(
         ReadOnlySpan<float> values,
         ReadOnlySpan<int> rows,
-        List<CellNote> refused
+        List<CellNote> rejected
     )
     {
         var width = column.Shape.Aggregate(1, (product, d) => product * d);
@@ -202,7 +202,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                 )
                     continue;
 
-                refused.Add(
+                rejected.Add(
                     new CellNote(
                         rows[i],
                         column.Name,

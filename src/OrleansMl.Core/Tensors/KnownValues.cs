@@ -30,5 +30,5 @@ internal sealed class KnownValues
     public bool Contains(ReadOnlySpan<byte> value) => _values.Contains(value);
 
     /// <summary>Returns a boolean's spelling in the training data, or null if it did not occur.</summary>
-    public byte[]? Truth(bool value) => value ? _true : _false;
+    public byte[]? GetBooleanText(bool value) => value ? _true : _false;
 }

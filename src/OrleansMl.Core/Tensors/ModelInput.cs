@@ -178,7 +178,7 @@ public sealed class ModelInput
         written = 0;
         if (Size != 0)
             return !IsDate && TryWrite(value ? 1L : 0L, target, out written);
-        if (_known?.Truth(value) is { } known && !_known.Contains(word))
+        if (_known?.GetBooleanText(value) is { } known && !_known.Contains(word))
             word = known;
         return TryWriteText(word, target, out written);
     }
@@ -311,7 +311,7 @@ public sealed class ModelInput
             Signature.Kind is ColumnKind.Boolean
             && trimmed.Length <= ElementBytes
             && BooleanText.Read(Encoding.UTF8.GetString(trimmed)) is { } truth
-            && _known.Truth(truth) is { } spelling
+            && _known.GetBooleanText(truth) is { } spelling
         )
             return spelling;
         if (Ascii.IsValid(trimmed))

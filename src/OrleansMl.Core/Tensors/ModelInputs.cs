@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Tensors;
 public sealed class ModelInputs
 {
     // Cached per signature, which stays alive while its version receives requests.
-    private static readonly ConditionalWeakTable<ModelSignature, ModelInputs> Made = [];
+    private static readonly ConditionalWeakTable<ModelSignature, ModelInputs> Cache = [];
 
     private readonly ModelInput[] _inputs;
     private readonly byte[][] _names;
@@ -65,7 +65,7 @@ public sealed class ModelInputs
     public ModelInput this[int place] => _inputs[place];
 
     public static ModelInputs Of(ModelSignature signature) =>
-        Made.GetValue(signature, static s => new ModelInputs(s));
+        Cache.GetValue(signature, static s => new ModelInputs(s));
 
     /// <summary>Returns an input's UTF-8 name. Do not modify the array.</summary>
     public byte[] Name(int place) => _names[place];

@@ -247,17 +247,17 @@ public static class TensorValidation
     private static void CheckOutputs(
         ModelVersionId model,
         IReadOnlyList<TensorSignature> outputs,
-        IReadOnlyList<string> asked
+        IReadOnlyList<string> requested
     )
     {
-        for (var i = 0; i < asked.Count; i++)
+        for (var i = 0; i < requested.Count; i++)
         {
-            if (IndexOf(outputs, asked[i], i) < 0)
-                throw Error(model, $"unknown output '{asked[i]}'; expected {Names(outputs)}.");
+            if (IndexOf(outputs, requested[i], i) < 0)
+                throw Error(model, $"unknown output '{requested[i]}'; expected {Names(outputs)}.");
             for (var j = 0; j < i; j++)
             {
-                if (asked[j] == asked[i])
-                    throw Error(model, $"output '{asked[i]}' was requested twice.");
+                if (requested[j] == requested[i])
+                    throw Error(model, $"output '{requested[i]}' was requested twice.");
             }
         }
     }

@@ -6,11 +6,11 @@ namespace OrleansMl.Core.Validation;
 internal sealed class Agreement
 {
     private readonly double[][] _values;
-    private readonly double[][] _said;
+    private readonly double[][] _predictions;
 
     public Agreement(IEnumerable<double[]> values, IEnumerable<double[]> said, Range rows)
     {
-        (_values, _said) = (Standardize(values, rows), Standardize(said, rows));
+        (_values, _predictions) = (Standardize(values, rows), Standardize(said, rows));
         Correlation = Products(0).Average();
     }
 
@@ -24,7 +24,7 @@ internal sealed class Agreement
     {
         var turn = below < 0 ? ^-below : below;
         return MutualRegression.RowProducts(
-            _said,
+            _predictions,
             [.. _values.Select(double[] (aspect) => [.. aspect[turn..], .. aspect[..turn]])]
         );
     }
@@ -32,7 +32,7 @@ internal sealed class Agreement
     /// <summary>Returns each row's influence on the correlation.</summary>
     public double[] Influences(double correlation)
     {
-        double[][] both = [.. _values, .. _said];
+        double[][] both = [.. _values, .. _predictions];
         var influences = MutualRegression.RowProducts(both, both);
         TensorPrimitives.MultiplyAdd<double>(influences, -correlation / 2, Products(0), influences);
         return influences;

@@ -10,7 +10,7 @@ internal static class ChangeText
     /// <summary>Describes the bin whose share grew most.</summary>
     public static string Of(CheckedColumn column, FeatureCounts here, FeatureCounts there)
     {
-        var bin = Grown(here, there);
+        var bin = FindMostIncreasedBin(here, there);
         var label = column.Profile.Label(bin);
         var what =
             !column.IsCategory ? $"in {label}"
@@ -21,7 +21,7 @@ internal static class ChangeText
     }
 
     /// <summary>Returns the bin whose relative frequency grew most.</summary>
-    public static int Grown(FeatureCounts here, FeatureCounts there) =>
+    public static int FindMostIncreasedBin(FeatureCounts here, FeatureCounts there) =>
         Enumerable.Range(0, here.Bins.Count).MaxBy(bin => Share(here, bin) - Share(there, bin));
 
     /// <summary>Describes a column's bounds.</summary>

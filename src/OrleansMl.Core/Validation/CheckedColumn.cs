@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Validation;
 internal sealed class CheckedColumn
 {
     private const int Bins = 10;
-    private const int TellingValues = 50;
+    private const int MinSampleSize = 50;
 
     /// <summary>A value this many range widths outside the reference range is not sampling noise.</summary>
     private const double FarRanges = 10;
@@ -56,7 +56,7 @@ internal sealed class CheckedColumn
             // A non-negative column has no lower tail; a value like -999 is a missing-value sentinel.
             var below =
                 least >= 0
-                && statistics.Count >= TellingValues
+                && statistics.Count >= MinSampleSize
                 && column.Kind is not ColumnKind.Date
                     ? Math.Min(0, least - range)
                     : least - far;

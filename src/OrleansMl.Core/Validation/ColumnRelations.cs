@@ -13,41 +13,41 @@ internal sealed class ColumnRelations(
     RowSample before
 )
 {
-    private const int LeastRows = 20;
-    private const int MostNamed = 5;
+    private const int MinRows = 20;
+    private const int MaxListed = 5;
 
     // The ridge penalty, in units of rows. It grows with the feature count to limit spurious fits.
-    private const double LeastRidge = 5;
-    private const double RidgePerAspect = 0.3;
+    private const double MinRidge = 5;
+    private const double RidgePerFeature = 0.3;
 
     // The cost is quadratic in the feature count, so wider tables are processed in groups.
-    private const int MostAspects = 400;
+    private const int MaxFeatures = 400;
 
-    private const double LeastKeptVariance = 0.5;
+    private const double MinKeptVariance = 0.5;
 
     /// <summary>Finds the columns that have lost their relation to the others.</summary>
     /// <param name="sound">The columns without any other anomaly.</param>
     /// <param name="drifted">Columns that have changed. Drift alone can weaken a relation, so only its complete loss counts for them.</param>
     public IEnumerable<DataAnomaly> Compare(IReadOnlyList<int> sound, IReadOnlyList<int> drifted)
     {
-        if (Math.Min(rows.Rows, before.Rows) < LeastRows)
+        if (Math.Min(rows.Rows, before.Rows) < MinRows)
             return [];
 
-        var found = Find(sound, hasDrift: false).Take(MostNamed).ToList();
+        var found = Find(sound, hasDrift: false).Take(MaxListed).ToList();
         if (drifted.Count == 0)
             return found;
 
         var remaining = sound
             .Concat(drifted)
             .ExceptBy(found.Select(anomaly => anomaly.Column), place => columns[place].Column.Name);
-        return found.Concat(Find([.. remaining.Order()], hasDrift: true)).Take(MostNamed);
+        return found.Concat(Find([.. remaining.Order()], hasDrift: true)).Take(MaxListed);
     }
 
     /// <summary>Whether a column still varies about as much as before. Correlations vanish in a narrow range, such as one month's temperatures.</summary>
     public bool KeepsSpread(int place)
     {
-        var column = ColumnAspects.Of(place, columns[place], rows, before);
-        return Variance(before.Rows..) >= LeastKeptVariance * Variance(..before.Rows);
+        var column = ColumnFeatures.Of(place, columns[place], rows, before);
+        return Variance(before.Rows..) >= MinKeptVariance * Variance(..before.Rows);
 
         double Variance(Range range) =>
             column
@@ -57,16 +57,18 @@ internal sealed class ColumnRelations(
 
     private IEnumerable<DataAnomaly> Find(IReadOnlyList<int> places, bool hasDrift) =>
         Parts(places)
-            .SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count, hasDrift));
+            .SelectMany(part =>
+                Compare(part, TwoSampleTests.FalseAlarmRate / places.Count, hasDrift)
+            );
 
-    private IEnumerable<List<ColumnAspects>> Parts(IReadOnlyList<int> places)
+    private IEnumerable<List<ColumnFeatures>> Parts(IReadOnlyList<int> places)
     {
-        List<ColumnAspects> part = [];
+        List<ColumnFeatures> part = [];
         foreach (var place in places)
         {
-            if (ColumnAspects.Of(place, columns[place], rows, before) is { Told: > 0 } column)
+            if (ColumnFeatures.Of(place, columns[place], rows, before) is { Told: > 0 } column)
                 part.Add(column);
-            if (part.Sum(one => one.Values.Count) < MostAspects)
+            if (part.Sum(one => one.Values.Count) < MaxFeatures)
                 continue;
             yield return part;
             part = [];
@@ -74,13 +76,13 @@ internal sealed class ColumnRelations(
         yield return part;
     }
 
-    private IEnumerable<DataAnomaly> Compare(List<ColumnAspects> part, double alarm, bool hasDrift)
+    private IEnumerable<DataAnomaly> Compare(List<ColumnFeatures> part, double alarm, bool hasDrift)
     {
         // The worst column may explain the losses of others, so remove it and test again.
         while (part.Count > 1)
         {
-            var ridge = LeastRidge + (RidgePerAspect * part.Sum(column => column.Values.Count));
-            List<(ColumnAspects Column, double[][] Said)> all =
+            var ridge = MinRidge + (RidgePerFeature * part.Sum(column => column.Values.Count));
+            List<(ColumnFeatures Column, double[][] Said)> all =
             [
                 .. part.Zip(MutualRegression.Predict(part, before.Rows, ridge)),
             ];
@@ -91,19 +93,22 @@ internal sealed class ColumnRelations(
                     !hasDrift || (one is { IsComplete: true } && IsUnordered(one.Column.Column))
                 )
                 .MaxBy(one => one?.Loss);
-            var stray = all.SelectMany(one =>
+            var unexpected = all.SelectMany(one =>
                     UnexpectedMissingValues.Find(one.Column, one.Said, before.Rows)
                 )
                 .MinBy(one => one.ByChance);
             if (lost is not null)
             {
                 part.Remove(lost.Column);
-                yield return ToAnomaly(lost, part.MaxBy(other => Lost(lost.Column, other))!);
+                yield return ToAnomaly(
+                    lost,
+                    part.MaxBy(other => CorrelationDrop(lost.Column, other))!
+                );
             }
-            else if (!hasDrift && stray?.ByChance < alarm)
+            else if (!hasDrift && unexpected?.ByChance < alarm)
             {
-                part.Remove(stray.Column);
-                yield return ToAnomaly(stray);
+                part.Remove(unexpected.Column);
+                yield return ToAnomaly(unexpected);
             }
             else
                 yield break;
@@ -114,7 +119,7 @@ internal sealed class ColumnRelations(
     private bool IsUnordered(int place) => !TimeOrder.IsAutocorrelated(rows, place);
 
     /// <summary>Measures the drop in correlation between two columns.</summary>
-    private double Lost(ColumnAspects one, ColumnAspects other) =>
+    private double CorrelationDrop(ColumnFeatures one, ColumnFeatures other) =>
         (
             from a in one.Values.Take(one.Told)
             from b in other.Values.Take(other.Told)
@@ -125,28 +130,28 @@ internal sealed class ColumnRelations(
             select was * (was - now)
         ).Max();
 
-    private DataAnomaly ToAnomaly(UnexpectedMissingValues stray)
+    private DataAnomaly ToAnomaly(UnexpectedMissingValues unexpected)
     {
-        var name = columns[stray.Column.Column].Column.Name;
+        var name = columns[unexpected.Column.Column].Column.Name;
         return new DataAnomaly
         {
             Kind = AnomalyKind.Relation,
             Column = name,
             Text =
-                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows (previously {stray.ShareBefore * 100:0.#} %). Judging by the other columns, these rows should have a different value. Were values lost?",
-            Figure = stray.Share,
-            Limit = stray.ShareBefore,
+                $"'{name}' {unexpected.What} in {unexpected.Share * 100:0.#} % of the rows (previously {unexpected.ShareBefore * 100:0.#} %). Judging by the other columns, these rows should have a different value. Were values lost?",
+            Figure = unexpected.Share,
+            Limit = unexpected.ShareBefore,
             Examples = rows.Show(
-                stray.Column.Column,
+                unexpected.Column.Column,
                 Enumerable
                     .Range(0, rows.Rows)
-                    .Where(row => stray.Now[row] > 0)
-                    .OrderByDescending(row => stray.Now[row])
+                    .Where(row => unexpected.Now[row] > 0)
+                    .OrderByDescending(row => unexpected.Now[row])
             ),
         };
     }
 
-    private DataAnomaly ToAnomaly(LostRelation lost, ColumnAspects other)
+    private DataAnomaly ToAnomaly(LostRelation lost, ColumnFeatures other)
     {
         var name = columns[lost.Column.Column].Column.Name;
         var cause = lost.Moved switch

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Counts the values of one column that violate its written <c>min</c>, <c>max</c>, <c>values</c> or <c>unique</c>. Not thread-safe.</summary>
 internal sealed class ColumnViolations(CheckedColumn column)
 {
-    private const int MostUnlisted = 1_000;
+    private const int MaxUnlisted = 1_000;
 
     private readonly HashSet<string> _listed =
     [
@@ -41,7 +41,7 @@ internal sealed class ColumnViolations(CheckedColumn column)
                 continue;
 
             Unlisted.Add(batch, row, text);
-            if (UnlistedValues.Count < MostUnlisted || UnlistedValues.ContainsKey(text))
+            if (UnlistedValues.Count < MaxUnlisted || UnlistedValues.ContainsKey(text))
                 UnlistedValues[text] = UnlistedValues.GetValueOrDefault(text) + 1;
         }
     }

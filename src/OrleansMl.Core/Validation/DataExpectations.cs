@@ -65,7 +65,7 @@ public sealed record DataExpectations
         Document.TryRead(
             text,
             new DocumentLimits(),
-            (DataExpectations read, DocumentReading _) => read,
+            (DataExpectations read, DocumentParseContext _) => read,
             out expectations,
             out errors
         );

@@ -6,8 +6,8 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Finds pairs of date columns that are always in order, such as order date and shipping date.</summary>
 public sealed class DateOrders
 {
-    private const int MostColumns = 20;
-    private const int LeastRows = 100;
+    private const int MaxColumns = 20;
+    private const int MinRows = 100;
     private readonly List<(int Place, string Name)> _dates;
     private readonly long[,] _rows;
     private readonly bool[,] _isBroken;
@@ -20,7 +20,7 @@ public sealed class DateOrders
             .. schema
                 .Select((column, place) => (column, place))
                 .Where(pair => pair.column.Kind is ColumnKind.Date)
-                .Take(MostColumns)
+                .Take(MaxColumns)
                 .Select(pair => (pair.place, pair.column.Name)),
         ];
         _rows = new long[_dates.Count, _dates.Count];
@@ -59,7 +59,7 @@ public sealed class DateOrders
         [
             .. from i in Enumerable.Range(0, _dates.Count)
             from j in Enumerable.Range(0, _dates.Count)
-            where i != j && _rows[i, j] >= LeastRows && !_isBroken[i, j] && _isLess[i, j]
+            where i != j && _rows[i, j] >= MinRows && !_isBroken[i, j] && _isLess[i, j]
             select $"{Quote(_dates[i].Name)} <= {Quote(_dates[j].Name)}",
         ];
 

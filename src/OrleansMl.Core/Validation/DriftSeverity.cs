@@ -16,8 +16,8 @@ internal sealed class DriftSeverity(
     // With more values, a column holds names or identifiers, which come and go.
     private const int ManyValues = 20;
     private const double MovedOn = 0.3;
-    private const int LeastRows = 20;
-    private const int MostNamed = 5;
+    private const int MinRows = 20;
+    private const int MaxListed = 5;
 
     /// <summary>Sets <see cref="DataAnomaly.Blocks"/> on the differences, and names the suspected fault in their text.</summary>
     public IEnumerable<DataAnomaly> Apply(IReadOnlyList<DataAnomaly> differences)
@@ -48,7 +48,7 @@ internal sealed class DriftSeverity(
         if (
             difference.Kind is not AnomalyKind.Distribution
             || FindPlaceholder(index) is not { } placeholder
-            || fault != AskAbout(placeholder)
+            || fault != DescribePlaceholder(placeholder)
         )
             return difference with { Text = $"{difference.Text}. {fault}" };
 
@@ -71,7 +71,7 @@ internal sealed class DriftSeverity(
             ? placeholder
             : null;
 
-    private static string AskAbout(double placeholder) =>
+    private static string DescribePlaceholder(double placeholder) =>
         $"Is {placeholder} a placeholder for missing values?";
 
     private bool ShowsTime(int index)
@@ -119,7 +119,7 @@ internal sealed class DriftSeverity(
         if (!column.IsSingle || difference.Kind is AnomalyKind.Relation)
             return null;
         if (difference.Kind is AnomalyKind.MissingValues)
-            return difference is { Figure: >= 0.9, Limit: < 0.5 } && rows.Rows >= LeastRows
+            return difference is { Figure: >= 0.9, Limit: < 0.5 } && rows.Rows >= MinRows
                 ? "Was the column lost?"
                 : null;
         if (column.IsCategory)
@@ -147,7 +147,7 @@ internal sealed class DriftSeverity(
         if (HasMixedUnits(now, earlier))
             return "Some values are more than 10 times the previous maximum: are they in another unit?";
         if (FindPlaceholder(index) is { } placeholder)
-            return AskAbout(placeholder);
+            return DescribePlaceholder(placeholder);
         return IsStuck(index, now, earlier)
             ? $"Every value is {now[0]}: is the data source stuck?"
             : null;
@@ -173,23 +173,23 @@ internal sealed class DriftSeverity(
             )
             .Where(bin =>
                 TwoSampleTests.Of(there.Bins[bin], there.Count, 0, here.Count)
-                < TwoSampleTests.Alarm
+                < TwoSampleTests.FalseAlarmRate
             )
             .ToList();
 
         var lost = (double)gone.Sum(bin => there.Bins[bin]) / there.Count;
         var unknown = (double)here.Bins[^1] / here.Count;
-        var leastLost = column.Statistics.Values.Count > ManyValues ? 0.5 : 0.02;
-        if (gone.Count == 0 || lost < leastLost || unknown < lost / 2)
+        var minLost = column.Statistics.Values.Count > ManyValues ? 0.5 : 0.02;
+        if (gone.Count == 0 || lost < minLost || unknown < lost / 2)
             return null;
 
         var names = string.Join(
             ", ",
-            gone.Take(MostNamed).Select(bin => $"'{column.Profile.Label(bin)}'")
+            gone.Take(MaxListed).Select(bin => $"'{column.Profile.Label(bin)}'")
         );
         return gone.Count == 1
             ? $"{names} no longer occurs: was it renamed?"
-            : $"{names}{(gone.Count > MostNamed ? " and others" : "")} no longer occur: were they renamed?";
+            : $"{names}{(gone.Count > MaxListed ? " and others" : "")} no longer occur: were they renamed?";
     }
 
     /// <summary>Whether a date column shows that the new rows cover at most about a month, right after the earlier ones.</summary>
@@ -209,7 +209,7 @@ internal sealed class DriftSeverity(
         // A column that is mostly 0, such as rainfall, has not shown its range yet.
         if (
             4 * earlier.Count(value => value == 0) > earlier.Length
-            || earlier.Distinct().Count() < LeastRows
+            || earlier.Distinct().Count() < MinRows
         )
             return false;
 
@@ -221,9 +221,9 @@ internal sealed class DriftSeverity(
     private bool IsStuck(int index, double[] now, double[] earlier)
     {
         if (
-            now.Length < LeastRows
+            now.Length < MinRows
             || !IsConstant(rows.Sample, index)
-            || earlier.Distinct().Count() < LeastRows
+            || earlier.Distinct().Count() < MinRows
         )
             return false;
 

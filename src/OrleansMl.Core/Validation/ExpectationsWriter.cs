@@ -10,13 +10,13 @@ namespace OrleansMl.Core.Validation;
 /// </summary>
 public static class ExpectationsWriter
 {
-    private const int MostValues = 12;
-    private const int LeastValueCount = 10;
-    private const int LeastUnique = 100;
-    private const int LeastEqualPairs = 7;
+    private const int MaxValues = 12;
+    private const int MinValueCount = 10;
+    private const int MinUnique = 100;
+    private const int MinEqualPairs = 7;
 
     // The largest bound that a document accepts.
-    private const double MostNumber = 1e15;
+    private const double MaxNumber = 1e15;
 
     /// <param name="statistics">The column statistics over all rows.</param>
     /// <param name="rows">The counted rows, whose order shows which columns depend on time.</param>
@@ -93,7 +93,7 @@ public static class ExpectationsWriter
             isStable
             && column.Kind is ColumnKind.Number or ColumnKind.Integer
             && known is { Minimum: { } least, Maximum: { } most }
-            && Math.Max(-least, most) <= MostNumber / 10
+            && Math.Max(-least, most) <= MaxNumber / 10
         )
         {
             // Leaves room for a seasonal peak of three times the earlier maximum.
@@ -109,7 +109,7 @@ public static class ExpectationsWriter
             && known
                 is {
                     ValuesTruncated: false,
-                    Values: { Count: <= MostValues } and [.., { Count: >= LeastValueCount }]
+                    Values: { Count: <= MaxValues } and [.., { Count: >= MinValueCount }]
                 }
         )
             keys.Add(
@@ -122,7 +122,7 @@ public static class ExpectationsWriter
         // Values are sorted by frequency, so a first count of 1 means that all are unique.
         if (
             column.Kind is ColumnKind.Text or ColumnKind.Integer
-            && known is { Count: >= LeastUnique, Values: [{ Count: 1 }, ..] }
+            && known is { Count: >= MinUnique, Values: [{ Count: 1 }, ..] }
             && (column.Kind is ColumnKind.Text || IsCrowded(known))
         )
             keys.Add(Key("unique", Plain("true")));
@@ -134,7 +134,7 @@ public static class ExpectationsWriter
     /// without being IDs.
     /// </summary>
     private static bool IsCrowded(ColumnStatistics known) =>
-        Math.Pow(known.Count, 2) / 2 > LeastEqualPairs * (known.Maximum - known.Minimum);
+        Math.Pow(known.Count, 2) / 2 > MinEqualPairs * (known.Maximum - known.Minimum);
 
     /// <summary>Rounds a number that is not negative up to two significant digits.</summary>
     private static double RoundUp(double number)

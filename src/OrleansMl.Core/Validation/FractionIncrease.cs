@@ -17,7 +17,7 @@ internal sealed record FractionIncrease(
     private const string All = "the values";
 
     // Smaller differences are gradual drift, which the histogram limits cover.
-    private const double LeastGap = 0.2;
+    private const double MinGap = 0.2;
     private const int Bounds = 8;
 
     public string Text =>
@@ -71,7 +71,7 @@ internal sealed record FractionIncrease(
                     before
                 ),
             ];
-            others.AddRange(sides.Where(side => side.Gap >= LeastGap));
+            others.AddRange(sides.Where(side => side.Gap >= MinGap));
         }
         return first
             .Where(share => share.ByChance < alarm)

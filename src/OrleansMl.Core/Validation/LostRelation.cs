@@ -5,16 +5,16 @@ namespace OrleansMl.Core.Validation;
 /// <param name="Now">The correlation in the new rows.</param>
 /// <param name="Moved">1 or -1 where the values fit the rows above or below theirs; else 0.</param>
 internal sealed record LostRelation(
-    ColumnAspects Column,
+    ColumnFeatures Column,
     Agreement Before,
     Agreement Now,
     int Moved
 )
 {
-    private const double LeastLoss = 0.1;
+    private const double MinLoss = 0.1;
 
     // Correlations vary seasonally; a data fault causes a large drop.
-    private const double MostKept = 0.75;
+    private const double MaxKept = 0.75;
 
     private const double StrongCorrelation = 0.5;
     private const double NegligibleFraction = 0.25;
@@ -31,7 +31,7 @@ internal sealed record LostRelation(
     /// <param name="rowsBefore">The number of leading rows that are reference rows.</param>
     /// <param name="alarm">The false-alarm rate.</param>
     public static LostRelation? Find(
-        ColumnAspects column,
+        ColumnFeatures column,
         double[][] said,
         int rowsBefore,
         double alarm
@@ -43,15 +43,15 @@ internal sealed record LostRelation(
         if (
             !before.IsKnown
             || !now.IsKnown
-            || Math.Min(before.Correlation, lost.Loss) < LeastLoss
-            || now.Correlation > MostKept * before.Correlation
+            || Math.Min(before.Correlation, lost.Loss) < MinLoss
+            || now.Correlation > MaxKept * before.Correlation
         )
             return null;
         foreach (var moved in new[] { 1, -1 })
         {
             if (
                 now.Products(moved).Average()
-                    > Math.Max(now.Correlation + LeastLoss, before.Correlation / 2)
+                    > Math.Max(now.Correlation + MinLoss, before.Correlation / 2)
                 && TwoSampleTests.OfLess(Lead(now, moved), Lead(before, moved)) < alarm
             )
                 return lost with { Moved = moved };

@@ -12,7 +12,7 @@ internal static class MutualRegression
     /// <param name="before">The number of leading rows to fit on.</param>
     /// <param name="ridge">λ.</param>
     public static IEnumerable<double[][]> Predict(
-        IReadOnlyList<ColumnAspects> columns,
+        IReadOnlyList<ColumnFeatures> columns,
         int before,
         double ridge
     )

@@ -6,8 +6,8 @@ namespace OrleansMl.Core.Validation;
 internal static class Repetitions
 {
     // The minimum duplicate rate relative to the reference.
-    private const double LeastRatio = 1.5;
-    private const double LeastShare = 0.02;
+    private const double MinRatio = 1.5;
+    private const double MinShare = 0.02;
 
     public static DataAnomaly? Find(RowCounts rows, RowCounts before)
     {
@@ -15,9 +15,9 @@ internal static class Repetitions
         var usual = (double)shared / Math.Max(1, before.Repeated.Rows);
         // Reference duplicates occur in pairs, which halves the effective sample size.
         if (
-            known > LeastRatio * usual * rows.Rows
+            known > MinRatio * usual * rows.Rows
             && TwoSampleTests.Of(known, rows.Rows, shared / 2, before.Repeated.Rows / 2)
-                < TwoSampleTests.Alarm
+                < TwoSampleTests.FalseAlarmRate
         )
             return Anomaly((double)known / rows.Rows, "are already in the dataset", rows.Known);
         foreach (
@@ -29,15 +29,15 @@ internal static class Repetitions
         )
         {
             var size = Math.Min(here.Rows, there.Rows);
-            var chance = TwoSampleTests.OfPairs(
+            var pValue = TwoSampleTests.OfPairs(
                 (long)here.ExpectedRepeats(here.Rows),
                 here.Rows,
                 (long)there.ExpectedRepeats(there.Rows),
                 there.Rows
             );
             if (
-                here.ExpectedRepeats(size) < LeastRatio * there.ExpectedRepeats(size)
-                || chance > TwoSampleTests.Alarm / 2
+                here.ExpectedRepeats(size) < MinRatio * there.ExpectedRepeats(size)
+                || pValue > TwoSampleTests.FalseAlarmRate / 2
             )
                 continue;
             usual = there.ExpectedRepeats(size) / Math.Max(1, size);
@@ -47,8 +47,8 @@ internal static class Repetitions
         var byChance = Math.Pow(rows.Rows, 2) * Math.Pow(before.Repeated.MatchProbability, 3);
         return
             before.Threes.RepeatedRows == 0
-            && rows.Threes.RepeatedRows > LeastShare * rows.Threes.Rows
-            && byChance < TwoSampleTests.Alarm
+            && rows.Threes.RepeatedRows > MinShare * rows.Threes.Rows
+            && byChance < TwoSampleTests.FalseAlarmRate
             ? Again()
             : null;
 

@@ -5,7 +5,7 @@ using OrleansMl.Core.Monitoring;
 namespace OrleansMl.Core.Validation;
 
 /// <summary>
-/// Says in what new rows differ from those before, beyond what chance brings (<see cref="TwoSampleTests.Alarm"/>), whatever their number.
+/// Says in what new rows differ from those before, beyond what chance brings (<see cref="TwoSampleTests.FalseAlarmRate"/>), whatever their number.
 /// </summary>
 internal sealed class RowComparison(
     DataExpectations expected,
@@ -14,13 +14,13 @@ internal sealed class RowComparison(
     RowCounts before
 )
 {
-    private const int MostNamed = 5;
+    private const int MaxListed = 5;
 
     // Smaller changes in the missing rate are negligible.
-    private const double LeastMissing = 0.01;
+    private const double MinMissing = 0.01;
 
     // The reference rows cannot predict a column that has drifted further than this, as dates do.
-    private const double MostRelated = 0.3;
+    private const double MaxRelated = 0.3;
 
     // A column with more distinct values holds names or IDs, so new values are expected.
     private const int ManyValues = 20;
@@ -41,7 +41,7 @@ internal sealed class RowComparison(
     private readonly IReadOnlyDictionary<string, ColumnStatistics> _statistics = rows.Statistics();
 
     // Only these columns can show a spurious increase in missing values.
-    private readonly int _withGaps = rows
+    private readonly int _withMissingValues = rows
         .Missing.Zip(before.Missing)
         .Count(pair => pair.First.Count + pair.Second.Count > 0);
 
@@ -63,7 +63,7 @@ internal sealed class RowComparison(
             )
                 continue;
 
-            var isNear = _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated };
+            var isNear = _distances.ElementAtOrDefault(measured) is { LInfinity: < MaxRelated };
             if (isNear && _violations.Count + _differences.Count == found)
                 sound.Add(i);
             else if (isNear && relations.KeepsSpread(i))
@@ -114,7 +114,7 @@ internal sealed class RowComparison(
                     AnomalyKind.Kind,
                     name,
                     $"'{name}' has values of kind {Word(own.Kind)}, expected {Word(kind)}",
-                    examples: [.. statistics.Values.Take(MostNamed).Select(value => value.Value)]
+                    examples: [.. statistics.Values.Take(MaxListed).Select(value => value.Value)]
                 );
                 return;
             }
@@ -167,7 +167,7 @@ internal sealed class RowComparison(
     private bool IsCounter(int index, FeatureCounts here, FeatureCounts there) =>
         !columns[index].IsCategory
         && before.Rising[index]
-        && before.Rows > MostNamed
+        && before.Rows > MaxListed
         && there.Minimum < there.Maximum
         && here.Minimum >= there.Maximum
         && (here.Minimum <= LargestCounterJump * there.Maximum || there.Maximum <= 0);
@@ -180,12 +180,12 @@ internal sealed class RowComparison(
         );
         if (
             column.Expected.Missing is null
-            && share > shareBefore + (column.Expected.Strict ? 0 : LeastMissing)
+            && share > shareBefore + (column.Expected.Strict ? 0 : MinMissing)
             && (
                 column.Expected.Strict
                 || TwoSampleTests.Of(missing, rows.Rows, there.Missing, before.Rows)
-                    * Math.Max(1, _withGaps)
-                    < TwoSampleTests.Alarm
+                    * Math.Max(1, _withMissingValues)
+                    < TwoSampleTests.FalseAlarmRate
             )
         )
             Add(
@@ -215,7 +215,13 @@ internal sealed class RowComparison(
                 !column.Knows(value.Value)
                 && (
                     column.Expected.Strict
-                    || IsNoChance(value.Count, here.Count, 0, there.Count, statistics.Values.Count)
+                    || IsSignificant(
+                        value.Count,
+                        here.Count,
+                        0,
+                        there.Count,
+                        statistics.Values.Count
+                    )
                 )
             )
             .ToList();
@@ -225,12 +231,12 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.UnknownValues,
             name,
-            $"'{name}' has new values: {string.Join(", ", unknown.Take(MostNamed).Select(Named))}",
+            $"'{name}' has new values: {string.Join(", ", unknown.Take(MaxListed).Select(Named))}",
             unknown.Sum(value => value.Count),
             0,
             [
                 .. unknown
-                    .Take(MostNamed)
+                    .Take(MaxListed)
                     .Select(value => rows.Unknown.GetValueOrDefault((index, value.Value)))
                     .OfType<string>(),
             ]
@@ -255,7 +261,7 @@ internal sealed class RowComparison(
         if (
             isTold
             || expected.Distances.FindExceeded(distance)
-                is not var (measure, figure, limit, isWritten)
+                is not var (measure, statistic, limit, isWritten)
         )
             return false;
         var tests =
@@ -268,8 +274,14 @@ internal sealed class RowComparison(
             .Any(bin =>
                 bin != others
                 && (
-                    IsNoChance(here.Bins[bin], here.Count, there.Bins[bin], there.Count, tests)
-                    || IsNoChance(there.Bins[bin], there.Count, here.Bins[bin], here.Count, tests)
+                    IsSignificant(here.Bins[bin], here.Count, there.Bins[bin], there.Count, tests)
+                    || IsSignificant(
+                        there.Bins[bin],
+                        there.Count,
+                        here.Bins[bin],
+                        here.Count,
+                        tests
+                    )
                 )
             );
         if (!changed)
@@ -277,10 +289,10 @@ internal sealed class RowComparison(
         Add(
             AnomalyKind.Distribution,
             name,
-            $"{Spread(name, measure, figure, limit)}: {ChangeText.Of(column, here, there)}",
-            figure,
+            $"{Spread(name, measure, statistic, limit)}: {ChangeText.Of(column, here, there)}",
+            statistic,
             limit,
-            rows.Binned[index][ChangeText.Grown(here, there)].Examples,
+            rows.Binned[index][ChangeText.FindMostIncreasedBin(here, there)].Examples,
             blocks: isWritten
         );
         return true;
@@ -308,18 +320,18 @@ internal sealed class RowComparison(
             var grown in FractionIncrease.Find(
                 sample.Sorted(index),
                 before.Sample.Sorted(index),
-                TwoSampleTests.Alarm / columns.Count
+                TwoSampleTests.FalseAlarmRate / columns.Count
             )
         )
         {
             var exceeded = expected.Distances.FindExceeded(Distance(name, grown.Here, grown.There));
-            if (exceeded is not var (measure, figure, limit, isWritten))
+            if (exceeded is not var (measure, statistic, limit, isWritten))
                 continue;
             Add(
                 AnomalyKind.Distribution,
                 name,
-                $"{Spread(name, measure, figure, limit)}: {grown.Text}",
-                figure,
+                $"{Spread(name, measure, statistic, limit)}: {grown.Text}",
+                statistic,
                 limit,
                 sample.Show(
                     index,
@@ -342,14 +354,14 @@ internal sealed class RowComparison(
         var isBeyond = !moves && IsTooMany(column, beyond.Count, before.Beyond[index].Count);
         if (!isBeyond && (far.Count == 0 || (moves && column.Column.Kind is not ColumnKind.Date)))
             return;
-        var told = isBeyond ? beyond : far;
+        var reported = isBeyond ? beyond : far;
         Add(
             AnomalyKind.Range,
             column.Column.Name,
-            $"'{column.Column.Name}' has {Count(told.Count)} values {ChangeText.Range(column, there)}",
-            told.Count,
+            $"'{column.Column.Name}' has {Count(reported.Count)} values {ChangeText.Range(column, there)}",
+            reported.Count,
             0,
-            told.Examples
+            reported.Examples
         );
     }
 
@@ -378,11 +390,18 @@ internal sealed class RowComparison(
     }
 
     private bool IsTooMany(CheckedColumn column, long there, long earlier) =>
-        there > 0 && (column.Expected.Strict || IsNoChance(there, rows.Rows, earlier, before.Rows));
+        there > 0
+        && (column.Expected.Strict || IsSignificant(there, rows.Rows, earlier, before.Rows));
 
-    private bool IsNoChance(long there, long all, long earlier, long allEarlier, int tests = 1) =>
+    private bool IsSignificant(
+        long there,
+        long all,
+        long earlier,
+        long allEarlier,
+        int tests = 1
+    ) =>
         TwoSampleTests.Of(there, all, earlier, allEarlier) * tests * columns.Count
-        < TwoSampleTests.Alarm;
+        < TwoSampleTests.FalseAlarmRate;
 
     private static ColumnDistance Distance<T>(
         string column,
@@ -402,7 +421,7 @@ internal sealed class RowComparison(
         AnomalyKind kind,
         string? column,
         string text,
-        double? figure = null,
+        double? statistic = null,
         double? limit = null,
         IReadOnlyList<string>? examples = null,
         bool blocks = true
@@ -414,7 +433,7 @@ internal sealed class RowComparison(
                 Kind = kind,
                 Column = column,
                 Text = text,
-                Figure = figure,
+                Figure = statistic,
                 Limit = limit,
                 Examples = examples ?? [],
             }
@@ -428,8 +447,8 @@ internal sealed class RowComparison(
         || (expected, got)
             is (ColumnKind.Number or ColumnKind.Integer, ColumnKind.Number or ColumnKind.Integer);
 
-    private static string Spread(string name, string measure, double figure, double limit) =>
-        $"the distribution of '{name}' changed ({measure} {figure:0.###}, limit {limit:0.###})";
+    private static string Spread(string name, string measure, double statistic, double limit) =>
+        $"the distribution of '{name}' changed ({measure} {statistic:0.###}, limit {limit:0.###})";
 
     private static string Word(ColumnKind kind) => Documents.Declarations.Write($"{kind}");
 

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Validation;
 /// <summary>A profile of a set of rows, for comparison with another. Not thread-safe.</summary>
 public sealed class RowCounts
 {
-    private const int MostUnknown = 10_000;
+    private const int MaxUnknown = 10_000;
     private const int MaxDistinctRows = 1 << 20;
     private readonly IReadOnlyList<CheckedColumn> _columns;
 
@@ -209,7 +209,7 @@ public sealed class RowCounts
             counter.Add(text);
             if (
                 !column.Knows(text)
-                && Unknown.Count < MostUnknown
+                && Unknown.Count < MaxUnknown
                 && !Unknown.ContainsKey((index, text))
             )
                 Unknown[(index, text)] = RowExamples.Show(batch, row, text);

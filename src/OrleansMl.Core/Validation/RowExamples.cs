@@ -5,14 +5,14 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Counts rows that break a bound, and keeps the first few.</summary>
 internal sealed class RowExamples
 {
-    private const int Kept = 5;
+    private const int MaxExamples = 5;
     private const int MaxLength = 60;
     private readonly List<string> _examples = [];
 
     public long Count { get; private set; }
 
     /// <summary>Whether more examples are needed.</summary>
-    public bool IsWanted => _examples.Count < Kept;
+    public bool IsWanted => _examples.Count < MaxExamples;
 
     public IReadOnlyList<string> Examples => _examples;
 

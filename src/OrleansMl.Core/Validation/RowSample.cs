@@ -5,15 +5,15 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Samples contiguous runs from across a table, so that rows keep their neighbors. A value is a number, a category's bin, or NaN if missing.</summary>
 internal sealed class RowSample
 {
-    private const int MostRows = 5_000;
-    private const int MostValues = 2_000_000;
+    private const int MaxRows = 5_000;
+    private const int MaxValues = 2_000_000;
     private const int Run = 50;
-    private const int Shown = 5;
+    private const int MaxShown = 5;
     private readonly IReadOnlyList<CheckedColumn> _columns;
     private readonly List<double>[] _values;
     private readonly List<string?> _places = [];
     private readonly double _share;
-    private readonly int _most;
+    private readonly int _maxRows;
     private long _seen;
     private bool _takes;
 
@@ -22,8 +22,8 @@ internal sealed class RowSample
     {
         _columns = columns;
         _values = [.. columns.Select(_ => new List<double>())];
-        _most = Math.Clamp(MostValues / Math.Max(1, columns.Count), Run, MostRows);
-        _share = (double)_most / Math.Max(1, rows);
+        _maxRows = Math.Clamp(MaxValues / Math.Max(1, columns.Count), Run, MaxRows);
+        _share = (double)_maxRows / Math.Max(1, rows);
     }
 
     public int Rows => _places.Count;
@@ -34,7 +34,7 @@ internal sealed class RowSample
     public void Offer(DatasetBatch batch, int row, ReadOnlySpan<double> values)
     {
         if (_seen % Run == 0)
-            _takes = Rows <= _seen * _share && Rows < _most;
+            _takes = Rows <= _seen * _share && Rows < _maxRows;
         _seen++;
         if (!_takes)
             return;
@@ -53,7 +53,7 @@ internal sealed class RowSample
     /// <summary>Formats the first few of the given rows with their location and a column's value.</summary>
     public IReadOnlyList<string> Show(int column, IEnumerable<int> rows) =>
         [
-            .. rows.Take(Shown)
+            .. rows.Take(MaxShown)
                 .Select(row =>
                     RowExamples.Show(_places[row], _columns[column].Show(_values[column][row]))
                 )

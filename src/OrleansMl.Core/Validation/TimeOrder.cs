@@ -6,10 +6,10 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Tests whether a column's values depend on the position of their row, as in data that was recorded over time.</summary>
 internal static class TimeOrder
 {
-    private const double LeastCorrelation = 0.1;
+    private const double MinCorrelation = 0.1;
     private const double StandardErrors = 4;
     private const int Periods = 8;
-    private const int LeastPeriodRows = 10;
+    private const int MinPeriodRows = 10;
 
     /// <summary>Whether the ranks of consecutive values are significantly correlated.</summary>
     public static bool IsAutocorrelated(RowSample sample, int column)
@@ -35,13 +35,13 @@ internal static class TimeOrder
             sorted.Length,
             2 * (sorted.Length - sorted.CountBy(value => value).Max(pair => pair.Value))
         );
-        return correlation > Math.Max(LeastCorrelation, StandardErrors / Math.Sqrt(informative));
+        return correlation > Math.Max(MinCorrelation, StandardErrors / Math.Sqrt(informative));
     }
 
     /// <summary>Divides values into up to eight consecutive periods of equal length.</summary>
     public static double[][] SplitIntoPeriods(double[] values)
     {
-        var count = Math.Clamp(values.Length / LeastPeriodRows, 1, Periods);
+        var count = Math.Clamp(values.Length / MinPeriodRows, 1, Periods);
         return
         [
             .. Enumerable

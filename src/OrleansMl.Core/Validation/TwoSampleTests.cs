@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Validation;
 internal static class TwoSampleTests
 {
     /// <summary>The false-alarm rate of one kind of test over all columns.</summary>
-    public const double Alarm = 2e-3;
+    public const double FalseAlarmRate = 2e-3;
 
     /// <summary>Returns the one-sided p-value of Fisher's exact test for an increased proportion; 1 if it did not increase.</summary>
     /// <param name="there">The number of matching new rows.</param>

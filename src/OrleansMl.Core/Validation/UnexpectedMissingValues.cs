@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Validation;
 /// <param name="ShareBefore">The corresponding fraction of reference rows.</param>
 /// <param name="ByChance">The p-value.</param>
 internal sealed record UnexpectedMissingValues(
-    ColumnAspects Column,
+    ColumnFeatures Column,
     string What,
     double[] Now,
     double Share,
@@ -18,14 +18,14 @@ internal sealed record UnexpectedMissingValues(
     double ByChance
 )
 {
-    private const double LeastGrowth = 0.02;
-    private const double LeastRatio = 1.5;
+    private const double MinGrowth = 0.02;
+    private const double MinRatio = 1.5;
 
     /// <summary>Finds material increases in a column's unexpected missing values.</summary>
     /// <param name="said">The column's prediction from the other columns.</param>
     /// <param name="rowsBefore">The number of leading rows that are reference rows.</param>
     public static IEnumerable<UnexpectedMissingValues> Find(
-        ColumnAspects column,
+        ColumnFeatures column,
         double[][] said,
         int rowsBefore
     )
@@ -47,7 +47,7 @@ internal sealed record UnexpectedMissingValues(
             if (
                 share > shareBefore
                 && now.Average()
-                    > Math.Max(before.Average() + LeastGrowth, before.Average() * LeastRatio)
+                    > Math.Max(before.Average() + MinGrowth, before.Average() * MinRatio)
             )
                 yield return new(
                     column,

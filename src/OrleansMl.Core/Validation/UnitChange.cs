@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Validation;
 /// <summary>Distinguishes a change of unit from drift. Seasons move a column gradually; a new unit rescales all its values at once.</summary>
 internal static class UnitChange
 {
-    private const int LeastDistinct = 4;
+    private const int MinDistinct = 4;
     private const int RecentRows = 100;
     private const double LargeFactor = 7;
     private const double LargeGap = 4;
@@ -15,7 +15,7 @@ internal static class UnitChange
     private const double LargestMonthlyChange = 25;
 
     // The evidence, in nats, that converted values must give; there are 30 conversions to try.
-    private const double LeastEvidence = 12;
+    private const double MinEvidence = 12;
 
     private static readonly double[] Quantiles = [0.1, 0.25, 0.5, 0.75, 0.9];
 
@@ -46,7 +46,7 @@ internal static class UnitChange
     /// <summary>Compares the logarithms of magnitudes, in which a factor is a shift.</summary>
     private static UnitConversion? FindByScale(double[] now, double[] before)
     {
-        if (Math.Min(now.Distinct().Count(), before.Distinct().Count()) < LeastDistinct)
+        if (Math.Min(now.Distinct().Count(), before.Distinct().Count()) < MinDistinct)
             return null;
 
         var (level, shift) = (now.Average(), now.Average() - before.Average());
@@ -89,7 +89,7 @@ internal static class UnitChange
         double[] known = [.. before.Distinct().Order()];
         double[] values = [.. now.Where(value => value != 0).Distinct()];
         if (
-            known.Length < LeastDistinct
+            known.Length < MinDistinct
             || values.Count(value => IsNear(known, value, 0)) > 0.3 * values.Length
         )
             return null;
@@ -100,7 +100,7 @@ internal static class UnitChange
                 (Conversion: each, Evidence: Evidence(each, values, rounding, known))
             )
             .MaxBy(each => each.Evidence);
-        return best.Evidence >= LeastEvidence ? best.Conversion : null;
+        return best.Evidence >= MinEvidence ? best.Conversion : null;
     }
 
     /// <summary>Returns the log-likelihood ratio of the values' matches against coincidence.</summary>
@@ -125,7 +125,7 @@ internal static class UnitChange
         int Matches(double detuning) =>
             inRange.Count(value => IsNear(known, value * detuning, Tolerance(value)));
 
-        if (inRange.Length < Math.Max(LeastDistinct, values.Length / 5))
+        if (inRange.Length < Math.Max(MinDistinct, values.Length / 5))
             return 0;
         var matched = (Matches(1) + 0.5) / (inRange.Length + 1);
         var coincidence =

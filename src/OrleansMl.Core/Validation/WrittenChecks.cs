@@ -14,10 +14,10 @@ internal sealed class WrittenChecks(
     long referenceRows
 )
 {
-    private const int MostNamed = 5;
+    private const int MaxListed = 5;
 
     // A small reference makes no fraction significant; beyond this one it does not have to be.
-    private const double MostTolerated = 0.2;
+    private const double MaxTolerated = 0.2;
 
     private const double ToleratedMissing = 0.01;
 
@@ -72,7 +72,7 @@ internal sealed class WrittenChecks(
         {
             var values = found
                 .UnlistedValues.OrderByDescending(value => value.Value)
-                .Take(MostNamed)
+                .Take(MaxListed)
                 .Select(value => $"'{value.Key}' {Plurals.Count(value.Value, "time")}");
             yield return Report(
                 AnomalyKind.UnknownValues,
@@ -119,17 +119,17 @@ internal sealed class WrittenChecks(
 
     private bool Blocks(CheckedColumn column, long violations, double allowed = 0) =>
         column.Expected.Strict
-        || violations >= (allowed + MostTolerated) * rows.Rows
+        || violations >= (allowed + MaxTolerated) * rows.Rows
         || TwoSampleTests.Of(violations, rows.Rows, (long)(allowed * referenceRows), referenceRows)
             * columns.Count
-            < TwoSampleTests.Alarm;
+            < TwoSampleTests.FalseAlarmRate;
 
     private static string DescribeRange(ColumnExpectation bounds) =>
         (bounds.Least, bounds.Most) switch
         {
-            (null, var most) => $"at most {most}",
-            (var least, null) => $"at least {least}",
-            var (least, most) => $"{least} to {most}",
+            (null, var max) => $"at most {max}",
+            (var min, null) => $"at least {min}",
+            var (min, max) => $"{min} to {max}",
         };
 
     private static DataAnomaly Report(

@@ -15,7 +15,7 @@ internal sealed record LiveSlot(SiloSlotsReport Silo, SlotReport Slot)
         Slot.Problem ?? Silo.Problem ?? (Silo.Draining ? "its silo is leaving the cluster" : null);
 
     /// <summary>Returns whether the slot has the kind, silo and labels that a task requires.</summary>
-    public bool Suits(PooledWork work) =>
+    public bool CanRun(PooledWork work) =>
         Accelerators.Accepts(work, Kind)
         && (work.OnSilo is null || work.OnSilo == Silo.Silo)
         && work.RequiredLabels.All(label =>

@@ -28,7 +28,7 @@ internal sealed class SlotScheduler(
         foreach (var work in Rank(ready, free[0].Kind))
         {
             var silos = free.Where(slot =>
-                    slot.Suits(work) && !reserved.Contains(slot) && !IsAvoided(work, slot)
+                    slot.CanRun(work) && !reserved.Contains(slot) && !IsAvoided(work, slot)
                 )
                 .GroupBy(slot => slot.Silo.Silo)
                 .OrderBy(silo => silo.Key != work.NearSilo)
@@ -50,7 +50,8 @@ internal sealed class SlotScheduler(
             // A task that needs several slots would starve if later tasks took each slot that becomes free.
             if (
                 work.SpansSilos
-                && usable.Count(slot => slot.Kind == free[0].Kind && slot.Suits(work)) >= work.Slots
+                && usable.Count(slot => slot.Kind == free[0].Kind && slot.CanRun(work))
+                    >= work.Slots
             )
                 reserved.UnionWith(silos.SelectMany(silo => silo));
 
@@ -94,7 +95,7 @@ internal sealed class SlotScheduler(
     private bool IsGroupThatFitsLater(PooledWork work, string slotKind) =>
         work.SpansSilos
         && work.Slots <= projects.Quota(projects.ProjectOf(work), Accelerators.OfKind(slotKind))
-        && work.Slots <= usable.Count(slot => slot.Kind == slotKind && slot.Suits(work));
+        && work.Slots <= usable.Count(slot => slot.Kind == slotKind && slot.CanRun(work));
 
     private int CountLike(LiveSlot slot) =>
         usable.Count(other => other.Silo.Silo == slot.Silo.Silo && other.Kind == slot.Kind);
@@ -104,7 +105,7 @@ internal sealed class SlotScheduler(
         work.AvoidedSlots is { } avoided
         && avoided.Contains(slot.Id)
         && usable.Any(other =>
-            other.Suits(work)
+            other.CanRun(work)
             && !avoided.Contains(other.Id)
             && projects.Quota(projects.ProjectOf(work), Accelerators.OfKind(other.Kind))
                 >= work.Slots

@@ -29,7 +29,7 @@ internal static class WaitingReasons
         if (FindMissingEnvironment(work, live, wanted) is { } missing)
             return missing;
 
-        var suitable = live.Where(slot => slot.Suits(work)).ToList();
+        var suitable = live.Where(slot => slot.CanRun(work)).ToList();
         if (suitable.Count == 0)
             return work.OnSilo is null
                 ? $"No silo with a {wanted} has the labels {string.Join(", ", work.RequiredLabels.Select(label => $"{label.Key}={label.Value}"))}."

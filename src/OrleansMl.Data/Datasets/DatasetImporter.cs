@@ -154,7 +154,7 @@ internal sealed class DatasetImporter(
             }
             else
                 shards.Clear();
-            run.Taken();
+            run.OnShardStored();
         }
         return (shards, packs);
     }

@@ -21,7 +21,10 @@ internal sealed class GzipContent : IDisposable
     private bool _ended;
 
     public GzipContent(Stream file) =>
-        _unpacked = new GZipStream(new Followed(file, SentinelMember), CompressionMode.Decompress);
+        _unpacked = new GZipStream(
+            new SuffixedStream(file, SentinelMember),
+            CompressionMode.Decompress
+        );
 
     /// <summary>Reads some of the content; 0 at its end.</summary>
     /// <exception cref="InvalidDataException">The file is corrupt, truncated, or has trailing data.</exception>
@@ -71,7 +74,7 @@ internal sealed class GzipContent : IDisposable
     }
 
     /// <summary>A stream followed by a fixed suffix.</summary>
-    private sealed class Followed(Stream first, byte[] then) : ForwardStream
+    private sealed class SuffixedStream(Stream first, byte[] then) : ForwardStream
     {
         private int _position;
 

@@ -104,15 +104,15 @@ internal sealed class IdxFile : IDisposable
         return dimensions;
     }
 
-    private int CheckRowBytes(int most)
+    private int CheckRowBytes(int max)
     {
         var bytes = 1L;
         foreach (var size in Dimensions.Skip(1))
         {
             bytes = Math.BigMul((int)Math.Min(bytes, int.MaxValue), size);
-            if (bytes > most)
+            if (bytes > max)
                 throw new InvalidInputException(
-                    $"{Name}: expected images of at most {most} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares images of {string.Join('x', Dimensions.Skip(1))} bytes."
+                    $"{Name}: expected images of at most {max} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares images of {string.Join('x', Dimensions.Skip(1))} bytes."
                 );
         }
         return (int)bytes;

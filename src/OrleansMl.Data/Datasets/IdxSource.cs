@@ -78,13 +78,12 @@ internal sealed class IdxSource : IRowSource
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)
     {
         var imageBytes = _pairs[0].Images.RowBytes;
-        var most = (int)
-            Math.Clamp(_options.MaxBytesPerBatch / imageBytes, 1, _options.RowsPerBatch);
-        most = Math.Min(most, Math.Max(1, _pairs.Max(p => p.Images.Rows)));
-        var pixels = new byte[most * imageBytes];
-        var labels = new byte[most];
-        var integers = new long[_classNames.Length == 0 ? most : 0];
-        var texts = new string?[_classNames.Length == 0 ? 0 : most];
+        var max = (int)Math.Clamp(_options.MaxBytesPerBatch / imageBytes, 1, _options.RowsPerBatch);
+        max = Math.Min(max, Math.Max(1, _pairs.Max(p => p.Images.Rows)));
+        var pixels = new byte[max * imageBytes];
+        var labels = new byte[max];
+        var integers = new long[_classNames.Length == 0 ? max : 0];
+        var texts = new string?[_classNames.Length == 0 ? 0 : max];
         ColumnBatch[] columns =
         [
             new ColumnBatch { Pixels = pixels },
@@ -98,7 +97,7 @@ internal sealed class IdxSource : IRowSource
             for (var read = 0; read < pair.Images.Rows; )
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var rows = Math.Min(most, pair.Images.Rows - read);
+                var rows = Math.Min(max, pair.Images.Rows - read);
                 pair.Images.ReadRows(pixels.AsSpan(0, rows * imageBytes));
                 pair.Labels?.ReadRows(labels.AsSpan(0, rows));
                 for (var row = 0; pair.Labels is not null && row < rows; row++)

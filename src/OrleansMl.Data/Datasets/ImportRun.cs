@@ -42,14 +42,14 @@ internal sealed class ImportRun : IDisposable
         _inFlight = new SemaphoreSlim(options.MaxShardsInFlight);
     }
 
-    /// <summary>Closed files; whoever takes one calls <see cref="Taken"/> when it is stored.</summary>
+    /// <summary>Closed files; whoever takes one calls <see cref="OnShardStored"/> when it is stored.</summary>
     public ChannelReader<ImportOutput> Outputs => _outputs.Reader;
 
     /// <summary>The notes about skipped and duplicate images; complete when <see cref="Execute"/> has returned.</summary>
     public IReadOnlyList<string> ImageNotes { get; private set; } = [];
 
     /// <summary>Signals that a shard was stored and its file deleted, allowing the next one through.</summary>
-    public void Taken() => _inFlight.Release();
+    public void OnShardStored() => _inFlight.Release();
 
     /// <summary>Runs the import. Returns the whole version's schema and statistics, and the source, which describes how it was read.</summary>
     public (

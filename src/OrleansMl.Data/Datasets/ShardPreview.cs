@@ -9,7 +9,7 @@ namespace OrleansMl.Data.Datasets;
 /// <summary>Reads preview rows from their shards on a dedicated thread.</summary>
 internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
 {
-    private const int MostRows = 100;
+    private const int MaxRows = 100;
 
     public async Task<DatasetPreview> ReadAsync(
         DatasetManifest manifest,
@@ -22,9 +22,9 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
             throw new InvalidInputException(
                 $"The preview's offset must be 0 or more, got {offset}."
             );
-        if (rows is < 1 or > MostRows)
+        if (rows is < 1 or > MaxRows)
             throw new InvalidInputException(
-                $"A preview can show 1 to {MostRows} rows, but {rows} were requested."
+                $"A preview can show 1 to {MaxRows} rows, but {rows} were requested."
             );
         var read = new List<DatasetPreviewRow>();
         var before = 0L;

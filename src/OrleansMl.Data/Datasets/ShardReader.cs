@@ -24,7 +24,7 @@ internal sealed class ShardReader : IDatasetReader
         bool withLines = false
     )
     {
-        var asked = columns
+        var requested = columns
             .Select(name =>
                 schema.FirstOrDefault(c => c.Name == name)
                 ?? throw new InvalidInputException(
@@ -32,7 +32,7 @@ internal sealed class ShardReader : IDatasetReader
                 )
             )
             .ToArray();
-        return Read(path, asked, 0, long.MaxValue, withLines);
+        return Read(path, requested, 0, long.MaxValue, withLines);
     }
 
     /// <summary>Reads some rows of a shard, skipping those before without decoding their values to .NET.</summary>

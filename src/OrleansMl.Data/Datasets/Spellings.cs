@@ -6,7 +6,7 @@ namespace OrleansMl.Data.Datasets;
 /// <summary>Finds values that differ only in spelling and therefore count as separate categories.</summary>
 internal static class Spellings
 {
-    private const int MostNotes = 10;
+    private const int MaxNotes = 10;
 
     /// <summary>Returns one note per affected column.</summary>
     public static IEnumerable<string> Notes(
@@ -17,7 +17,7 @@ internal static class Spellings
             .Where(c => c.Kind == ColumnKind.Text)
             .Select(c => Note(c.Name, statistics))
             .OfType<string>()
-            .Take(MostNotes);
+            .Take(MaxNotes);
 
     private static string? Note(string column, IReadOnlyList<SplitStatistics> statistics)
     {
@@ -37,7 +37,7 @@ internal static class Spellings
         var values = alike[0].OrderByDescending(v => v.Count).Take(2).ToList();
         var more = alike.Sum(g => g.Count()) - values.Count;
         var others = more == 0 ? "" : $" (and {more} more similar values)";
-        return $"'{column}' has '{values[0].Value}' {Times(values[0].Count)} and '{values[1].Value}' {Times(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
+        return $"'{column}' has '{values[0].Value}' {FormatOccurrences(values[0].Count)} and '{values[1].Value}' {FormatOccurrences(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
     // Normalizes full-width letters, typographic dashes and quotes, trailing periods and double spaces.
@@ -55,5 +55,6 @@ internal static class Spellings
             _ => PlainText.Narrow(letter),
         };
 
-    private static string Times(long count) => count == 1 ? "once" : $"{count:N0} times";
+    private static string FormatOccurrences(long count) =>
+        count == 1 ? "once" : $"{count:N0} times";
 }

@@ -7,7 +7,7 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class TextPool(bool isVerbatim = false)
 {
     private const int LongestKept = 64;
-    private const int MostKept = 65_536;
+    private const int MaxEntries = 65_536;
 
     // Keyed by source spelling, so that each string is normalized once.
     private readonly Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _texts =
@@ -20,7 +20,7 @@ internal sealed class TextPool(bool isVerbatim = false)
         if (_texts.TryGetValue(text, out var known))
             return known;
         var made = Convert(text);
-        if (_texts.Dictionary.Count < MostKept)
+        if (_texts.Dictionary.Count < MaxEntries)
             _texts[text] = made;
         return made;
     }

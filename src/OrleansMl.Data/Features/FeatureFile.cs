@@ -38,7 +38,9 @@ internal sealed unsafe class FeatureFile : IFeatureFile
             throw NoFile(path);
         var places = BinaryPrimitives.ReadInt64LittleEndian(end);
         var parts = BinaryPrimitives.ReadInt32LittleEndian(end[sizeof(long)..]);
-        var facts = BinaryPrimitives.ReadInt32LittleEndian(end[(sizeof(long) + sizeof(int))..]);
+        var metadataLength = BinaryPrimitives.ReadInt32LittleEndian(
+            end[(sizeof(long) + sizeof(int))..]
+        );
         _bits = BitOperations.Log2((uint)parts);
         _tables = new (long, ulong)[parts];
         for (var i = 0; i < parts; i++)
@@ -50,7 +52,7 @@ internal sealed unsafe class FeatureFile : IFeatureFile
             );
         }
         var metadata = JsonSerializer.Deserialize<FeatureFileMetadata>(
-            Span(places + (parts * FeatureFiles.EntrySize), facts),
+            Span(places + (parts * FeatureFiles.EntrySize), metadataLength),
             ContractsJson.Options
         )!;
         Layout = new FeatureLayout(metadata.Kinds, metadata.HasKnown);
@@ -78,7 +80,7 @@ internal sealed unsafe class FeatureFile : IFeatureFile
         }
     }
 
-    public void Expect(ReadOnlySpan<ulong> hashes)
+    public void Prefetch(ReadOnlySpan<ulong> hashes)
     {
         if (!Sse.IsSupported)
             return;

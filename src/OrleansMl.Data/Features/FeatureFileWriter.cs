@@ -117,7 +117,7 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             corrected += part.Corrected;
             sameTime += part.SameTime;
         }
-        var facts = new FeatureFileMetadata
+        var metadata = new FeatureFileMetadata
         {
             Kinds = _layout.Kinds,
             HasKnown = _layout.HasKnown,
@@ -127,21 +127,25 @@ internal sealed class FeatureFileWriter : IFeatureFileWriter
             Corrected = corrected > 0 ? corrected : null,
             SameTime = sameTime > 0 ? sameTime : null,
         };
-        WriteEnd(file, places, JsonSerializer.SerializeToUtf8Bytes(facts, ContractsJson.Options));
-        return Facts = facts;
+        WriteEnd(
+            file,
+            places,
+            JsonSerializer.SerializeToUtf8Bytes(metadata, ContractsJson.Options)
+        );
+        return Facts = metadata;
     }
 
-    private void WriteEnd(FileStream file, byte[] places, byte[] facts)
+    private void WriteEnd(FileStream file, byte[] places, byte[] metadata)
     {
         var at = file.Position;
         file.Write(places);
-        file.Write(facts);
+        file.Write(metadata);
         var end = new byte[FeatureFiles.EndSize];
         BinaryPrimitives.WriteInt64LittleEndian(end, at);
         BinaryPrimitives.WriteInt32LittleEndian(end.AsSpan(sizeof(long)), _parts.Length);
         BinaryPrimitives.WriteInt32LittleEndian(
             end.AsSpan(sizeof(long) + sizeof(int)),
-            facts.Length
+            metadata.Length
         );
         FeatureFiles.Mark.CopyTo(end.AsSpan(sizeof(long) + (2 * sizeof(int))));
         file.Write(end);

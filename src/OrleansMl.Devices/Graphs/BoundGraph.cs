@@ -134,7 +134,7 @@ internal sealed class BoundGraph : IDisposable
 
     private static OrtValue Pin(DeviceWeights weights, string name)
     {
-        var (start, length) = weights.PlaceOf(name);
+        var (start, length) = weights.IndexOf(name);
         return OrtValue.CreateTensorValueFromMemory(
             OrtMemoryInfo.DefaultInstance,
             weights.Values.AsMemory(start, length),

@@ -27,7 +27,7 @@ internal sealed class GraphTrainer(
     ];
     private readonly (int Start, int Length)[] _places =
     [
-        .. model.Manifest.Parameters.Concat(model.Manifest.Statistics).Select(task.Weights.PlaceOf),
+        .. model.Manifest.Parameters.Concat(model.Manifest.Statistics).Select(task.Weights.IndexOf),
     ];
     private float[]? _sums;
 

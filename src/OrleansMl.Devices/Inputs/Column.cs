@@ -66,7 +66,7 @@ internal abstract class Column(string name, string tensor, string datatype)
     }
 
     /// <summary>Whether the column reads this string as text or as a class.</summary>
-    public virtual bool Takes(string word) => Type is TensorElementType.String;
+    public virtual bool Accepts(string word) => Type is TensorElementType.String;
 
     /// <summary>Creates one of <see cref="Tensors"/> for a batch.</summary>
     public virtual OrtValue CreateTensor(string tensorName, Cell[] cells) => Stack(Type, cells);

@@ -21,7 +21,7 @@ internal sealed class TargetColumn(DeviceTarget target)
             label => new Cell([], BitConverter.GetBytes((long)label.Index))
         );
 
-    public override bool Takes(string word) => _classes.ContainsKey(word);
+    public override bool Accepts(string word) => _classes.ContainsKey(word);
 
     protected override Cell Encode(object? value)
     {

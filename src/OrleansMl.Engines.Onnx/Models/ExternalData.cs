@@ -23,7 +23,7 @@ internal static class ExternalData
     /// <summary>Rejects a model that has external tensors.</summary>
     /// <exception cref="InvalidInputException">The model has external tensors.</exception>
     /// <exception cref="InvalidDataException">The file is not a protobuf message.</exception>
-    public static void Refuse(string name, ReadOnlySpan<byte> model)
+    public static void ThrowIfPresent(string name, ReadOnlySpan<byte> model)
     {
         if (Find(model) is [var first, ..])
             throw new InvalidInputException(

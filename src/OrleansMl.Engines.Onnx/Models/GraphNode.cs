@@ -7,7 +7,7 @@ namespace OrleansMl.Engines.Onnx.Models;
 internal sealed class GraphNode
 {
     // Enough for probing without retaining a large vocabulary.
-    private const int MostKnown = 200;
+    private const int MaxKnown = 200;
 
     private GraphNode() { }
 
@@ -110,7 +110,7 @@ internal sealed class GraphNode
                     fields.AddTo(labels, int.MaxValue);
                     Classes.AddRange(labels.Select(label => $"{label}"));
                     break;
-                case OnnxFields.AttributeStrings when Texts.Count < MostKnown:
+                case OnnxFields.AttributeStrings when Texts.Count < MaxKnown:
                     Texts.Add(Encoding.UTF8.GetString(fields.Content));
                     break;
                 case OnnxFields.AttributeInts when name == "nodes_missing_value_tracks_true":
@@ -120,7 +120,7 @@ internal sealed class GraphNode
                     TakesMissing |= tracks.Exists(track => track != 0);
                     break;
                 case OnnxFields.AttributeInts:
-                    fields.AddTo(integers, MostKnown);
+                    fields.AddTo(integers, MaxKnown);
                     break;
             }
         }

@@ -7,7 +7,7 @@ namespace OrleansMl.Engines.Onnx.Models;
 /// <summary>Information from a model's main graph that ONNX Runtime does not expose.</summary>
 internal sealed class GraphOutline
 {
-    private const int MostKnown = 500;
+    private const int MaxKnown = 500;
     private const ulong DoubleType = 11;
     private readonly List<GraphNode> _nodes = [];
     private readonly HashSet<string> _shaped = [];
@@ -42,8 +42,8 @@ internal sealed class GraphOutline
     /// <summary>The metadata used for probing.</summary>
     public ModelFileMetadata Facts =>
         new(
-            [.. _nodes.SelectMany(node => node.Texts).Take(MostKnown)],
-            [.. _nodes.SelectMany(node => node.Integers).Take(MostKnown)],
+            [.. _nodes.SelectMany(node => node.Texts).Take(MaxKnown)],
+            [.. _nodes.SelectMany(node => node.Integers).Take(MaxKnown)],
             _nodes
                 .Find(node => node.Type is "DynamicQuantizeLinear" or "DynamicQuantizeMatMul")
                 ?.Type

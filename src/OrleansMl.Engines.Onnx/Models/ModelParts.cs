@@ -198,13 +198,13 @@ internal sealed class ModelParts
 
     private static string Names(string[] files, string quote = "'")
     {
-        const int Shown = 5;
+        const int MaxShown = 5;
         var names = string.Join(
             quote.Length > 0 ? ", " : " ",
-            files.Take(Shown).Select(file => $"{quote}{file}{quote}")
+            files.Take(MaxShown).Select(file => $"{quote}{file}{quote}")
         );
-        return files.Length <= Shown
+        return files.Length <= MaxShown
             ? names
-            : $"{names}{(quote.Length > 0 ? $" and {files.Length - Shown} more" : " …")}";
+            : $"{names}{(quote.Length > 0 ? $" and {files.Length - MaxShown} more" : " …")}";
     }
 }

@@ -31,7 +31,7 @@ internal sealed class LoadingThread
         try
         {
             var work = new Task<T>(load);
-            thread.Give(work);
+            thread.Enqueue(work);
             return work.GetAwaiter().GetResult();
         }
         finally
@@ -40,7 +40,7 @@ internal sealed class LoadingThread
         }
     }
 
-    private void Give(Task work)
+    private void Enqueue(Task work)
     {
         lock (_gate)
         {

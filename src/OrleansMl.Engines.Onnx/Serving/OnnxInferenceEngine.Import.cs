@@ -25,8 +25,8 @@ internal sealed partial class OnnxInferenceEngine
         var signature = OnnxSignature.Of(opened, outline);
         using var session = new OnnxInferenceSession(opened, signature, _options.MaxOutputBytes);
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
-        var facts = outline.Facts;
-        var probe = ModelProbe.Find(session, facts, out var rejection);
+        var metadata = outline.Facts;
+        var probe = ModelProbe.Find(session, metadata, out var rejection);
         if (limit.Passed)
             throw TooSlow("first run", rejection!);
 
@@ -34,14 +34,16 @@ internal sealed partial class OnnxInferenceEngine
         var model = new ForeignModel(
             path,
             signature,
-            facts,
+            metadata,
             probe is null ? rejection!.Message : null
         );
         if (target.Length == 0)
             return model;
 
         var runs =
-            probe is not null && (graph.IsTabular || isRewritten) ? probe.Vary(session, facts) : [];
+            probe is not null && (graph.IsTabular || isRewritten)
+                ? probe.Vary(session, metadata)
+                : [];
         model = model with { Measured = Measure(signature, graph, file.Bytes, session, runs) };
         if (!isRewritten)
             return model;

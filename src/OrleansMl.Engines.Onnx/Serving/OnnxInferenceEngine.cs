@@ -146,7 +146,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     {
         try
         {
-            ExternalData.Refuse(name, file);
+            ExternalData.ThrowIfPresent(name, file);
             return GraphOutline.Read(file);
         }
         catch (InvalidDataException error)
@@ -201,15 +201,15 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         new() { ["device_id"] = device.ToString(), ["use_tf32"] = "0" };
 
     /// <summary>Runs the model on zeros, checks the outputs and returns the median latency. Returns null if the model rejects synthetic inputs.</summary>
-    private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileMetadata facts)
+    private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileMetadata metadata)
     {
         using var limit = new Deadline(_time, _options.LoadTimeout, session.Terminate);
-        var probe = ModelProbe.Find(session, facts, out var refusal);
+        var probe = ModelProbe.Find(session, metadata, out var rejection);
         if (limit.Passed)
-            throw TooSlow("warm-up", refusal!);
+            throw TooSlow("warm-up", rejection!);
         if (probe is null)
         {
-            LogNotTried(refusal!.Message);
+            LogNotTried(rejection!.Message);
             return null;
         }
         CheckOutputs(session.Signature, probe.Outputs);

@@ -168,13 +168,13 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                     ? null
                     : new CpuFlatten(x, Allocate(x.Size));
             case ActivationLayer { Kind: ActivationKind.Relu }:
-                return new CpuRelu(x, Like(x));
+                return new CpuRelu(x, AllocateLike(x));
             case ActivationLayer activation:
-                return new CpuSmoothActivation(activation.Kind, x, Scratch(x), Like(x));
+                return new CpuSmoothActivation(activation.Kind, x, Scratch(x), AllocateLike(x));
             case DropoutLayer { Probability: 0 }:
                 return null;
             case DropoutLayer dropout:
-                return new CpuDropout(dropout.Probability, x, Masks, Scratch(x), Like(x));
+                return new CpuDropout(dropout.Probability, x, Masks, Scratch(x), AllocateLike(x));
             case LayerNormLayer or BatchNorm1dLayer:
                 ArgumentOutOfRangeException.ThrowIfNotEqual(
                     x.Size,
@@ -187,8 +187,8 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                     Weight(name),
                     Bias(name)!,
                     running,
-                    Like(x),
-                    Like(x)
+                    AllocateLike(x),
+                    AllocateLike(x)
                 );
             default:
                 throw new NotSupportedException(
@@ -230,7 +230,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     private Activations Allocate(int channels, int height = 1, int width = 1) =>
         new(_workspace, _maxRows, channels, height, width);
 
-    private Activations Like(Activations x) => Allocate(x.Channels, x.Height, x.Width);
+    private Activations AllocateLike(Activations x) => Allocate(x.Channels, x.Height, x.Width);
 
     private float* Scratch(Activations like) => _workspace.Allocate((long)_maxRows * like.Size);
 

@@ -17,7 +17,7 @@ internal sealed class BatchAssembler : IDisposable
     private readonly PixelConverter?[] _converters;
     private readonly ImageAugmenter?[] _augmenters;
     private readonly Dictionary<int, Batch> _batches = [];
-    private readonly int _pictures;
+    private readonly int _views;
 
     /// <param name="augmentation">The optional image augmentation. Contrastive training gets each row twice: all first views, then all second views.</param>
     public BatchAssembler(
@@ -29,7 +29,7 @@ internal sealed class BatchAssembler : IDisposable
     {
         _table = table;
         _plan = plan;
-        _pictures = augmentation is not null && plan.LearnsFromPairs() ? 2 : 1;
+        _views = augmentation is not null && plan.LearnsFromPairs() ? 2 : 1;
         _converters =
         [
             .. _table.Features.Select(column =>
@@ -83,7 +83,7 @@ internal sealed class BatchAssembler : IDisposable
             case FeatureColumn.Image image:
                 _augmenters[feature]?.Begin(step, feature);
                 var pixels = MemoryMarshal.Cast<byte, float>(destination);
-                for (var i = 0; i < _pictures; i++)
+                for (var i = 0; i < _views; i++)
                     GatherImages(
                         image,
                         _converters[feature]!,
@@ -177,7 +177,7 @@ internal sealed class BatchAssembler : IDisposable
         using var scope = torch.NewDisposeScope();
         var batch = new Batch(
             rows,
-            [.. _table.Features.Select(column => Allocate(column, rows * _pictures))],
+            [.. _table.Features.Select(column => Allocate(column, rows * _views))],
             [
                 .. _table.Targets.Select(target =>
                     torch.empty(

@@ -83,8 +83,8 @@ internal sealed class DuplicateRows
             previous[first[row]] = row;
         }
 
-        var chance = MatchProbability(targets);
-        return chance >= 1 ? 0 : (((double)equal / pairs) - chance) / (1 - chance);
+        var probability = MatchProbability(targets);
+        return probability >= 1 ? 0 : (((double)equal / pairs) - probability) / (1 - probability);
     }
 
     private static ulong TargetsOf(SplitTable table, int row)

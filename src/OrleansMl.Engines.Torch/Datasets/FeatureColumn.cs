@@ -19,12 +19,12 @@ internal abstract record FeatureColumn
         };
 
     /// <summary>Concatenates this column's rows from two splits.</summary>
-    public FeatureColumn Then(FeatureColumn more) =>
+    public FeatureColumn Concat(FeatureColumn more) =>
         (this, more) switch
         {
-            (Image a, Image b) => a with { Rows = a.Rows.Then(b.Rows) },
-            (Category a, Category b) => new Category(a.Index.Then(b.Index)),
-            (Dense a, Dense b) => new Dense(a.Values.Then(b.Values)),
+            (Image a, Image b) => a with { Rows = a.Rows.Concat(b.Rows) },
+            (Category a, Category b) => new Category(a.Index.Concat(b.Index)),
+            (Dense a, Dense b) => new Dense(a.Values.Concat(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
         };
 

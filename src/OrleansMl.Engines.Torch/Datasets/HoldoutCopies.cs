@@ -62,7 +62,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         var (train, validation) = (tables.Train.Rows, tables.Validation.Rows);
         // Cross-validation trains on the validation rows too.
         var trained = plan.CrossValidation is null ? train : train + validation;
-        var all = tables.Train.Then(tables.Validation.Then(tables.Test));
+        var all = tables.Train.Concat(tables.Validation.Concat(tables.Test));
         if (
             trained == all.Rows
             || DuplicateRows.Find(all, plan.Model) is not { AreCopies: true } copies

@@ -16,11 +16,11 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
     private readonly List<MemoryStream> _data = [.. plan.Inputs.Select(_ => new MemoryStream())];
     private int _recorded;
 
-    /// <summary>Returns how many of at most <paramref name="most"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
-    public static int RowsFor(ModelPlan plan, int most) =>
+    /// <summary>Returns how many of at most <paramref name="max"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
+    public static int RowsFor(ModelPlan plan, int max) =>
         plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile) ? ImageFileRows
-        : plan.Graph is null ? most
-        : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, most);
+        : plan.Graph is null ? max
+        : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, max);
 
     /// <summary>Whether enough rows have been recorded.</summary>
     public bool Full => _recorded >= rows;

@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 internal static class Rehearsal
 {
     /// <summary>Caps the replayed rows at this multiple of the rows loaded.</summary>
-    private const int Most = 10;
+    private const int MaxReplayRatio = 10;
 
     /// <summary>Returns an epoch's unshuffled rows, as indices into the new rows followed by the old ones.</summary>
     /// <param name="fresh">New rows.</param>
@@ -40,7 +40,7 @@ internal static class Rehearsal
                 )
             )
             .ToList();
-        var cut = Math.Min(1, Most * rows / Math.Max(1, due.Sum(c => c.Times)));
+        var cut = Math.Min(1, MaxReplayRatio * rows / Math.Max(1, due.Sum(c => c.Times)));
         return
         [
             .. Enumerable.Range(0, fresh.Rows),

@@ -55,7 +55,7 @@ internal sealed class RowChoice
     {
         if (continuation is not { Since: { } since })
             return null;
-        var most =
+        var max =
             continuation.Replay > 0 ? continuation.Replay
             : continuation.Consolidation > 0 ? Sample
             : 0;
@@ -92,13 +92,13 @@ internal sealed class RowChoice
                         || heldOutBefore?[(int)place] == true
                     )
                         newRows++;
-                    else if (most > 0)
+                    else if (max > 0)
                         Add(label, place);
                 }
             }
         }
         var choice = new RowChoice(since, heldOutBefore, newRows) { Classes = classes };
-        choice.Draw(earlier, most);
+        choice.Draw(earlier, max);
         return choice;
 
         void Add(string label, long row)
@@ -107,7 +107,7 @@ internal sealed class RowChoice
                 earlier[label] = drawn = new();
             // Keep the rows with the largest random keys, so that later rows do not change the ranking of earlier ones.
             var number = SplitMix64.For(seed, RandomPurpose.Replay, row).Next();
-            if (drawn.Count < most)
+            if (drawn.Count < max)
                 drawn.Enqueue(row, number);
             else
                 drawn.EnqueueDequeue(row, number);
@@ -135,9 +135,9 @@ internal sealed class RowChoice
         };
 
     /// <summary>Samples equally per class, giving a rare class's unused quota to the others.</summary>
-    private void Draw(Dictionary<string, PriorityQueue<long, ulong>> earlier, int most)
+    private void Draw(Dictionary<string, PriorityQueue<long, ulong>> earlier, int max)
     {
-        var left = most;
+        var left = max;
         var classes = earlier.Values.OrderBy(drawn => drawn.Count).ToList();
         for (var i = 0; i < classes.Count; i++)
         {

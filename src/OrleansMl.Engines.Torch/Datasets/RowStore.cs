@@ -147,5 +147,5 @@ internal sealed class RowStore<T> : IRowStore
     }
 
     /// <summary>Returns a view of these rows followed by <paramref name="more"/>. This store must not itself be a view.</summary>
-    public RowStore<T> Then(RowStore<T> more) => new(this, more);
+    public RowStore<T> Concat(RowStore<T> more) => new(this, more);
 }

@@ -71,7 +71,7 @@ internal sealed class ShuffleBuffer
     /// <summary>Returns a step's rows in <see cref="Table"/>, after refilling it if necessary.</summary>
     public ReadOnlySpan<int> RowsOf(long step)
     {
-        _spill.Pulse();
+        _spill.Heartbeat();
         var (epoch, inEpoch) = Math.DivRem(step, _length.StepsPerEpoch);
         var fill = (((inEpoch + 1) * _fills) - 1) / _length.StepsPerEpoch;
         var first = StartOf(fill);
@@ -99,8 +99,8 @@ internal sealed class ShuffleBuffer
             var (block, inBlock) = Math.DivRem(first + filled, _blockRows);
             var source = block < _blocks ? block * _stride % _blocks : block;
             var start = (int)(((source * _blockRows) + inBlock + shift) % _length.Rows);
-            var most = Math.Min(_blockRows - inBlock, _length.Rows - start);
-            var (row, run) = RunAt(start, (int)Math.Min(most, count - filled));
+            var max = Math.Min(_blockRows - inBlock, _length.Rows - start);
+            var (row, run) = RunAt(start, (int)Math.Min(max, count - filled));
 
             foreach (var (from, to) in _stores)
                 from.CopyTo(row, run, to, filled);
@@ -109,13 +109,13 @@ internal sealed class ShuffleBuffer
     }
 
     /// <summary>Returns the rows that follow each other in the table from a place in the epoch's rows on.</summary>
-    private (int Row, int Count) RunAt(int start, int most)
+    private (int Row, int Count) RunAt(int start, int max)
     {
         if (_rows is null)
-            return (start, most);
+            return (start, max);
 
         var count = 1;
-        while (count < most && _rows[start + count] == _rows[start] + count)
+        while (count < max && _rows[start + count] == _rows[start] + count)
             count++;
         return (_rows[start], count);
     }

@@ -34,7 +34,7 @@ internal sealed class SpillDirectory(string path, MemoryBudget budget, WorkerPul
     }
 
     /// <inheritdoc cref="WorkerPulse.Beat"/>
-    public void Pulse() => pulse.Beat();
+    public void Heartbeat() => pulse.Beat();
 
     /// <summary>Returns the memory of a finished phase to the operating system.</summary>
     public void Release()

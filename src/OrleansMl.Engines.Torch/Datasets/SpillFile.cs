@@ -95,7 +95,7 @@ internal sealed unsafe class SpillFile : IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(row);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(row, _rows);
         Release();
-        Directory.Pulse();
+        Directory.Heartbeat();
 
         var first = row - (row % _windowRows);
         var count = (int)Math.Min(_windowRows, _rows - first);

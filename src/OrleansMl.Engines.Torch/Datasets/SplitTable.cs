@@ -22,7 +22,7 @@ internal sealed record SplitTable(
     /// <summary>A code of each row's group, negative infinity if missing; null without a group column.</summary>
     public RowStore<double>? Groups { get; init; }
 
-    /// <summary>For a table from <see cref="Then"/>, the table whose rows come first; otherwise null.</summary>
+    /// <summary>For a table from <see cref="Concat"/>, the table whose rows come first; otherwise null.</summary>
     public SplitTable? Prefix { get; private init; }
 
     /// <summary>The features' stores, then the targets'.</summary>
@@ -116,16 +116,16 @@ internal sealed record SplitTable(
     }
 
     /// <summary>Returns a view of these rows followed by those of <paramref name="more"/>.</summary>
-    public SplitTable Then(SplitTable more) =>
+    public SplitTable Concat(SplitTable more) =>
         new(
             Split,
             checked(Rows + more.Rows),
-            [.. Features.Zip(more.Features, (first, then) => first.Then(then))],
-            [.. Targets.Zip(more.Targets, (first, then) => first.Then(then))]
+            [.. Features.Zip(more.Features, (first, then) => first.Concat(then))],
+            [.. Targets.Zip(more.Targets, (first, then) => first.Concat(then))]
         )
         {
             Prefix = this,
-            Times = more.Times is null ? null : Times?.Then(more.Times),
-            Groups = more.Groups is null ? null : Groups?.Then(more.Groups),
+            Times = more.Times is null ? null : Times?.Concat(more.Times),
+            Groups = more.Groups is null ? null : Groups?.Concat(more.Groups),
         };
 }

@@ -93,7 +93,10 @@ internal sealed class TableLoader(
                 }
             )
             .ToArray();
-        var rawSplit = Math.Max(0, Array.FindLastIndex(Known(plan, dataset, rows), r => r > 0));
+        var rawSplit = Math.Max(
+            0,
+            Array.FindLastIndex(CountLabeledRows(plan, dataset, rows), r => r > 0)
+        );
         var raw = new RawInputRecorder(
             plan,
             (int)Math.Min(RawInputRecorder.RowsFor(plan, RawRows), rows[rawSplit]),
@@ -109,13 +112,13 @@ internal sealed class TableLoader(
             filler.Version = dataset.Shards[i].SinceVersion;
             foreach (var stored in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
-                Pulse(stop);
+                Heartbeat(stop);
                 var batch = Embeddings?.AddTo(stored, plan, position) ?? stored;
                 position += batch.Rows;
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (decodes)
-                        Pulse(stop);
+                        Heartbeat(stop);
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)
                         raw.Add(batch.Columns, row);
                 }
@@ -130,7 +133,7 @@ internal sealed class TableLoader(
             );
         var replayed = continuation?.Replay > 0 && filled[3].Rows > 0;
         return new TrainingTables(
-            replayed ? filled[0].Then(filled[3]) : filled[0],
+            replayed ? filled[0].Concat(filled[3]) : filled[0],
             filled[1],
             filled[2],
             raw.ToTensors(),
@@ -163,15 +166,15 @@ internal sealed class TableLoader(
         return new TrainingTables(none[0], none[1], none[2], [], none[0]);
     }
 
-    private void Pulse(CancellationToken stop)
+    private void Heartbeat(CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        placement?.Pulse();
+        placement?.Heartbeat();
         pulse?.Invoke();
     }
 
     /// <summary>Counts each split's labeled rows, using the output with the most missing values.</summary>
-    private static long[] Known(ModelPlan plan, DatasetManifest dataset, long[] rows) =>
+    private static long[] CountLabeledRows(ModelPlan plan, DatasetManifest dataset, long[] rows) =>
         [
             .. Splits.Select(
                 (split, i) =>

@@ -89,7 +89,7 @@ internal sealed class TablePlacement(
     }
 
     /// <inheritdoc cref="WorkerPulse.Beat"/>
-    public void Pulse() => _pulse.Beat();
+    public void Heartbeat() => _pulse.Beat();
 
     /// <summary>Returns the file for decoded images, which all tables of the training share.</summary>
     public DecodedImages OpenDecodedImages() =>

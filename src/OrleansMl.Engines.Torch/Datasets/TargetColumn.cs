@@ -27,16 +27,16 @@ internal abstract record TargetColumn
         };
 
     /// <summary>Concatenates this column's rows from two splits.</summary>
-    public TargetColumn Then(TargetColumn more) =>
+    public TargetColumn Concat(TargetColumn more) =>
         (this, more) switch
         {
-            (Category a, Category b) => (TargetColumn)new Category(a.Classes.Then(b.Classes)),
-            (Binary a, Binary b) => new Binary(a.Flags.Then(b.Flags)),
-            (Number a, Number b) => new Number(a.Values.Then(b.Values)),
+            (Category a, Category b) => (TargetColumn)new Category(a.Classes.Concat(b.Classes)),
+            (Binary a, Binary b) => new Binary(a.Flags.Concat(b.Flags)),
+            (Number a, Number b) => new Number(a.Values.Concat(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
         } with
         {
-            Probabilities = Probabilities?.Then(more.Probabilities!),
+            Probabilities = Probabilities?.Concat(more.Probabilities!),
         };
 
     /// <summary>Returns a view of the first rows.</summary>

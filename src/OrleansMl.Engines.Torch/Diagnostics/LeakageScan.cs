@@ -34,7 +34,7 @@ internal sealed class LeakageScan : IDisposable
         _queue = new FitQueue(observer, isConcurrent ? 2 : 1);
 
         var stop = _queue.Observer.Stop;
-        Action pulse = isConcurrent ? observer.OnActivity : placement.Pulse;
+        Action pulse = isConcurrent ? observer.OnActivity : placement.Heartbeat;
         _findings = _queue.Add(
             () => LeakageChecks.Scan(reader, job, plan, stop, pulse),
             isThreadSafe: true

@@ -54,12 +54,12 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
             );
 
         var (error, effort) = Fit(rows);
-        var figure =
+        var measurement =
             $"{rows.Count} rows{effort}. Its error is {Math.Min(100 * error, 999):0}% of the error of a constant baseline";
         if (error <= MaxError)
             return (
                 true,
-                $"The sanity check passed: the model fits {figure}. A model with this configuration can learn. If the full training run still does not learn, read that run's findings, then check the data."
+                $"The sanity check passed: the model fits {measurement}. A model with this configuration can learn. If the full training run still does not learn, read that run's findings, then check the data."
             );
 
         var causes = plan.Model.Trees is null
@@ -67,7 +67,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
             : "Check trees.num_iterations, trees.learning_rate, trees.min_data_in_leaf, trees.min_gain_to_split and the L1 and L2 penalties.";
         return (
             false,
-            $"The sanity check failed: the model cannot fit {figure}. This points to the configuration, not the data. {causes}"
+            $"The sanity check failed: the model cannot fit {measurement}. This points to the configuration, not the data. {causes}"
         );
     }
 
@@ -119,7 +119,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
             : null;
         try
         {
-            using var model = trainer.Learn(
+            using var model = trainer.Fit(
                 small with
                 {
                     Continuation = continuation,
@@ -128,7 +128,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
                 table,
                 table
             );
-            var predictions = model.Answer(table, 0, rows.Count);
+            var predictions = model.Predict(table, 0, rows.Count);
             var errors = table
                 .Targets.Select(
                     (target, i) => Errors(plan.Model.Heads[i], target, predictions[i], rows.Count)

@@ -21,7 +21,7 @@ internal sealed class LeadingRounds
     private readonly NetworkParameters _parameters;
     private readonly FedAvgMomentum _strategy;
     private readonly string _folder;
-    private readonly double _mostExamples;
+    private readonly double _maxExamples;
     private readonly int _bits;
     private readonly float[] _velocity;
     private readonly HashSet<int> _senders = [];
@@ -32,11 +32,11 @@ internal sealed class LeadingRounds
         ITrainingRounds rounds,
         NetworkParameters parameters,
         WorkersConfig config,
-        int mostExamples,
+        int maxExamples,
         string folder
     )
     {
-        _mostExamples = mostExamples;
+        _maxExamples = maxExamples;
         _rounds = rounds;
         _parameters = parameters;
         _folder = folder;
@@ -45,10 +45,10 @@ internal sealed class LeadingRounds
         _strategy = new FedAvgMomentum(
             config.LearningRate,
             config.Momentum,
-            mostExamples: 1,
+            maxExamples: 1,
             nesterov: true
         );
-        _bits = FixedPointScale.Bits(1, FixedPointScale.UsualValue, WorkersConfig.Most);
+        _bits = FixedPointScale.Bits(1, FixedPointScale.UsualValue, WorkersConfig.MaxSlots);
     }
 
     /// <summary>Returns the outer velocity, one array per trainable parameter.</summary>
@@ -110,11 +110,11 @@ internal sealed class LeadingRounds
                 long.Parse(file.Metadata[SharedWeights.ExamplesKey], CultureInfo.InvariantCulture)
             );
         }
-        Apply(sum, new RoundTotals(_round, updates, updates, total / _mostExamples, 0));
+        Apply(sum, new RoundTotals(_round, updates, updates, total / _maxExamples, 0));
         _weights.Write(_base);
         Slots = updates;
 
-        void Add(float[] change, long learnt)
+        void Add(float[] change, long rowsTrained)
         {
             if (
                 Array.Exists(
@@ -125,9 +125,9 @@ internal sealed class LeadingRounds
                 throw new InvalidInputException(
                     $"Training has diverged: round {_round} changed a weight by more than {FixedPointScale.UsualValue}. Lower trainer.optimizer.learning_rate or workers.steps."
                 );
-            sum.Add(0, change, learnt / _mostExamples, _bits);
+            sum.Add(0, change, rowsTrained / _maxExamples, _bits);
             updates++;
-            total += learnt;
+            total += rowsTrained;
         }
     }
 

@@ -33,10 +33,10 @@ internal sealed record FitCheckpoint
     public int BestIterations { get; init; }
 
     /// <summary>Writes the checkpoint atomically.</summary>
-    public void Write(string path, OutOfFoldPredictions? answers, TreesState? trees) =>
+    public void Write(string path, OutOfFoldPredictions? predictions, TreesState? trees) =>
         new SafetensorsFile(
             [
-                .. answers?.ToArrays() ?? [],
+                .. predictions?.ToArrays() ?? [],
                 .. trees?.Heads.SelectMany((head, i) => head.ToArrays($"{i}")) ?? [],
             ],
             new Dictionary<string, string> { [MetadataKey] = JsonSerializer.Serialize(this) }

@@ -16,7 +16,7 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
 
     public TrainedModelParameters Trained => training.Network.Export();
 
-    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows)
+    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows)
     {
         var network = training.Network;
         var heads = network.Plan.Heads;
@@ -35,14 +35,14 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
                 .ToArray();
             var outputs = training.Batcher.Infer(
                 assembler.Assemble(batch).To(training.Device),
-                network.Answer
+                network.Predict
             );
             for (var i = 0; i < heads.Count; i++)
             {
-                var answer = HeadPrediction.Of(heads[i], outputs[i]);
-                values[i].AddRange(answer.Values);
+                var prediction = HeadPrediction.Of(heads[i], outputs[i]);
+                values[i].AddRange(prediction.Values);
                 if (heads[i].Type is FeatureType.Category)
-                    classes[i].AddRange(answer.Classes);
+                    classes[i].AddRange(prediction.Classes);
             }
         }
         return [.. heads.Select((_, i) => new HeadPrediction([.. values[i]], [.. classes[i]]))];

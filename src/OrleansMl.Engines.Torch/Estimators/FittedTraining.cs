@@ -74,15 +74,21 @@ internal sealed class FittedTraining : ITrainingAttempt
         _fingerprint = TrainingCheckpoint.FingerprintOf(job);
         _lastCheckpoint = time.GetTimestamp();
         var heads = plan.Model.Heads;
-        _baselines = TargetBaselines.Of(heads, LearntRows(0));
+        _baselines = TargetBaselines.Of(heads, GetTrainingRows(0));
         if (plan.CrossValidation is { } config)
         {
             _folds = cache.GetOrAdd(
                 "folds",
-                () => FoldPlan.Of(config, LearntRows(0), plan.Model, _members[0].Plan.Trainer.Seed),
-                _ => sizeof(int) * (long)LearntRows(0).Rows
+                () =>
+                    FoldPlan.Of(
+                        config,
+                        GetTrainingRows(0),
+                        plan.Model,
+                        _members[0].Plan.Trainer.Seed
+                    ),
+                _ => sizeof(int) * (long)GetTrainingRows(0).Rows
             );
-            _held = new OutOfFoldPredictions(heads, LearntRows(0), _folds);
+            _held = new OutOfFoldPredictions(heads, GetTrainingRows(0), _folds);
             _tried = config.Tried ?? config.Folds;
         }
         _start = WarmStartTrees.Read(plan.Model, plan.Continuation, job.Start);
@@ -118,7 +124,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
     public bool FitsInParallel =>
-        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(LearntRows(0));
+        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(GetTrainingRows(0));
 
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
@@ -141,7 +147,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <inheritdoc/>
     public bool Run()
     {
-        using var fits = new MemberFits(_job, _members, LearntRows, _learner, _observer);
+        using var fits = new MemberFits(_job, _members, GetTrainingRows, _learner, _observer);
         var folds = Enumerable
             .Range(_foldsDone, _tried - _foldsDone)
             .ToDictionary(fold => fold, fold => fits.AddFold(_folds!, fold, _cache));
@@ -167,7 +173,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             if (IsPaused || _observer.HandOverRequested)
                 return false;
         }
-        return _job.JudgesOnly || (IsTreesAlone ? Grow() : LearnAll(finals ?? AddFinals(fits)));
+        return _job.JudgesOnly || (IsTreesAlone ? Grow() : FitAll(finals ?? AddFinals(fits)));
     }
 
     /// <inheritdoc/>
@@ -198,7 +204,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     public void Write(ModelFiles files)
     {
         if (_held is not null)
-            new SafetensorsFile([.. _held.ToArrays(), .. _held.TruthsToArrays()]).Write(
+            new SafetensorsFile([.. _held.ToArrays(), .. _held.TargetsToArrays()]).Write(
                 files.HeldOutPath
             );
         if (_models.Count == 0)
@@ -216,7 +222,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                 ),
             ],
             _tables[0].RawInputs,
-            Answer(_models, tables => tables.RawSplit, 0, rows)
+            Predict(_models, tables => tables.RawSplit, 0, rows)
         );
     }
 
@@ -228,10 +234,10 @@ internal sealed class FittedTraining : ITrainingAttempt
     }
 
     /// <summary>Returns the rows that a member's final model trains on.</summary>
-    private SplitTable LearntRows(int member) =>
+    private SplitTable GetTrainingRows(int member) =>
         _plan.CrossValidation is null || _tables[member].Validation.Rows == 0
             ? _tables[member].Train
-            : _tables[member].Train.Then(_tables[member].Validation);
+            : _tables[member].Train.Concat(_tables[member].Validation);
 
     private bool CannotWin() =>
         _job.Rival is { } rival
@@ -259,7 +265,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private IEnumerable<(int Member, IFittedModel Model)> AddFinals(MemberFits fits) =>
         fits.AddFinals(LengthsFixed, member => _tables[member].Validation);
 
-    private bool LearnAll(IEnumerable<(int Member, IFittedModel Model)> finals)
+    private bool FitAll(IEnumerable<(int Member, IFittedModel Model)> finals)
     {
         List<int> done = [];
         foreach (var (member, model) in finals)
@@ -267,7 +273,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             _models.Insert(done.Count(other => other < member), model);
             done.Add(member);
             _done++;
-            _clock.Count(LearntRows(member).Rows);
+            _clock.Count(GetTrainingRows(member).Rows);
             _observer.OnProgress(Progress, []);
             if (_observer.HandOverRequested)
             {
@@ -293,7 +299,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             Monitored = tables.Validation,
         };
         var curve = new CurveSchedule(_plan, tables.Train);
-        var model = _growing.Learn(
+        var model = _growing.Fit(
             tables.Order is { } order ? tables.Train.Take(order) : tables.Train,
             _plan.Model.Trees!.EarlyStoppingRounds is null ? null : tables.Validation,
             (state, losses) =>
@@ -333,7 +339,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
         var validation = _tables[0].Validation;
         var metrics = new ModelMetrics(Model.Heads);
-        var predictions = Answer(_models, tables => tables.Validation, 0, validation.Rows);
+        var predictions = Predict(_models, tables => tables.Validation, 0, validation.Rows);
         PredictionScorer.Add(Model.Heads, predictions, validation, 0, [metrics]);
         return ThresholdTuning.Tune(Model, metrics, "validation rows");
     }
@@ -377,22 +383,22 @@ internal sealed class FittedTraining : ITrainingAttempt
         ) =>
             PredictionScorer.Add(
                 _plan.Model.Heads,
-                Answer(models, TableOf, part.Start, part.Rows),
+                Predict(models, TableOf, part.Start, part.Rows),
                 table,
                 part.Start,
                 into
             );
     }
 
-    private IReadOnlyList<HeadPrediction> Answer(
+    private IReadOnlyList<HeadPrediction> Predict(
         IReadOnlyList<IFittedModel> models,
         Func<TrainingTables, SplitTable> table,
         int first,
         int rows
-    ) => Mean([.. models.Select((model, i) => model.Answer(table(_tables[i]), first, rows))]);
+    ) => Mean([.. models.Select((model, i) => model.Predict(table(_tables[i]), first, rows))]);
 
     private IReadOnlyList<HeadPrediction> Mean(
-        IReadOnlyList<IReadOnlyList<HeadPrediction>> answers
+        IReadOnlyList<IReadOnlyList<HeadPrediction>> predicted
     ) =>
         HeadPrediction.SortQuantiles(
             _plan.Model.Heads,
@@ -401,7 +407,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                     (head, i) =>
                         HeadPrediction.Mean(
                             head,
-                            [.. answers.Select((answer, m) => (_members[m].Weight, answer[i]))]
+                            [.. predicted.Select((answer, m) => (_members[m].Weight, answer[i]))]
                         )
                 ),
             ]

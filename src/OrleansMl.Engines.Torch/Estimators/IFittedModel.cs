@@ -14,5 +14,5 @@ internal interface IFittedModel : IDisposable
     TrainedModelParameters Trained { get; }
 
     /// <summary>Predicts a range of rows from a table loaded for the model's plan. Returns one prediction per head.</summary>
-    IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows);
+    IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows);
 }

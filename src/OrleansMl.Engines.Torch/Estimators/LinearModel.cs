@@ -46,7 +46,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
         {
             var penalty = plan.Trainer.Optimizer.Penalty;
             var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse);
-            for (var step = 0; step < NewtonTrainer.MostSteps; step++)
+            for (var step = 0; step < NewtonTrainer.MaxSteps; step++)
             {
                 if (!solver.Step(arrays[2 * i], arrays[(2 * i) + 1]))
                     break;
@@ -60,7 +60,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows)
+    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows)
     {
         var design = new DesignRows(table, plan);
         return

@@ -86,13 +86,13 @@ internal sealed class MemberFits : IDisposable
             {
                 var training = _rows[member].Take(folds.Training(fold));
                 var heldOut = _rows[member].Take(folds.HeldOut(fold));
-                using var model = trainer.Learn(
+                using var model = trainer.Fit(
                     _members[member].Plan,
                     training,
                     heldOut,
                     cache.Within($"fold {fold}")
                 );
-                var predictions = model.Answer(heldOut, 0, heldOut.Rows);
+                var predictions = model.Predict(heldOut, 0, heldOut.Rows);
                 IReadOnlyList<int> rounds = model is FittedTrees trees ? trees.Rounds : [];
                 return new FoldResult(model.Length, rounds, training.Rows, predictions);
             },
@@ -107,7 +107,7 @@ internal sealed class MemberFits : IDisposable
         Func<int, SplitTable> validationOf
     ) =>
         Add(
-            (member, trainer) => trainer.Learn(planOf(member), _rows[member], validationOf(member)),
+            (member, trainer) => trainer.Fit(planOf(member), _rows[member], validationOf(member)),
             _recorded
         );
 

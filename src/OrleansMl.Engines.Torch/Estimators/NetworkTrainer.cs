@@ -27,7 +27,7 @@ internal sealed class NetworkTrainer(
     private const long ManyValues = 1_000_000;
 
     /// <summary>The progress before the first step.</summary>
-    public static readonly TrainingProgress Nothing = new()
+    public static readonly TrainingProgress InitialProgress = new()
     {
         Step = 0,
         TotalSteps = 0,
@@ -35,7 +35,7 @@ internal sealed class NetworkTrainer(
         Epochs = 0,
     };
 
-    /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model.</summary>
+    /// <summary>Returns whether <see cref="Fit"/> uses LibTorch for a model.</summary>
     public static bool NeedsTorch(TrainingPlan plan) =>
         plan.Model.IsKernel()
         || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
@@ -46,26 +46,26 @@ internal sealed class NetworkTrainer(
         && rows.Rows * rows.Features.Sum(column => (long)column.Store.RowBytes)
             < ManyValues * sizeof(float);
 
-    /// <param name="judge">The rows used for early stopping.</param>
+    /// <param name="validation">The rows used for early stopping.</param>
     /// <param name="fold">See <see cref="TreeTrainer.Fold"/>.</param>
-    public IFittedModel Learn(
+    public IFittedModel Fit(
         TrainingPlan plan,
         SplitTable rows,
-        SplitTable judge,
+        SplitTable validation,
         TableCache? fold = null
     )
     {
         if (NeedsTorch(plan))
-            return LearnNetwork(plan, rows, judge);
+            return FitNetwork(plan, rows, validation);
         if (plan.Model.Trees is null)
-            return LinearModel.Fit(plan, rows, Pulse);
+            return LinearModel.Fit(plan, rows, Heartbeat);
 
-        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()) { Fold = fold }.Learn(
+        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()) { Fold = fold }.Fit(
             rows,
-            plan.Model.Trees.EarlyStoppingRounds is null ? null : judge,
+            plan.Model.Trees.EarlyStoppingRounds is null ? null : validation,
             (_, _) =>
             {
-                Pulse();
+                Heartbeat();
                 return true;
             }
         )!;
@@ -94,18 +94,18 @@ internal sealed class NetworkTrainer(
             ? 1
             : job.Cores;
 
-    private void Pulse()
+    private void Heartbeat()
     {
         observer.Stop.ThrowIfCancellationRequested();
-        observer.OnProgress(Nothing, []);
+        observer.OnProgress(InitialProgress, []);
     }
 
-    private FittedNetwork LearnNetwork(TrainingPlan plan, SplitTable rows, SplitTable judge)
+    private FittedNetwork FitNetwork(TrainingPlan plan, SplitTable rows, SplitTable validation)
     {
-        var none = judge.Take([]);
+        var none = validation.Take([]);
         var tables = new TrainingTables(
             rows,
-            plan.Trainer.EarlyStopping is null ? none : judge,
+            plan.Trainer.EarlyStopping is null ? none : validation,
             none,
             [],
             none

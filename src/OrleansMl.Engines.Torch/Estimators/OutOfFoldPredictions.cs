@@ -44,14 +44,14 @@ internal sealed class OutOfFoldPredictions
     }
 
     /// <summary>Adds one fold's predictions.</summary>
-    public void Add(int fold, IReadOnlyList<HeadPrediction> answers)
+    public void Add(int fold, IReadOnlyList<HeadPrediction> predictions)
     {
         var rows = _folds.HeldOut(fold);
         for (var i = 0; i < _heads.Count; i++)
         {
             var width = Math.Max(1, _heads[i].Classes.Count);
             for (var place = 0; place < rows.Length; place++)
-                answers[i]
+                predictions[i]
                     .Values.AsSpan(place * width, width)
                     .CopyTo(_values[i].AsSpan(rows[place] * width));
         }
@@ -140,7 +140,7 @@ internal sealed class OutOfFoldPredictions
         );
 
     /// <summary>Returns the ground truth as arrays: a class, 0 or 1, or a number.</summary>
-    public IEnumerable<SafetensorsTensor> TruthsToArrays() =>
+    public IEnumerable<SafetensorsTensor> TargetsToArrays() =>
         _heads.Select(
             (head, i) =>
                 SafetensorsTensor.Of(
@@ -228,14 +228,14 @@ internal sealed class OutOfFoldPredictions
         var rows = _folds.HeldOut(fold);
         PredictionScorer.Add(
             _heads,
-            [.. _heads.Select((head, i) => Answers(head, _values[i], rows))],
+            [.. _heads.Select((head, i) => GetPredictions(head, _values[i], rows))],
             _table.Take(rows),
             0,
             metrics
         );
     }
 
-    private static HeadPrediction Answers(HeadPlan head, float[] values, int[] rows)
+    private static HeadPrediction GetPredictions(HeadPlan head, float[] values, int[] rows)
     {
         var width = Math.Max(1, head.Classes.Count);
         var taken = new float[rows.Length * width];

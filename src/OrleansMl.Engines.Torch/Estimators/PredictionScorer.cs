@@ -9,15 +9,15 @@ namespace OrleansMl.Engines.Torch.Estimators;
 /// <summary>Scores predictions against ground truth.</summary>
 internal static class PredictionScorer
 {
-    private const double Least = 1e-15;
+    private const double MinProbability = 1e-15;
 
     /// <summary>Scores the predictions for a range of rows.</summary>
-    /// <param name="answers">One prediction per head.</param>
+    /// <param name="predictions">One prediction per head.</param>
     /// <param name="first">The index of the first row.</param>
     /// <param name="into">The accumulators to update.</param>
     public static void Add(
         IReadOnlyList<HeadPlan> heads,
-        IReadOnlyList<HeadPrediction> answers,
+        IReadOnlyList<HeadPrediction> predictions,
         SplitTable table,
         int first,
         IReadOnlyList<ModelMetrics> into
@@ -26,67 +26,77 @@ internal static class PredictionScorer
         var (loss, rows) = (0.0, 0);
         for (var i = 0; i < heads.Count; i++)
         {
-            var (head, answer) = (heads[i], answers[i]);
-            loss += head.Weight * Loss(head, answer, table.Targets[i], first);
+            var (head, prediction) = (heads[i], predictions[i]);
+            loss += head.Weight * Loss(head, prediction, table.Targets[i], first);
             switch (table.Targets[i])
             {
                 case TargetColumn.Category category:
                     int[] classes =
                     [
-                        .. Truths(answer.Classes.Length, row => category.Classes[row][0]),
+                        .. Truths(prediction.Classes.Length, row => category.Classes[row][0]),
                     ];
                     rows = classes.Length;
                     foreach (var metrics in into)
-                        metrics.Category(i).Add(answer.Values, answer.Classes, classes);
+                        metrics.Category(i).Add(prediction.Values, prediction.Classes, classes);
                     break;
                 case TargetColumn.Binary binary:
                     bool[] flags =
                     [
-                        .. Truths(answer.Values.Length, row => binary.Flags[row][0] > 0.5f),
+                        .. Truths(prediction.Values.Length, row => binary.Flags[row][0] > 0.5f),
                     ];
                     rows = flags.Length;
                     foreach (var metrics in into)
-                        metrics.Binary(i).Add(answer.Values, flags);
+                        metrics.Binary(i).Add(prediction.Values, flags);
                     break;
                 case TargetColumn.Number number:
                     float[] values =
                     [
-                        .. Truths(answer.Values.Length, row => number.Values[row][0]),
+                        .. Truths(prediction.Values.Length, row => number.Values[row][0]),
                     ];
                     rows = values.Length;
                     foreach (var metrics in into)
-                        metrics.Number(i).Add(answer.Values, values);
+                        metrics.Number(i).Add(prediction.Values, values);
                     break;
             }
         }
         foreach (var metrics in into)
             metrics.AddLoss(loss, rows);
 
-        IEnumerable<T> Truths<T>(int count, Func<int, T> truth) =>
-            Enumerable.Range(first, count).Select(truth);
+        IEnumerable<T> Truths<T>(int count, Func<int, T> groundTruth) =>
+            Enumerable.Range(first, count).Select(groundTruth);
     }
 
     /// <summary>Returns a head's mean loss on the rows starting at <paramref name="first"/>.</summary>
-    public static double Loss(HeadPlan head, HeadPrediction answer, TargetColumn target, int first)
+    public static double Loss(
+        HeadPlan head,
+        HeadPrediction prediction,
+        TargetColumn target,
+        int first
+    )
     {
-        var rows = target is TargetColumn.Category ? answer.Classes.Length : answer.Values.Length;
+        var rows =
+            target is TargetColumn.Category ? prediction.Classes.Length : prediction.Values.Length;
         var (sum, all) = (0.0, 0.0);
         for (var row = 0; row < rows; row++)
         {
             (double loss, double weight) = target switch
             {
                 TargetColumn.Category category => Of(
-                    answer.Values[(row * head.Classes.Count) + category.Classes[first + row][0]],
+                    prediction.Values[
+                        (row * head.Classes.Count) + category.Classes[first + row][0]
+                    ],
                     category.Classes[first + row][0]
                 ),
                 TargetColumn.Binary binary => binary.Flags[first + row][0] > 0.5f
-                    ? Of(answer.Values[row], 1)
-                    : Of(1 - answer.Values[row], 0),
+                    ? Of(prediction.Values[row], 1)
+                    : Of(1 - prediction.Values[row], 0),
                 _ => (
                     OfError(
                         head,
-                        (answer.Values[row] - ((TargetColumn.Number)target).Values[first + row][0])
-                            / head.TargetScale
+                        (
+                            prediction.Values[row]
+                            - ((TargetColumn.Number)target).Values[first + row][0]
+                        ) / head.TargetScale
                     ),
                     1.0
                 ),
@@ -98,7 +108,7 @@ internal static class PredictionScorer
 
         (double, double) Of(double probability, int label) =>
             (
-                -Math.Log(Math.Max(Least, probability)),
+                -Math.Log(Math.Max(MinProbability, probability)),
                 head.ClassWeights.Count > 0 ? head.ClassWeights[label] : 1.0
             );
     }
@@ -110,7 +120,7 @@ internal static class PredictionScorer
             LossKind.Huber when Math.Abs(error) > head.HuberDelta => head.HuberDelta
                 * (Math.Abs(error) - (head.HuberDelta / 2)),
             LossKind.Huber => error * error / 2,
-            LossKind.Quantile => NumberMetrics.Miss(error, head.Share!.Value),
+            LossKind.Quantile => NumberMetrics.PinballLoss(error, head.Share!.Value),
             _ => error * error,
         };
 }

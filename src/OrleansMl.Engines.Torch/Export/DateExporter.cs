@@ -18,7 +18,7 @@ internal sealed class DateExporter(GraphWriter graph)
     private const long FirstWeekday = 3;
 
     /// <summary>An out-of-range index, which one-hot encodes as all zeros.</summary>
-    private const long Nowhere = 1_000;
+    private const long OutOfRangeIndex = 1_000;
 
     private static readonly AttributeProto ToFloat = To(TensorProto.Types.DataType.Float);
     private static readonly AttributeProto ToDouble = To(TensorProto.Types.DataType.Double);
@@ -92,7 +92,7 @@ internal sealed class DateExporter(GraphWriter graph)
                 graph.Node(
                     "Reshape",
                     [
-                        graph.Node("Where", [missing, graph.Integers(Nowhere), place]),
+                        graph.Node("Where", [missing, graph.Integers(OutOfRangeIndex), place]),
                         graph.Integers(-1),
                     ]
                 ),

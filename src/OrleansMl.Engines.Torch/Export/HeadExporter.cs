@@ -37,7 +37,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                 graph.Node("Greater", [probability, Threshold(head)], output: head.Name);
                 break;
             case FeatureType.Number:
-                WriteNumber(head, Answer(head, x));
+                WriteNumber(head, WriteEnsembleValue(head, x));
                 break;
             case FeatureType.Representation:
                 graph.Node("Identity", [x], output: head.Name);
@@ -50,7 +50,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
     }
 
     /// <summary>Writes the value that an ensemble averages: probabilities or a number.</summary>
-    public string Answer(HeadPlan head, string x) =>
+    public string WriteEnsembleValue(HeadPlan head, string x) =>
         head.Type switch
         {
             FeatureType.Category => graph.Node("Softmax", [x], [Integer("axis", -1)]),
@@ -64,8 +64,8 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             ),
         };
 
-    /// <summary>Writes the outputs of <paramref name="head"/> from the mean of <see cref="Answer"/>.</summary>
-    public void WriteAnswer(HeadPlan head, string mean)
+    /// <summary>Writes the outputs of <paramref name="head"/> from the mean of <see cref="WriteEnsembleValue"/>.</summary>
+    public void WritePrediction(HeadPlan head, string mean)
     {
         switch (head.Type)
         {

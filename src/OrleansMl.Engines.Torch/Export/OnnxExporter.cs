@@ -186,7 +186,8 @@ internal static class OnnxExporter
         HeadExporter heads
     )
     {
-        var answers = models[0].Plan.Heads.ToDictionary(head => head.Name, _ => new List<string>());
+        var predictions = models[0]
+            .Plan.Heads.ToDictionary(head => head.Name, _ => new List<string>());
         var all = models.Sum(model => model.Weight);
         for (var i = 0; i < models.Count; i++)
         {
@@ -196,11 +197,12 @@ internal static class OnnxExporter
                 TrainedModelParameters.PrefixOf(models, i),
                 graph,
                 (head, x) =>
-                    answers[head.Name].Add(graph.Node("Mul", [heads.Answer(head, x), share]))
+                    predictions[head.Name]
+                        .Add(graph.Node("Mul", [heads.WriteEnsembleValue(head, x), share]))
             );
         }
         foreach (var head in models[0].Plan.Heads)
-            heads.WriteAnswer(head, graph.Node("Sum", answers[head.Name]));
+            heads.WritePrediction(head, graph.Node("Sum", predictions[head.Name]));
     }
 
     private static void WriteNodes(

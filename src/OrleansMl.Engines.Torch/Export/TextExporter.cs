@@ -28,13 +28,13 @@ internal sealed class TextExporter(GraphWriter graph)
             ]
         );
         var hash = Hash(Part(lower, TextTransform.Word));
-        List<string> places = [Place(hash, hash, text.Width)];
+        List<string> places = [ToBuckets(hash, hash, text.Width)];
         var row = hash;
         for (var more = 1; more < text.Ngrams; more++)
         {
             var next = Columns(hash, more, long.MaxValue);
             row = Extend(Columns(row, 0, -1), next);
-            places.Add(Place(row, next, text.Width));
+            places.Add(ToBuckets(row, next, text.Width));
         }
 
         if (text.HasCharacterNgrams)
@@ -100,7 +100,7 @@ internal sealed class TextExporter(GraphWriter graph)
         var isInWord = elements[1..^1]
             .Select(element => Cast(element, DataType.Bool))
             .Aggregate((left, right) => graph.Node("And", [left, right]));
-        return Place(
+        return ToBuckets(
             elements.Aggregate(graph.Integers(length), Extend),
             Cast(isInWord, DataType.Int64),
             width
@@ -148,7 +148,7 @@ internal sealed class TextExporter(GraphWriter graph)
         graph.Node("Cast", [x], [Integer("to", (long)type)]);
 
     /// <summary>Maps hashes to buckets. Padding hashes to 0 and goes to an extra bucket that is dropped.</summary>
-    private string Place(string hash, string last, int width) =>
+    private string ToBuckets(string hash, string last, int width) =>
         graph.Node(
             "Where",
             [

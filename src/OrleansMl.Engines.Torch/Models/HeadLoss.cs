@@ -66,7 +66,7 @@ internal sealed class HeadLoss : IDisposable
         var head = _heads[index];
         var loss =
             head.Loss is LossKind.Contrastive
-                ? PairLoss.Of(head, output)
+                ? ContrastiveLoss.Of(head, output)
                 : Of(
                     index,
                     output,

@@ -53,7 +53,7 @@ internal sealed class Network : TrainableModel
         [.. _heads.Select(head => head(combined, training))];
 
     /// <summary>Returns the outputs as the exported model has them: a representation is its head's input.</summary>
-    public override IReadOnlyList<torch.Tensor> Answer(Batch batch)
+    public override IReadOnlyList<torch.Tensor> Predict(Batch batch)
     {
         var combined = Combine(batch, training: false);
         return

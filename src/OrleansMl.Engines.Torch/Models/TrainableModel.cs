@@ -52,7 +52,7 @@ internal abstract class TrainableModel : IDisposable
         Heads(Combine(batch, training), training);
 
     /// <summary>Returns the outputs from which the exported model computes its predictions.</summary>
-    public virtual IReadOnlyList<torch.Tensor> Answer(Batch batch) =>
+    public virtual IReadOnlyList<torch.Tensor> Predict(Batch batch) =>
         Forward(batch, training: false);
 
     /// <summary>Returns the model as a function of continuous tensors, for attributions.</summary>

@@ -34,7 +34,7 @@ internal sealed class EventRows(
     public string? FirstUnread => _values.FirstUnread ?? _firstInvalid;
 
     /// <summary>Creates a manifest with all these rows in the training split.</summary>
-    public DatasetManifest Like(DatasetManifest dataset) =>
+    public DatasetManifest CreateManifest(DatasetManifest dataset) =>
         dataset with
         {
             Shards = [dataset.Shards[0] with { Rows = events.Count }],

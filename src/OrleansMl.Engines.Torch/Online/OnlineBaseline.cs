@@ -13,7 +13,7 @@ namespace OrleansMl.Engines.Torch.Online;
 internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
 {
     /// <summary>Standard errors that the model's gain must exceed: a one-sided test at 5%.</summary>
-    private const double Errors = 1.645;
+    private const double CriticalZ = 1.645;
 
     /// <summary>The state of each output.</summary>
     public IReadOnlyList<BaselineSums> Sums { get; set; } =
@@ -77,7 +77,7 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
 
     // With one event per step, this is McNemar's test for classes.
     private static bool IsBeaten(BaselineSums sums) =>
-        sums.Gain > Errors * Math.Sqrt(sums.SquaredGain);
+        sums.Gain > CriticalZ * Math.Sqrt(sums.SquaredGain);
 
     // The mean is no baseline for a quantile. After a checkpoint without sums, the baseline has missed events.
     private IEnumerable<int> Comparable(Evaluation evaluation) =>

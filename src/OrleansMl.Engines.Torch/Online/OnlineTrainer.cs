@@ -20,7 +20,7 @@ namespace OrleansMl.Engines.Torch.Online;
 /// </summary>
 internal sealed class OnlineTrainer : TrainingAttempt
 {
-    private const int MostAtOnce = 256;
+    private const int MaxAtOnce = 256;
     private const int MaxNamedColumns = 10;
     private const double FirstSteps = 50;
 
@@ -36,7 +36,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly Dictionary<string, long> _absent = [];
     private TrainingTables _tables;
     private string _position;
-    private long _learnt;
+    private long _eventsConsumed;
     private long _step;
     private long _reported;
     private long _gone;
@@ -71,8 +71,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
     public override TrainingProgress Progress =>
         new()
         {
-            Step = _learnt,
-            TotalSteps = _config.Events ?? Math.Max(1, _learnt),
+            Step = _eventsConsumed,
+            TotalSteps = _config.Events ?? Math.Max(1, _eventsConsumed),
             Epoch = 1,
             Epochs = 1,
             ExamplesPerSecond = Clock.ExamplesPerSecond,
@@ -87,24 +87,24 @@ internal sealed class OnlineTrainer : TrainingAttempt
             Observer.Stop.ThrowIfCancellationRequested();
             var (every, events) = (_config.VersionEvery, _config.Events ?? long.MaxValue);
             // Publish at the same event counts regardless of interruptions, so that the run recognizes a repeated version.
-            var most = Math.Min(every - (_learnt % every), events - _learnt);
-            most = Math.Min(most, _config.Window - (_learnt % _config.Window));
-            var came = _events.Next(_position, (int)Math.Min(MostAtOnce, most), Observer.Stop);
-            if (came.Rows.Count > 0)
-                Learn(came.Rows);
-            _position = came.Next;
-            _gone += came.Gone;
+            var max = Math.Min(every - (_eventsConsumed % every), events - _eventsConsumed);
+            max = Math.Min(max, _config.Window - (_eventsConsumed % _config.Window));
+            var received = _events.Next(_position, (int)Math.Min(MaxAtOnce, max), Observer.Stop);
+            if (received.Rows.Count > 0)
+                TrainOnEvents(received.Rows);
+            _position = received.Next;
+            _gone += received.Gone;
             // No checkpoint here: an attempt resumed from it would have no events left to verify the exported model with.
-            if (_learnt == events)
+            if (_eventsConsumed == events)
                 return true;
-            if (came.Rows.Count > 0 && _learnt % every == 0)
+            if (received.Rows.Count > 0 && _eventsConsumed % every == 0)
                 Publish();
             if (Observer.HandOverRequested)
             {
                 WriteCheckpoint(ToCheckpoint);
                 return false;
             }
-            if (came.Rows.Count > 0 && CheckpointIsDue(came.Rows.Count))
+            if (received.Rows.Count > 0 && CheckpointIsDue(received.Rows.Count))
                 WriteCheckpoint(ToCheckpoint);
         }
     }
@@ -112,9 +112,9 @@ internal sealed class OnlineTrainer : TrainingAttempt
     /// <summary>Describes how the events were used.</summary>
     public override IReadOnlyList<string> Notes =>
         [
-            Judged == _learnt
-                ? $"Trained on {_learnt:N0} events from {_config.Topic}."
-                : $"Trained on {Judged:N0} of {_learnt:N0} events from {_config.Topic}; the others have a missing or unknown value for {Labels}{OrInvalidInput}.",
+            EventsTrained == _eventsConsumed
+                ? $"Trained on {_eventsConsumed:N0} events from {_config.Topic}."
+                : $"Trained on {EventsTrained:N0} of {_eventsConsumed:N0} events from {_config.Topic}; the others have a missing or unknown value for {Labels}{OrInvalidInput}.",
             .. _gone == 0
                 ? []
                 : (string[])
@@ -145,8 +145,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 new Evaluation
                 {
                     Split = "test",
-                    Examples = Judged,
-                    Metrics = _meter.Whole(),
+                    Examples = EventsTrained,
+                    Metrics = _meter.GetEpochMetrics(),
                 }
             ),
         ];
@@ -155,15 +155,15 @@ internal sealed class OnlineTrainer : TrainingAttempt
     /// <exception cref="InvalidInputException">No event could be trained on.</exception>
     public override void Write(ModelFiles files)
     {
-        if (Judged == 0)
+        if (EventsTrained == 0)
             throw new InvalidInputException(
-                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}){OrInvalidInput}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
+                $"None of the first {_eventsConsumed:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}){OrInvalidInput}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
             );
         files.Write(Network, _tables, Batcher);
     }
 
     /// <summary>The number of events scored and trained on.</summary>
-    private long Judged => _meter.Epoch.Rows + _meter.Interval.Rows;
+    private long EventsTrained => _meter.Epoch.Rows + _meter.Interval.Rows;
 
     private string Labels =>
         string.Join(" and ", _plan.Model.Heads.Select(head => $"'{head.Column}'"));
@@ -189,17 +189,17 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .Select(column => $"{column.Value:N0} for '{column.Key}'");
         var more =
             _absent.Count > MaxNamedColumns ? $", and {_absent.Count - MaxNamedColumns} more" : "";
-        yield return $"Absent or null inputs were treated as missing. Number of events (out of {_learnt:N0}) that lacked each input: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
+        yield return $"Absent or null inputs were treated as missing. Number of events (out of {_eventsConsumed:N0}) that lacked each input: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
     }
 
-    private void Learn(IReadOnlyList<string> events)
+    private void TrainOnEvents(IReadOnlyList<string> events)
     {
         var rows = new EventRows(events, _plan.Model.Heads, _filter);
         // Count unusable events too, since the position advances past them.
-        _learnt += events.Count;
+        _eventsConsumed += events.Count;
         var loaded = new TableLoader(rows).LoadKnown(
             _plan.Model,
-            rows.Like(_job.Dataset),
+            rows.CreateManifest(_job.Dataset),
             Observer.Stop
         );
         _unread += rows.Unread;
@@ -223,9 +223,9 @@ internal sealed class OnlineTrainer : TrainingAttempt
             _baseline.Add(tables.Train, places.AsSpan(start, count), scores);
         }
         _past.Add(tables.Train);
-        if (_learnt / _config.Window == _reported / _config.Window)
+        if (_eventsConsumed / _config.Window == _reported / _config.Window)
             return;
-        _reported = _learnt;
+        _reported = _eventsConsumed;
         Observer.OnProgress(Progress, [Point("validation", _meter.EndInterval())]);
         if (_past.EndWindow())
             _optimizer.Reset();
@@ -258,7 +258,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     private void Publish()
     {
-        var folder = Path.Combine(_job.ScratchDirectory, $"version-{_learnt}");
+        var folder = Path.Combine(_job.ScratchDirectory, $"version-{_eventsConsumed}");
         Directory.CreateDirectory(folder);
         var files = new ModelFiles(folder);
         Write(files);
@@ -290,7 +290,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Interval = _meter.Interval,
                 Epoch = _meter.Epoch,
                 Position = _position,
-                Events = _learnt,
+                Events = _eventsConsumed,
                 Gone = _gone,
                 Unread = _unread,
                 FirstUnread = _firstUnread,
@@ -305,8 +305,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private void Restore(TrainingCheckpoint checkpoint)
     {
         var header = checkpoint.Header;
-        (_step, _position, _learnt) = (header.Step, header.Position!, header.Events);
-        (_reported, _gone) = (_learnt, header.Gone);
+        (_step, _position, _eventsConsumed) = (header.Step, header.Position!, header.Events);
+        (_reported, _gone) = (_eventsConsumed, header.Gone);
         (_unread, _firstUnread) = (header.Unread, header.FirstUnread);
         foreach (var (column, absent) in header.Absent ?? new Dictionary<string, long>())
             _absent[column] = absent;

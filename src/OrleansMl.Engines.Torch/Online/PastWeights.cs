@@ -11,7 +11,7 @@ namespace OrleansMl.Engines.Torch.Online;
 internal sealed class PastWeights(TrainableModel network, Func<SplitTable, ModelMetrics> evaluate)
 {
     /// <summary>The standard errors by which a window must be worse. Noise alone exceeds this in less than 1% of windows.</summary>
-    private const double Errors = 2.5;
+    private const double CriticalZ = 2.5;
 
     /// <summary>The number of windows without an advantage after which the saved weights are discarded.</summary>
     private const int Patience = 5;
@@ -38,7 +38,7 @@ internal sealed class PastWeights(TrainableModel network, Func<SplitTable, Model
     /// <summary>Ends a window. Returns true if the best weights were restored.</summary>
     public bool EndWindow()
     {
-        var (loss, least) = (_mean, Errors * Math.Sqrt(_squares / _steps / _steps));
+        var (loss, least) = (_mean, CriticalZ * Math.Sqrt(_squares / _steps / _steps));
         var rows = _rows.ToList();
         _rows.Clear();
         (_steps, _mean, _squares) = (0, 0, 0);

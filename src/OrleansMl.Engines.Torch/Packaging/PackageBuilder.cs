@@ -89,7 +89,7 @@ internal sealed class PackageBuilder
                 reference,
                 new PackageFolder(job.Folder),
                 runner,
-                Pulse
+                Heartbeat
             ).Build(start);
             File.WriteAllBytes(
                 Path.Combine(job.Folder, PackageJob.ResultFile),
@@ -107,7 +107,7 @@ internal sealed class PackageBuilder
             throw PackagePlanner.Reject(plan.Start, error);
         }
 
-        void Pulse()
+        void Heartbeat()
         {
             observer.Stop.ThrowIfCancellationRequested();
             observer.OnActivity();

@@ -27,7 +27,7 @@ internal sealed class PrivateEvaluator(TrainableModel network, MicroBatcher batc
             observer.Stop.ThrowIfCancellationRequested();
             using var scope = torch.NewDisposeScope();
             var batch = assembler.Assemble(rows);
-            var outputs = batcher.Infer(batch.To(batcher.Device), network.Answer);
+            var outputs = batcher.Infer(batch.To(batcher.Device), network.Predict);
             foreach (var (i, prediction) in HeadPrediction.Of(heads, outputs).Index())
                 Add(metrics, i, heads[i], prediction, batch.Targets[i]);
         }

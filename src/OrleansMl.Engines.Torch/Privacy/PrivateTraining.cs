@@ -111,7 +111,14 @@ internal sealed class PrivateTraining(
             ],
             Warnings =
             [
-                .. LeakageChecks.Run(_rows, job, plan, evaluations, observer.Stop, placement.Pulse),
+                .. LeakageChecks.Run(
+                    _rows,
+                    job,
+                    plan,
+                    evaluations,
+                    observer.Stop,
+                    placement.Heartbeat
+                ),
                 .. ThresholdTuning.Warnings(trainer.Model),
             ],
         };

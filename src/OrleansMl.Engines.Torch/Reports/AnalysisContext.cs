@@ -59,7 +59,7 @@ internal sealed class AnalysisContext
 
     /// <summary>Reports that the analysis is alive. Call it for each batch, or the supervisor ends the worker as hung.</summary>
     /// <exception cref="OperationCanceledException">The report was cancelled.</exception>
-    public void Pulse()
+    public void Heartbeat()
     {
         _observer.Stop.ThrowIfCancellationRequested();
         _observer.OnActivity();
@@ -90,7 +90,7 @@ internal sealed class AnalysisContext
                 Device
             );
             using var model = loader.Load();
-            Pulse();
+            Heartbeat();
             return analysis(model, loader.Check(model, EncodeFeatures(graph.Rows, graph.Plan)));
         }
         catch (InvalidInputException error)
@@ -148,7 +148,7 @@ internal sealed class AnalysisContext
     /// <param name="rows">The training rows, encoded for that plan's model.</param>
     /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
     public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>
-        new NetworkTrainer(_job, _observer, _time, () => Batcher).Learn(plan, rows, validation);
+        new NetworkTrainer(_job, _observer, _time, () => Batcher).Fit(plan, rows, validation);
 
     private ModelPlan ReadPlan()
     {

@@ -183,7 +183,7 @@ internal sealed class RowScreening(
         var classes = plan.Models[0].Model.Heads[0].Classes.Count;
         List<float[]> predictions = [];
         LabelNoiseModel? noise = null;
-        var progress = NetworkTrainer.Nothing with
+        var progress = NetworkTrainer.InitialProgress with
         {
             TotalSteps = Passes * plan.Models.Count * plan.Folds,
         };
@@ -201,7 +201,7 @@ internal sealed class RowScreening(
             var clean = Array.FindAll(shuffled, row => !isPoisoned[row]);
             var trusted = noise is null
                 ? clean
-                : Array.FindAll(clean, row => noise.Judge(row).Score < ProbablyWrong);
+                : Array.FindAll(clean, row => noise.ScoreRow(row).Score < ProbablyWrong);
             foreach (var (model, table) in plan.Models.Zip(tables))
             {
                 predictions.Add(new float[labels.Length * classes]);
@@ -213,7 +213,7 @@ internal sealed class RowScreening(
                             .Where(row => folds[row] != fold)
                             .Take(ScreeningPlan.MaxTrainingRows),
                     ];
-                    using var fitted = counted.Learn(model, table.Take(training), table.Take([]));
+                    using var fitted = counted.Fit(model, table.Take(training), table.Take([]));
                     Predict(
                         fitted,
                         table,
@@ -235,7 +235,7 @@ internal sealed class RowScreening(
         foreach (var chunk in rows.Chunk(PredictedRows))
         {
             _pulse.Beat();
-            var values = model.Answer(table.Take(chunk), 0, chunk.Length)[0].Values;
+            var values = model.Predict(table.Take(chunk), 0, chunk.Length)[0].Values;
             for (var i = 0; i < chunk.Length; i++)
                 Array.Copy(values, i * classes, probabilities, chunk[i] * classes, classes);
         }

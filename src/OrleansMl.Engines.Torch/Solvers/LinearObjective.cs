@@ -47,15 +47,23 @@ internal sealed class LinearObjective
     {
         var sum = 0.0;
         Array.Clear(gradient);
-        Pass(weights, gradient, (row, scores) => sum += _loss.Slope(row, scores, _states[row]));
+        Pass(
+            weights,
+            gradient,
+            (row, scores) => sum += _loss.LossAndGradient(row, scores, _states[row])
+        );
         return sum + (AddPenalty(weights, gradient) / 2);
     }
 
     /// <summary>Multiplies <paramref name="direction"/> by the Hessian at the last point passed to <see cref="Evaluate"/>.</summary>
-    public void Curve(double[] direction, double[] result)
+    public void HessianVectorProduct(double[] direction, double[] result)
     {
         Array.Clear(result);
-        Pass(direction, result, (row, change) => _loss.Curve(row, change, _states[row]));
+        Pass(
+            direction,
+            result,
+            (row, change) => _loss.HessianVectorProduct(row, change, _states[row])
+        );
         AddPenalty(direction, result);
     }
 

@@ -59,7 +59,7 @@ internal static class LinearProbe
                 rows.Targets[i],
                 DesignOf(features, start, layer.Inputs),
                 penalty: 1,
-                Pulse
+                Heartbeat
             );
             var (weights, biases) = (
                 new double[layer.Outputs * layer.Inputs],
@@ -89,7 +89,7 @@ internal static class LinearProbe
                 .Set([.. values.Select(value => (float)value)]);
         }
 
-        void Pulse()
+        void Heartbeat()
         {
             observer.Stop.ThrowIfCancellationRequested();
             observer.OnActivity();

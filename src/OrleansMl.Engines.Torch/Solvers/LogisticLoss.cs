@@ -8,7 +8,7 @@ internal sealed class LogisticLoss(Func<int, double[]> shares) : RowLoss
 {
     public override int Outputs => 1;
 
-    public override double Slope(int row, Span<double> scores, Span<double> state)
+    public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {
         var share = shares(row);
         var total = share[0] + share[1];
@@ -21,8 +21,11 @@ internal sealed class LogisticLoss(Func<int, double[]> shares) : RowLoss
         return (total * softplus) - (share[1] * score);
     }
 
-    public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state) =>
-        change[0] *= state[0];
+    public override void HessianVectorProduct(
+        int row,
+        Span<double> change,
+        ReadOnlySpan<double> state
+    ) => change[0] *= state[0];
 
     public override void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums) =>
         sums[0] += state[0];

@@ -12,8 +12,8 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     private const double Tolerance = 1e-12;
 
     private const double SufficientShare = 1e-4;
-    private const int MostPasses = 1_000;
-    private const int MostHalvings = 40;
+    private const int MaxPasses = 1_000;
+    private const int MaxHalvings = 40;
 
     private readonly double[] _gradient = new double[objective.Length];
     private readonly double[] _other = new double[objective.Length];
@@ -49,9 +49,9 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         var rest = Array.ConvertAll(_gradient, slope => -slope);
 
         // The blocks are computed only once the diagonal has cost as much, so that neither way takes more than twice the better one's time.
-        var passes = Math.Min(objective.CostOfBlocks, MostPasses);
-        if (!Improve(direction, rest, Divide, passes) && passes < MostPasses)
-            Improve(direction, rest, objective.Blocks(pulse).Apply, MostPasses - passes);
+        var passes = Math.Min(objective.CostOfBlocks, MaxPasses);
+        if (!Improve(direction, rest, Divide, passes) && passes < MaxPasses)
+            Improve(direction, rest, objective.Blocks(pulse).Apply, MaxPasses - passes);
         return direction;
 
         void Divide(double[] vector, double[] result)
@@ -87,7 +87,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
                 return false;
 
             pulse();
-            objective.Curve(conjugate, _other);
+            objective.HessianVectorProduct(conjugate, _other);
             var curvature = Dot(conjugate, _other);
             if (!(curvature > 0))
                 break;
@@ -121,7 +121,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     {
         var there = new double[weights.Length];
         var length = 1.0;
-        for (var i = 0; i < MostHalvings; i++, length /= 2)
+        for (var i = 0; i < MaxHalvings; i++, length /= 2)
         {
             pulse();
             for (var j = 0; j < weights.Length; j++)

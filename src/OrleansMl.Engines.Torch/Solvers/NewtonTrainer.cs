@@ -15,7 +15,7 @@ namespace OrleansMl.Engines.Torch.Solvers;
 internal sealed class NewtonTrainer : TrainingAttempt
 {
     /// <summary>The most steps for one solution.</summary>
-    public const int MostSteps = 100;
+    public const int MaxSteps = 100;
 
     private const string Remainder = "remainder";
 
@@ -55,7 +55,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
         new()
         {
             Step = _step,
-            TotalSteps = _solved ? _step : MostSteps,
+            TotalSteps = _solved ? _step : MaxSteps,
             Epoch = 1,
             Epochs = 1,
             ExamplesPerSecond = Clock.ExamplesPerSecond,
@@ -90,9 +90,9 @@ internal sealed class NewtonTrainer : TrainingAttempt
     private bool SolveWithValidation()
     {
         var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
-        _heads = HeadsOf(Tables.Train.Then(Tables.AllValidation ?? Tables.Validation));
+        _heads = HeadsOf(Tables.Train.Concat(Tables.AllValidation ?? Tables.Validation));
         _solved = false;
-        while (!_solved && _step < step + MostSteps)
+        while (!_solved && _step < step + MaxSteps)
         {
             TakeStep();
             if (!Observer.HandOverRequested)
@@ -107,7 +107,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
 
     private bool Solve()
     {
-        while (!_solved && _step < MostSteps)
+        while (!_solved && _step < MaxSteps)
         {
             TakeStep();
             Observer.OnProgress(
@@ -141,7 +141,13 @@ internal sealed class NewtonTrainer : TrainingAttempt
         [
             .. _plan.Model.Heads.Select(
                 (head, i) =>
-                    new SolvedHead(head, table.Targets[i], rows, Config.Optimizer.Penalty, Pulse)
+                    new SolvedHead(
+                        head,
+                        table.Targets[i],
+                        rows,
+                        Config.Optimizer.Penalty,
+                        Heartbeat
+                    )
             ),
         ];
     }
@@ -179,7 +185,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
     }
 
     /// <summary>Reports liveness and checks for cancellation.</summary>
-    private void Pulse()
+    private void Heartbeat()
     {
         Observer.Stop.ThrowIfCancellationRequested();
         Observer.OnProgress(Progress, []);

@@ -9,11 +9,15 @@ internal abstract class RowLoss
     /// <summary>Whether the loss is quadratic, so that one step solves it.</summary>
     public virtual bool IsQuadratic => false;
 
-    /// <summary>Returns the loss, replaces <paramref name="scores"/> with their gradient, and fills <paramref name="state"/> for <see cref="Curve"/>.</summary>
-    public abstract double Slope(int row, Span<double> scores, Span<double> state);
+    /// <summary>Returns the loss, replaces <paramref name="scores"/> with their gradient, and fills <paramref name="state"/> for <see cref="HessianVectorProduct"/>.</summary>
+    public abstract double LossAndGradient(int row, Span<double> scores, Span<double> state);
 
     /// <summary>Multiplies a score change by the row's Hessian, in place.</summary>
-    public abstract void Curve(int row, Span<double> change, ReadOnlySpan<double> state);
+    public abstract void HessianVectorProduct(
+        int row,
+        Span<double> change,
+        ReadOnlySpan<double> state
+    );
 
     /// <summary>Adds the diagonal of the row's Hessian.</summary>
     public abstract void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums);

@@ -13,7 +13,7 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
     public override int Outputs => classes;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public override double Slope(int row, Span<double> scores, Span<double> state)
+    public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {
         var (share, total) = (shares(row), totals(row));
         var normalizer = Logits.LogSumExp(scores);
@@ -30,7 +30,11 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state)
+    public override void HessianVectorProduct(
+        int row,
+        Span<double> change,
+        ReadOnlySpan<double> state
+    )
     {
         var total = totals(row);
         var mean = 0.0;

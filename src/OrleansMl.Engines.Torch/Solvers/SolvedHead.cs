@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Solvers;
 internal sealed class SolvedHead
 {
     /// <summary>The logit of a class absent from the training rows, making it practically impossible.</summary>
-    private const double Impossible = -30;
+    private const double AbsentClassLogit = -30;
 
     private readonly DesignRows _rows;
     private readonly int _width;
@@ -65,7 +65,7 @@ internal sealed class SolvedHead
     private void Copy(double[] weights, double[] weight, double[] bias, bool read)
     {
         if (!read)
-            Array.Fill(bias, Impossible);
+            Array.Fill(bias, AbsentClassLogit);
         for (var k = 0; k < weights.Length / _objective.Stride; k++)
         {
             var own = weights.AsSpan(k * _objective.Stride, _objective.Stride);
@@ -95,7 +95,7 @@ internal sealed class SolvedHead
             return new SquaredLoss(head, number);
 
         var classes = target is TargetColumn.Binary ? [0, 1] : _present;
-        var shares = Shares(head, classes);
+        var shares = TargetDistributions(head, classes);
         double[] totals = [.. shares.Select(share => share.Sum())];
         var places = new int[classes[^1] + 1];
         for (var k = 0; k < classes.Length; k++)
@@ -132,7 +132,7 @@ internal sealed class SolvedHead
     }
 
     /// <summary>Returns each true class's weighted target distribution, with label smoothing applied.</summary>
-    private static double[][] Shares(HeadPlan head, int[] classes) =>
+    private static double[][] TargetDistributions(HeadPlan head, int[] classes) =>
         [
             .. classes.Select(truth =>
                 classes

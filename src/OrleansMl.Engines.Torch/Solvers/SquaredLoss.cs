@@ -10,14 +10,18 @@ internal sealed class SquaredLoss(HeadPlan head, TargetColumn.Number target) : R
 
     public override bool IsQuadratic => true;
 
-    public override double Slope(int row, Span<double> scores, Span<double> state)
+    public override double LossAndGradient(int row, Span<double> scores, Span<double> state)
     {
-        var truth = ((double)target.Values[row][0] - head.TargetShift) / head.TargetScale;
-        scores[0] -= truth;
+        var groundTruth = ((double)target.Values[row][0] - head.TargetShift) / head.TargetScale;
+        scores[0] -= groundTruth;
         return scores[0] * scores[0] / 2;
     }
 
-    public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state) { }
+    public override void HessianVectorProduct(
+        int row,
+        Span<double> change,
+        ReadOnlySpan<double> state
+    ) { }
 
     public override void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums) =>
         sums[0]++;

@@ -68,7 +68,7 @@ internal sealed class Evaluator(
 
                 if (network.Plan.Heads[i].Type is FeatureType.Representation)
                 {
-                    var matched = PairLoss.Matched(outputs[i]);
+                    var matched = ContrastiveLoss.Matched(outputs[i]);
                     foreach (var metrics in into)
                         metrics.Match(i).Add(matched, count);
                 }

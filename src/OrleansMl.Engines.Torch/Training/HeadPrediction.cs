@@ -83,14 +83,14 @@ internal sealed record HeadPrediction(float[] Values, int[] Classes)
     /// <summary>Returns the weighted mean of several models' predictions.</summary>
     public static HeadPrediction Mean(
         HeadPlan head,
-        IReadOnlyList<(double Weight, HeadPrediction Answer)> answers
+        IReadOnlyList<(double Weight, HeadPrediction Answer)> predicted
     )
     {
-        if (answers.Count == 1)
-            return answers[0].Answer;
-        var sum = (float)answers.Sum(answer => answer.Weight);
-        var values = new float[answers[0].Answer.Values.Length];
-        foreach (var (weight, answer) in answers)
+        if (predicted.Count == 1)
+            return predicted[0].Answer;
+        var sum = (float)predicted.Sum(answer => answer.Weight);
+        var values = new float[predicted[0].Answer.Values.Length];
+        foreach (var (weight, answer) in predicted)
         {
             for (var i = 0; i < values.Length; i++)
                 values[i] += (float)weight / sum * answer.Values[i];

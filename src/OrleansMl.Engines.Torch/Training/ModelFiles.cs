@@ -49,7 +49,7 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
         using var noGradient = torch.no_grad();
         using var assembler = new BatchAssembler(tables.RawSplit, network.Plan);
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
-        var outputs = batcher.Infer(assembler.Assemble(rows).To(batcher.Device), network.Answer);
+        var outputs = batcher.Infer(assembler.Assemble(rows).To(batcher.Device), network.Predict);
         Write(
             [network.Export()],
             tables.RawInputs,
@@ -61,12 +61,12 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     /// <summary>Writes the ONNX model, weights and golden sample of a single model or an ensemble.</summary>
     /// <param name="models">The trained models, which share inputs and outputs.</param>
     /// <param name="inputs">The raw inputs of the golden rows.</param>
-    /// <param name="answers">The predictions for those rows, one per head.</param>
+    /// <param name="predictions">The predictions for those rows, one per head.</param>
     /// <param name="kept">Extra arrays and their metadata to store with the weights.</param>
     public void Write(
         IReadOnlyList<TrainedModelParameters> models,
         IReadOnlyList<InferenceTensor> inputs,
-        IReadOnlyList<HeadPrediction> answers,
+        IReadOnlyList<HeadPrediction> predictions,
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
     )
     {
@@ -102,7 +102,9 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
                 inputs,
                 [
                     .. models[0]
-                        .Plan.Heads.SelectMany((head, i) => Outputs(head, answers[i], signature)),
+                        .Plan.Heads.SelectMany(
+                            (head, i) => Outputs(head, predictions[i], signature)
+                        ),
                 ]
             ).ToJson()
         );

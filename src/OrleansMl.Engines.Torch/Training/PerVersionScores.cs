@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Training;
 internal sealed class PerVersionScores
 {
     /// <summary>The maximum number of separate scores. Older versions are scored together, because every run and model version stores the scores.</summary>
-    private const int MostParts = 10;
+    private const int MaxParts = 10;
 
     private readonly List<(int From, int Until, ModelMetrics Metrics)> _parts = [];
 
@@ -34,7 +34,7 @@ internal sealed class PerVersionScores
         var parts = table.Parts;
         if (parts.Count > 1)
         {
-            var first = parts[Math.Max(0, parts.Count - MostParts)].Version;
+            var first = parts[Math.Max(0, parts.Count - MaxParts)].Version;
             scores.Add(parts[0].Version, first, plan);
             foreach (var part in parts.Where(part => part.Version > first))
                 scores.Add(part.Version, part.Version, plan);

@@ -32,7 +32,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         for (var i = 0; i < heads.Count; i++)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
-                    ? PairLoss.Matched(outputs[i].detach())
+                    ? ContrastiveLoss.Matched(outputs[i].detach())
                     : Score(
                         heads[i],
                         FloatBuffer.Of(outputs[i].detach().cpu()).Span,
@@ -70,7 +70,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
     }
 
     /// <summary>Returns the metrics since the epoch began, without resetting them.</summary>
-    public Dictionary<string, double> Whole()
+    public Dictionary<string, double> GetEpochMetrics()
     {
         var whole = StepSums.Empty(heads.Count);
         whole.Add(Epoch);

@@ -52,7 +52,7 @@ internal sealed class Trainer : TrainingAttempt
     private long _firstStep;
     private long _begun;
     private long _until;
-    private long _learnt;
+    private long _rowsTrained;
     private long _stepsAtOnce = 1;
 
     public Trainer(
@@ -190,7 +190,7 @@ internal sealed class Trainer : TrainingAttempt
         new FollowedRounds(rounds, Network.Parameters, _workers!, _part.Place, _folder).Run(
             round =>
             {
-                (_step, _learnt) = (round.Step, 0);
+                (_step, _rowsTrained) = (round.Step, 0);
                 if (_firstStep < 0)
                     _firstStep = _step;
                 while (_step < round.Until)
@@ -200,7 +200,7 @@ internal sealed class Trainer : TrainingAttempt
                 }
                 _meter.EndInterval();
                 Observer.OnProgress(Progress, []);
-                return _learnt;
+                return _rowsTrained;
             },
             Observer.Stop
         );
@@ -290,7 +290,7 @@ internal sealed class Trainer : TrainingAttempt
     private void EndStep(int rows)
     {
         _step++;
-        _learnt += rows;
+        _rowsTrained += rows;
         Clock.Count(rows);
         _recorder?.AfterUpdate(_step);
     }
@@ -320,7 +320,7 @@ internal sealed class Trainer : TrainingAttempt
             Math.Min(_step + _workers!.StepsOf(_length.TotalSteps), epochEnd),
             _length.TotalSteps
         );
-        (_begun, _learnt) = (_step, 0);
+        (_begun, _rowsTrained) = (_step, 0);
         _rounds.Open(_step, _until);
     }
 
@@ -331,7 +331,7 @@ internal sealed class Trainer : TrainingAttempt
             return true;
         if (_step < _until)
             return false;
-        _rounds.Close(_learnt, Observer.Stop);
+        _rounds.Close(_rowsTrained, Observer.Stop);
         _participation = _participation.Add(_rounds.FindAbsent(_part.Of), _until - _begun);
         _stepsAtOnce = (_until - _begun) * _part.Of;
         // The others train while this slot scores.

@@ -151,7 +151,9 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         PerVersionScores Before(int? since)
         {
             var trained = Network.Parameters.ToArrays();
-            Network.Parameters.Set(StartWeights.AsBefore(Network.Plan, _continuation!, _start));
+            Network.Parameters.Set(
+                StartWeights.SuppressNewClasses(Network.Plan, _continuation!, _start)
+            );
             var scores = Scores(since);
             Network.Parameters.Set(trained);
             return scores;

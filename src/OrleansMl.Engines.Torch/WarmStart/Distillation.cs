@@ -42,10 +42,10 @@ internal sealed class Distillation : IDisposable
     /// <summary>Returns the distillation term to add to the loss.</summary>
     public torch.Tensor Cost(IReadOnlyList<torch.Tensor> outputs, Batch batch, MicroBatcher batcher)
     {
-        var answers = batcher.Infer(batch, part => _teacher.Forward(part, training: false));
+        var teacherOutputs = batcher.Infer(batch, part => _teacher.Forward(part, training: false));
         // Costs are scaled as vectors of one element: the device that stands in for a GPU in tests makes scaled scalars 64-bit.
         return _heads
-            .Select(head => Cost(head.Head, head.Known, outputs, answers))
+            .Select(head => Cost(head.Head, head.Known, outputs, teacherOutputs))
             .Aggregate((sum, cost) => sum + cost)
             .view(1)
             .mul(_weight);
@@ -62,10 +62,10 @@ internal sealed class Distillation : IDisposable
         int head,
         torch.Tensor? known,
         IReadOnlyList<torch.Tensor> outputs,
-        IReadOnlyList<torch.Tensor> answers
+        IReadOnlyList<torch.Tensor> teacherOutputs
     )
     {
-        var (output, answer) = (outputs[head], answers[head]);
+        var (output, answer) = (outputs[head], teacherOutputs[head]);
         switch (_teacher.Plan.Heads[head].Type)
         {
             case FeatureType.Category:

@@ -13,7 +13,7 @@ namespace OrleansMl.Engines.Torch.WarmStart;
 internal static class StartWeights
 {
     /// <summary>A logit so low that its class is never predicted.</summary>
-    private const float Silent = -100;
+    private const float SuppressedLogit = -100;
 
     /// <summary>Reads the base version for planning; returns null when training from scratch.</summary>
     /// <exception cref="InvalidInputException">The file has no plan that this release can read.</exception>
@@ -107,7 +107,7 @@ internal static class StartWeights
     }
 
     /// <summary>Returns weights that reproduce the base version's predictions by suppressing classes that it did not know.</summary>
-    public static IReadOnlyList<float[]> AsBefore(
+    public static IReadOnlyList<float[]> SuppressNewClasses(
         ModelPlan plan,
         Continuation continuation,
         IReadOnlyList<float[]> start
@@ -135,7 +135,7 @@ internal static class StartWeights
                     continue;
                 var width = weights.Length / head.Classes.Count;
                 weights.AsSpan(label * width, width).Clear();
-                shifts[label] = Silent;
+                shifts[label] = SuppressedLogit;
             }
         }
         return arrays;

@@ -59,7 +59,7 @@ internal static class BundleEndpoints
             .CreateInstance<BundleExport>(context.RequestServices, folder, context)
             .RunAsync(model, reference);
 
-        AuditTrail.Note(context, $"version {version.Version}");
+        AuditTrail.AddDetail(context, $"version {version.Version}");
         context.Response.Headers.CacheControl = "no-store";
         return Results.File(
             path,
@@ -96,7 +96,10 @@ internal static class BundleEndpoints
             .CreateInstance<BundleImport>(context.RequestServices, bundle, context)
             .RunAsync(model, commandId);
 
-        AuditTrail.Note(context, $"version {version.Id.Version} from {version.Lineage.Source}");
+        AuditTrail.AddDetail(
+            context,
+            $"version {version.Id.Version} from {version.Lineage.Source}"
+        );
         context.Response.Headers.Location = $"/api/v1/models/{model}/versions/{version.Id.Version}";
         return JsonResults.Of(version, StatusCodes.Status201Created);
     }

@@ -116,7 +116,7 @@ internal static class DatasetEndpoints
         Spool spool,
         ImportSlots slots,
         ProjectStorage storage,
-        ImportResponder answer
+        ImportResponder responder
     )
     {
         QueryReading.Name(name, "dataset");
@@ -124,7 +124,7 @@ internal static class DatasetEndpoints
         await storage.RequireFreeSpaceAsync(name, context.RequestAborted);
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
-        await answer.WriteAsync(
+        await responder.WriteAsync(
             context,
             await MultipartUpload.ReadAsync(name, context, store, spool, context.Options)
         );
@@ -135,14 +135,14 @@ internal static class DatasetEndpoints
         HttpContext context,
         ImportSlots slots,
         IProjects projects,
-        ImportResponder answer
+        ImportResponder responder
     )
     {
         QueryReading.Name(name, "dataset");
         var request = await RequestBodies.ReadJsonAsync<ImportPathRequest>(context);
         var files = ImportRoots.Resolve(request.Paths, context.Options, projects, name);
         using var slot = await slots.TakeAsync(context.RequestAborted);
-        await answer.WriteAsync(
+        await responder.WriteAsync(
             context,
             new ImportSpec
             {

@@ -17,19 +17,19 @@ internal sealed class DatasetImports(
     TimeProvider time
 )
 {
-    /// <param name="ask">The files and how to read them.</param>
+    /// <param name="spec">The files and how to read them.</param>
     /// <param name="by">Who asks.</param>
     public async Task<DatasetSyncResult> ImportAsync(
-        ImportSpec ask,
+        ImportSpec spec,
         string by,
-        Action<DatasetImportProgress>? tell,
+        Action<DatasetImportProgress>? report,
         CancellationToken cancellationToken
     )
     {
-        var work = imports.GetTask(ask);
+        var work = imports.GetTask(spec);
         try
         {
-            var seen = await imports.SubmitAsync(ask, by, cancellationToken);
+            var seen = await imports.SubmitAsync(spec, by, cancellationToken);
             while (!WorkStateMachine.HasEnded(seen.Phase))
             {
                 if (lifetime.ApplicationStopping.IsCancellationRequested)
@@ -37,7 +37,7 @@ internal sealed class DatasetImports(
                         $"This silo is shutting down. The import continues as task '{seen.Id}'; repeat the same request to wait for it."
                     );
                 if (seen.Progress is { } progress)
-                    tell?.Invoke(
+                    report?.Invoke(
                         new DatasetImportProgress(
                             progress.Counts.GetValueOrDefault(ImportWork.Rows),
                             progress.Unit == ImportWork.Rows ? 0 : progress.Done,

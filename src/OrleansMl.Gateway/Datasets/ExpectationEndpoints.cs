@@ -36,7 +36,7 @@ internal static class ExpectationEndpoints
             .WithSummary("Stop validating imports")
             .WithName("forgetExpectationsOfDataset");
         datasets
-            .MapPost("/{name}/versions/{version}/verdict", JudgeAsync)
+            .MapPost("/{name}/versions/{version}/verdict", SetVerdictAsync)
             .Needs(OperationAccess.BlockDatasetVersion)
             .Audited("dataset.judge", "dataset", "name")
             .WithSummary(
@@ -82,7 +82,7 @@ internal static class ExpectationEndpoints
         return DatasetEndpoints.HideHolders(dataset, context);
     }
 
-    private static async Task<DatasetSnapshot> JudgeAsync(
+    private static async Task<DatasetSnapshot> SetVerdictAsync(
         string name,
         string version,
         [FromServices] VersionBlocking blocking,
@@ -117,7 +117,7 @@ internal static class ExpectationEndpoints
             Reason = request.Reason,
             By = Caller.Name(context),
         };
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"{(verdict.IsBlocked ? "block" : "unblock")} version {verdict.Version}: {verdict.Reason}"
         );

@@ -31,7 +31,7 @@ internal static class ImportKeys
     ];
 
     public static bool IsKey(string key) =>
-        Names.Any(name => TableKeys.Plain(name) == TableKeys.Plain(key));
+        Names.Any(name => TableKeys.Normalize(name) == TableKeys.Normalize(key));
 
     /// <summary>Applies a query's options, ignoring unknown keys.</summary>
     public static DatasetImportOptions With(DatasetImportOptions options, IQueryCollection query)
@@ -48,7 +48,7 @@ internal static class ImportKeys
         string key,
         string value
     ) =>
-        TableKeys.Plain(key) switch
+        TableKeys.Normalize(key) switch
         {
             "format" => options with { Format = value },
             "append" => options with { Append = QueryReading.Flag(key, value) },

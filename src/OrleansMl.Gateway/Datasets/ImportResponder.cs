@@ -15,19 +15,19 @@ internal sealed partial class ImportResponder(
     ILogger<ImportResponder> logger
 )
 {
-    public async Task WriteAsync(HttpContext context, ImportSpec ask)
+    public async Task WriteAsync(HttpContext context, ImportSpec spec)
     {
-        var options = ask.Options;
-        ask = ask with
+        var options = spec.Options;
+        spec = spec with
         {
             Options = options with { CommandId = CommandIds.Take(options.CommandId) },
         };
-        var name = ask.Dataset;
+        var name = spec.Dataset;
         var by = Caller.Name(context);
         if (!WantsEvents(context.Request))
         {
-            var result = await imports.ImportAsync(ask, by, tell: null, context.RequestAborted);
-            if (ask.Sync is not null)
+            var result = await imports.ImportAsync(spec, by, report: null, context.RequestAborted);
+            if (spec.Sync is not null)
             {
                 await JsonResults.Of(result, StatusCodes.Status200OK).ExecuteAsync(context);
                 return;
@@ -46,7 +46,7 @@ internal sealed partial class ImportResponder(
         );
         await stream.StartAsync(context.RequestAborted);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        var import = RunAsync(ask, by, progress.Writer, stop.Token);
+        var import = RunAsync(spec, by, progress.Writer, stop.Token);
         try
         {
             await stream.PumpAsync(
@@ -65,30 +65,30 @@ internal sealed partial class ImportResponder(
         try
         {
             var result = await import;
-            object done = ask.Sync is null ? new { result.Manifest } : result;
+            object done = spec.Sync is null ? new { result.Manifest } : result;
             await stream.WriteEventAsync("done", done, context.RequestAborted);
         }
         catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
         {
-            var answer = ErrorResult.Of(exception);
-            AuditTrail.Fail(context, answer);
-            if (answer.IsInternal)
+            var errorResult = ErrorResult.Of(exception);
+            AuditTrail.Fail(context, errorResult);
+            if (errorResult.IsInternal)
                 LogFailed(exception, name);
             await stream.WriteEventAsync(
                 "error",
-                answer.IsInternal
-                    ? answer.Body with
+                errorResult.IsInternal
+                    ? errorResult.Body with
                     {
                         TraceId = ErrorMiddleware.TraceId(context),
                     }
-                    : answer.Body,
+                    : errorResult.Body,
                 context.RequestAborted
             );
         }
     }
 
     private async Task<DatasetSyncResult> RunAsync(
-        ImportSpec ask,
+        ImportSpec spec,
         string by,
         ChannelWriter<DatasetImportProgress> progress,
         CancellationToken cancellationToken
@@ -97,7 +97,7 @@ internal sealed partial class ImportResponder(
         try
         {
             return await imports.ImportAsync(
-                ask,
+                spec,
                 by,
                 newest => progress.TryWrite(newest),
                 cancellationToken

@@ -28,7 +28,7 @@ internal sealed class ImportStep(
     TimeProvider time
 ) : DocumentStep<ImportStepDocument>
 {
-    private const int MostNotes = 10;
+    private const int MaxNotes = 10;
 
     private readonly NewFiles _new = new(derivations, store, time);
 
@@ -38,7 +38,7 @@ internal sealed class ImportStep(
 
     protected override async Task<StepResult> RunAsync(
         StepCall call,
-        ImportStepDocument ask,
+        ImportStepDocument document,
         CancellationToken stop
     )
     {
@@ -47,14 +47,14 @@ internal sealed class ImportStep(
         // Resume an import that an earlier attempt started, regardless of the folder's current content.
         var spec =
             (await GrainRetry.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
-            ?? await PrepareAsync(ask, call.By, notes, stop);
-        var dataset = grains.GetGrain<IDatasetGrain>(ask.Dataset);
+            ?? await PrepareAsync(document, call.By, notes, stop);
+        var dataset = grains.GetGrain<IDatasetGrain>(document.Dataset);
         if (spec is null)
         {
             var there =
                 await GrainRetry.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
                 ?? throw new InvalidInputException(
-                    $"dataset '{ask.Dataset}' has no version yet, and no files were found to import. The step looked for: {string.Join(", ", ask.Files)}"
+                    $"dataset '{document.Dataset}' has no version yet, and no files were found to import. The step looked for: {string.Join(", ", document.Files)}"
                 );
             return new StepResult(Result(there, files: 0), IsCached: true)
             {
@@ -84,7 +84,7 @@ internal sealed class ImportStep(
                 : string.Join("; ", blocking.Take(5).Select(anomaly => anomaly.Text))
         )
         {
-            Note = DescribeFiles(spec).Concat(notes).Take(MostNotes).ToList() is [_, ..] all
+            Note = DescribeFiles(spec).Concat(notes).Take(MaxNotes).ToList() is [_, ..] all
                 ? string.Join("; ", all)
                 : null,
         };
@@ -95,35 +95,35 @@ internal sealed class ImportStep(
 
     /// <summary>Stores the new files and returns the import spec; null if there are none.</summary>
     private async Task<WorkSpec?> PrepareAsync(
-        ImportStepDocument ask,
+        ImportStepDocument document,
         string by,
         List<string> notes,
         CancellationToken stop
     )
     {
         var dataset = await GrainRetry.CallAsync(
-            () => grains.GetGrain<IDatasetGrain>(ask.Dataset).GetAsync(stop),
+            () => grains.GetGrain<IDatasetGrain>(document.Dataset).GetAsync(stop),
             time,
             stop
         );
         if (dataset?.Privacy is { IsPrivate: true })
             throw new InvalidInputException(
-                $"dataset '{ask.Dataset}' is private, so a flow cannot import files into it. Append the files manually with 'oml dataset append'."
+                $"dataset '{document.Dataset}' is private, so a flow cannot import files into it. Append the files manually with 'oml dataset append'."
             );
 
-        var paths = ask.Files.SelectMany(pattern =>
-            ImportRoots.List(pattern, options.Value, projects, ask.Dataset)
+        var paths = document.Files.SelectMany(pattern =>
+            ImportRoots.List(pattern, options.Value, projects, document.Dataset)
         );
-        var (found, skipped) = await _new.FindAsync(paths, dataset, ask.Append, stop);
+        var (found, skipped) = await _new.FindAsync(paths, dataset, document.Append, stop);
         notes.AddRange(skipped);
         if (found.Count == 0)
             return null;
         if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Imports of modified files", stop);
 
-        if (ask.PersonalColumns.Count > 0)
+        if (document.PersonalColumns.Count > 0)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Options for personal data", stop);
-        var appends = ask.Append && dataset?.Latest is not null;
+        var appends = document.Append && dataset?.Latest is not null;
         List<ImportFile> files = [];
         foreach (var file in found)
         {
@@ -140,7 +140,7 @@ internal sealed class ImportStep(
                 continue;
 
             appends &= await revisions.RemoveRowAsync(
-                ask.Dataset,
+                document.Dataset,
                 version,
                 name,
                 file.FirstLine,
@@ -157,15 +157,15 @@ internal sealed class ImportStep(
             Document = JsonSerializer.Serialize(
                 new ImportSpec
                 {
-                    Dataset = ask.Dataset,
+                    Dataset = document.Dataset,
                     Files = files,
                     Options = new DatasetImportOptions
                     {
                         Append = appends,
-                        ColumnKinds = ask.Columns.Count > 0 ? ask.Columns : null,
+                        ColumnKinds = document.Columns.Count > 0 ? document.Columns : null,
                         PersonalColumns =
-                            ask.PersonalColumns.Count > 0 ? ask.PersonalColumns : null,
-                        Splits = ask.SplitsAfter(dataset?.Latest?.Splits),
+                            document.PersonalColumns.Count > 0 ? document.PersonalColumns : null,
+                        Splits = document.SplitsAfter(dataset?.Latest?.Splits),
                     },
                 },
                 ContractsJson.Options

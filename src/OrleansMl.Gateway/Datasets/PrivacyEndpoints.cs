@@ -59,7 +59,7 @@ internal static class PrivacyEndpoints
     {
         QueryReading.Name(name, "dataset");
         var policy = await RequestBodies.ReadJsonAsync<PrivacyPolicy>(context);
-        AuditTrail.Note(context, $"epsilon {policy.Epsilon}, delta {policy.Delta}");
+        AuditTrail.AddDetail(context, $"epsilon {policy.Epsilon}, delta {policy.Delta}");
         return await ChangeAsync(name, policy, projects, context);
     }
 

@@ -109,7 +109,7 @@ internal static class SourceEndpoints
         var services = context.RequestServices;
         if (import.Source is { } source)
         {
-            AuditTrail.Note(context, $"connection {source.Connection}");
+            AuditTrail.AddDetail(context, $"connection {source.Connection}");
             services.GetRequiredService<IConnections>().Require(import.Dataset, source.Connection);
         }
 

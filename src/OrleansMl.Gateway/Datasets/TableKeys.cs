@@ -40,7 +40,7 @@ internal static class TableKeys
 
     /// <summary>Applies one option; returns null if the key is unknown.</summary>
     public static TableOptions? With(TableOptions options, string key, string value) =>
-        Plain(key) switch
+        Normalize(key) switch
         {
             "encoding" => options with { Encoding = value },
             "separator" => options with { Separator = value },
@@ -56,7 +56,7 @@ internal static class TableKeys
         };
 
     /// <summary>Normalizes a key, for example to <c>decimalmark</c>.</summary>
-    public static string Plain(string key) =>
+    public static string Normalize(string key) =>
         key.Replace("-", "", StringComparison.Ordinal)
             .Replace("_", "", StringComparison.Ordinal)
             .ToLowerInvariant();

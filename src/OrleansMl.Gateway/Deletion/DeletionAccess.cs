@@ -45,7 +45,7 @@ internal static class DeletionAccess
             name.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)
         );
         var (caller, whole) = (Caller.Of(context), resource.Whole().Name);
-        AuditTrail.Note(context, $"{resource}", resource.Whole().Key());
+        AuditTrail.AddDetail(context, $"{resource}", resource.Whole().Key());
 
         if (ResourceRefs.AccessKinds.TryGetValue(kind, out var accessKind))
             Caller.Require(context, Permission.Operate, accessKind, whole, ownerOnly: true);

@@ -71,7 +71,7 @@ internal static class DeletionEndpoints
             .DeleteAsync(resource, options, Caller.Name(context), context.RequestAborted);
         if (options.DryRun)
         {
-            AuditTrail.Note(context, "dry run, nothing was deleted");
+            AuditTrail.AddDetail(context, "dry run, nothing was deleted");
             return result;
         }
 
@@ -81,7 +81,7 @@ internal static class DeletionEndpoints
                 .RequestServices.GetRequiredService<ModelRoutes>()
                 .Invalidate(resource.Whole().Name);
 
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"{(options.Force ? "forced; " : "")}{(result.PurgeAt is null ? "purged" : "moved to the trash")}: {result.Count}"
         );
@@ -111,7 +111,7 @@ internal static class DeletionEndpoints
         }
         catch (NotFoundException)
         {
-            AuditTrail.Note(context, "not found, nothing was deleted");
+            AuditTrail.AddDetail(context, "not found, nothing was deleted");
         }
     }
 

@@ -86,7 +86,7 @@ internal static class RetentionEndpoints
             "Retention policies",
             context.RequestAborted
         );
-        AuditTrail.Note(context, JsonSerializer.Serialize(policy, ContractsJson.Options));
+        AuditTrail.AddDetail(context, JsonSerializer.Serialize(policy, ContractsJson.Options));
         return await Settings(context)
             .SetPolicyAsync(scope, policy, Caller.Name(context), context.RequestAborted);
     }
@@ -114,7 +114,7 @@ internal static class RetentionEndpoints
                 QueryReading.Flag(context.Request, "dryRun"),
                 context.RequestAborted
             );
-        AuditTrail.Note(context, result.IsDryRun ? "dry run" : $"deleted: {result.Count}");
+        AuditTrail.AddDetail(context, result.IsDryRun ? "dry run" : $"deleted: {result.Count}");
         return result;
     }
 

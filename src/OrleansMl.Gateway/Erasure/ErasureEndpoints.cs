@@ -70,7 +70,7 @@ internal static class ErasureEndpoints
         var values = request.Record is null
             ? Plurals.Count(request.Values.Count, "value")
             : $"the values of {receipt.RecordId}";
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"{values}{(request.DryRun ? ", dry run" : "")}{(request.Retrain ? ", retrain" : "")}{(request.DeleteModels ? ", delete models" : "")}",
             $"erasure/{receipt.Id}"

@@ -22,7 +22,7 @@ internal sealed class EventReading(
 )
 {
     // Polling interval, for notifications lost during a database outage.
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private const int StreamPage = 100;
 
     /// <summary>Reads events from a position, waiting if there are none yet.</summary>
@@ -177,7 +177,7 @@ internal sealed class EventReading(
                 return seen;
             await TimedWait.ForAsync(
                 signal,
-                left < LookAgain ? left : LookAgain,
+                left < PollInterval ? left : PollInterval,
                 time,
                 cancellationToken
             );

@@ -22,7 +22,7 @@ namespace OrleansMl.Gateway.Features;
 /// <summary>Save, find, show, read and delete feature views.</summary>
 internal static class FeatureEndpoints
 {
-    private const int FirstBuffer = 8192;
+    private const int InitialBufferSize = 8192;
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -140,7 +140,7 @@ internal static class FeatureEndpoints
         var reading = await store.FindAsync(body.Features, context.RequestAborted);
         var at = store.MomentOf(ToUtc(body.At));
         // Buffer the response, so that a failed read yields an error rather than partial output.
-        using var json = new PooledBufferWriter(FirstBuffer);
+        using var json = new PooledBufferWriter(InitialBufferSize);
         var sink = new JsonFeatureSink(reading, json);
         sink.Write(Encoding.UTF8.GetBytes($"{{\"snapshot\":{reading.Snapshot},\"rows\":["));
         for (var i = 0; i < body.Rows.Count; i++)

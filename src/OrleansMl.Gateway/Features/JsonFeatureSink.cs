@@ -19,11 +19,11 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
     private const int ValueSize = 40;
 
     // Escaping expands a byte to at most six, as in \u003C.
-    private const int MostOfByte = 6;
+    private const int MaxEscapedBytesPerByte = 6;
 
-    private static readonly ConditionalWeakTable<FeatureReading, Member[]> Known = [];
+    private static readonly ConditionalWeakTable<FeatureReading, Member[]> MemberCache = [];
 
-    private readonly Member[] _members = Known.GetValue(reading, MembersOf);
+    private readonly Member[] _members = MemberCache.GetValue(reading, MembersOf);
     private bool _isFirst = true;
 
     /// <summary>Begins the object of the next key.</summary>
@@ -86,7 +86,7 @@ internal sealed class JsonFeatureSink(FeatureReading reading, PooledBufferWriter
             Word(place, utf8);
             return;
         }
-        var text = Name(place, (utf8.Length * MostOfByte) + 2, out var at);
+        var text = Name(place, (utf8.Length * MaxEscapedBytesPerByte) + 2, out var at);
         text[at++] = (byte)'"';
         JavaScriptEncoder.Default.EncodeUtf8(utf8, text[at..], out _, out var length);
         at += length;

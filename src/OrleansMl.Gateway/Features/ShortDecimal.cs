@@ -12,7 +12,7 @@ internal static class ShortDecimal
     private const int Decimals = 3;
 
     // Distinct decimals of up to 15 digits never parse to the same double.
-    private const double MostScaled = 1e15;
+    private const double MaxScaled = 1e15;
 
     /// <summary>Writes a number. Returns false if it has too many digits.</summary>
     public static bool TryWrite(double value, Span<byte> target, out int written)
@@ -20,7 +20,7 @@ internal static class ShortDecimal
         written = 0;
         var scaled = value * Scale;
         if (
-            !(Math.Abs(scaled) < MostScaled)
+            !(Math.Abs(scaled) < MaxScaled)
             || scaled != Math.Truncate(scaled)
             || scaled / Scale != value
             || (value == 0 && double.IsNegative(value))

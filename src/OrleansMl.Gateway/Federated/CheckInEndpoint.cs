@@ -30,25 +30,25 @@ internal sealed class CheckInEndpoint(
     private const int MaxWaitSeconds = 60;
     private const int MaxOperators = 1_000;
     private const int MaxBytes = 64 * 1024;
-    private const int FirstBuffer = 1024;
+    private const int InitialBufferSize = 1024;
 
     // Each round's shared JSON members, without braces, cached while the selector holds the round.
     private readonly ConditionalWeakTable<RoundPlan, byte[]> _shared = new();
 
     /// <summary>Handles <c>POST /fl/v1/check-in</c>.</summary>
-    public async Task AnswerAsync(HttpContext context)
+    public async Task HandleAsync(HttpContext context)
     {
         var request = await RequestBodies.ReadJsonAsync<CheckInRequest>(
             context,
             Math.Min(MaxBytes, options.Value.MaxBodyBytes),
             areOthersPassedOver: true
         );
-        var answer = await SelectAsync(request, context);
-        using var written = new PooledBufferWriter(FirstBuffer);
-        if (answer.IsAccepted)
-            WriteTask(written, answer.Round, DeviceCaller.Of(context).Number);
+        var result = await SelectAsync(request, context);
+        using var written = new PooledBufferWriter(InitialBufferSize);
+        if (result.IsAccepted)
+            WriteTask(written, result.Round, DeviceCaller.Of(context).Number);
         else
-            WriteNone(written, answer);
+            WriteNone(written, result);
         var response = context.Response;
         response.ContentType = "application/json; charset=utf-8";
         response.Headers.CacheControl = "no-store";
@@ -65,7 +65,7 @@ internal sealed class CheckInEndpoint(
             "This silo has reached its rate limit for device check-ins. Try again later."
         );
         var device = DeviceCaller.Of(context);
-        var ask = new DeviceRequest(
+        var deviceRequest = new DeviceRequest(
             device,
             Check(request),
             CapabilityNames.Read(request.Capabilities ?? [])
@@ -74,25 +74,25 @@ internal sealed class CheckInEndpoint(
             MemoryBytes = request.MemoryBytes,
             Operators = request.Operators?.ToHashSet(),
         };
-        var answer =
+        var result =
             request.WaitSeconds == 0
-                ? selector.CheckIn(ask)
+                ? selector.CheckIn(deviceRequest)
                 : await selector.WaitAsync(
-                    ask,
+                    deviceRequest,
                     TimeSpan.FromSeconds(request.WaitSeconds),
                     context.RequestAborted
                 );
-        if (answer.IsAccepted)
-            metrics.Reached(answer.Round, device.Number, DeviceStep.Task);
+        if (result.IsAccepted)
+            metrics.Reached(result.Round, device.Number, DeviceStep.Task);
         else
             Require(
                 rates.TakeOfDevice(device.Number, context.Connection.RemoteIpAddress),
                 $"Device {device.Number} is checking in too often. Wait for the retry interval before checking in again."
             );
-        metrics.CheckedIn(answer.IsAccepted);
-        if (answer.Unmet is { } unmet)
+        metrics.CheckedIn(result.IsAccepted);
+        if (result.Unmet is { } unmet)
             metrics.Declined(unmet);
-        return answer;
+        return result;
     }
 
     private static string? Check(CheckInRequest request)

@@ -29,9 +29,9 @@ internal sealed class DeviceAccess(
             );
             return await next(invocation);
         }
-        catch (DeviceRejection refusal)
+        catch (DeviceRejection rejection)
         {
-            return refusal.Answer(context);
+            return rejection.ToResult(context);
         }
     }
 

@@ -33,25 +33,25 @@ internal static class DeviceEndpoints
         devices
             .MapPost(
                 "/devices",
-                (DeviceRegistrar registrar, HttpContext context) => registrar.AnswerAsync(context)
+                (DeviceRegistrar registrar, HttpContext context) => registrar.HandleAsync(context)
             )
             .WithMetadata(AllowAnonymousDevice.Metadata)
             .WithSummary("Register a device, or renew its token using its secret")
             .WithName("registerDevice")
             .Accepts<DeviceRegistration>("application/json")
             .Produces<DeviceRegistered>()
-            .Refuses(400, 401, 403);
+            .ProducesErrors(400, 401, 403);
         devices
             .MapPost(
                 "/check-in",
-                (CheckInEndpoint checkIn, HttpContext context) => checkIn.AnswerAsync(context)
+                (CheckInEndpoint checkIn, HttpContext context) => checkIn.HandleAsync(context)
             )
             .WithMetadata(QuickEndpoint.Metadata)
             .WithSummary("Request a task")
             .WithName("checkIn")
             .Accepts<CheckInRequest>("application/json")
             .Produces<CheckInAnswer>()
-            .Refuses(400, 401, 403, 429);
+            .ProducesErrors(400, 401, 403, 429);
         MapJobs(devices.MapGroup("/jobs/{job}"));
         var task = devices.MapGroup("/tasks/{task}");
         task.MapGet(
@@ -61,7 +61,7 @@ internal static class DeviceEndpoints
             )
             .WithSummary("Get a task's specification again")
             .Produces<DevicePlan>()
-            .Refuses(401, 403, 409);
+            .ProducesErrors(401, 403, 409);
         task.MapMethods(
                 "/weights",
                 ["GET", "HEAD"],
@@ -73,7 +73,7 @@ internal static class DeviceEndpoints
             )
             .TakesQuery("from", "The SHA-256 hash of the weights that the device already has.")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors, WeightsEndpoint.DeltaType)
-            .Refuses(400, 401, 403, 409);
+            .ProducesErrors(400, 401, 403, 409);
         task.MapMethods(
                 "/update",
                 ["HEAD"],
@@ -85,12 +85,12 @@ internal static class DeviceEndpoints
         task.MapGet(
                 "/steps/{step}",
                 (string task, string step, StepEndpoint endpoint, HttpContext context) =>
-                    endpoint.AnswerAsync(task, step, context)
+                    endpoint.HandleAsync(task, step, context)
             )
             .WithSummary("Get a device's input for a step of secure aggregation")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors)
             .Produces<StepPending>(StatusCodes.Status202Accepted)
-            .Refuses(401, 403, 409);
+            .ProducesErrors(401, 403, 409);
         task.MapPut(
                 "/steps/{step}",
                 (string task, string step, StepEndpoint endpoint, HttpContext context) =>
@@ -99,7 +99,7 @@ internal static class DeviceEndpoints
             .WithSummary("Send a device's message for a step of secure aggregation")
             .Produces(StatusCodes.Status200OK)
             .Accepts<Stream>(Tensors, "*/*")
-            .Refuses(401, 403, 409, 422);
+            .ProducesErrors(401, 403, 409, 422);
         task.MapPut(
                 "/update",
                 (string task, UpdateEndpoint endpoint, HttpContext context) =>
@@ -110,7 +110,7 @@ internal static class DeviceEndpoints
             .Accepts<Stream>(Tensors, "*/*")
             .Produces<UpdateAnswer>()
             .Produces<PartReceived>(StatusCodes.Status202Accepted)
-            .Refuses(401, 403, 409, 413, 416, 422);
+            .ProducesErrors(401, 403, 409, 413, 416, 422);
     }
 
     private static void MapJobs(RouteGroupBuilder jobs)
@@ -123,7 +123,7 @@ internal static class DeviceEndpoints
             .WithSummary("Get a job's current model, also after the job has ended")
             .WithName("getDeviceModel")
             .Produces<CurrentModel>()
-            .Refuses(400, 401, 403, 404, 409, 503);
+            .ProducesErrors(400, 401, 403, 404, 409, 503);
         jobs.MapGet(
                 "/files/{sha256}",
                 (string job, string sha256, JobModelEndpoint endpoint, HttpContext context) =>
@@ -134,10 +134,13 @@ internal static class DeviceEndpoints
             )
             .WithName("getDeviceFile")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors)
-            .Refuses(400, 401, 403, 404);
+            .ProducesErrors(400, 401, 403, 404);
     }
 
-    private static void Refuses(this RouteHandlerBuilder route, params ReadOnlySpan<int> statuses)
+    private static void ProducesErrors(
+        this RouteHandlerBuilder route,
+        params ReadOnlySpan<int> statuses
+    )
     {
         foreach (var status in statuses)
             route.Produces<ApiError>(status);

@@ -22,7 +22,7 @@ internal sealed class DeviceOperations(
     TimeProvider time
 )
 {
-    private const int MostAtOnce = 10_000;
+    private const int MaxAtOnce = 10_000;
     private const double MinEnrolmentSeconds = 60;
     private const double MaxEnrolmentSeconds = 365 * 86_400;
     private const double DefaultEnrolmentSeconds = 30 * 86_400;
@@ -51,19 +51,19 @@ internal sealed class DeviceOperations(
 
     public async Task<IResult> EnrolAsync(HttpContext context)
     {
-        var ask = await RequestBodies.ReadJsonAsync<EnrolmentRequest>(context);
-        var seconds = ask.ExpiresInSeconds ?? DefaultEnrolmentSeconds;
+        var request = await RequestBodies.ReadJsonAsync<EnrolmentRequest>(context);
+        var seconds = request.ExpiresInSeconds ?? DefaultEnrolmentSeconds;
         if (seconds is not (>= MinEnrolmentSeconds and <= MaxEnrolmentSeconds))
             throw RequestException.Invalid(
                 $"expiresInSeconds: expected {MinEnrolmentSeconds} to {MaxEnrolmentSeconds}, got {seconds}."
             );
         var claims = new EnrolmentClaims(
-            LabelsFor(ask.Project, ask.Labels, context),
+            LabelsFor(request.Project, request.Labels, context),
             DateTimeOffset.FromUnixTimeSeconds(
                 time.GetUtcNow().AddSeconds(seconds).ToUnixTimeSeconds()
             )
         );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"labels {string.Join(", ", claims.Labels.Select(label => $"{label.Key}={label.Value}"))}; until {claims.Expires:O}"
         );
@@ -76,12 +76,14 @@ internal sealed class DeviceOperations(
 
     public async Task<DevicesAnswer> RegisterAsync(HttpContext context)
     {
-        var ask = await RequestBodies.ReadJsonAsync<DevicesRequest>(context);
-        if (ask.Count is < 1 or > MostAtOnce)
-            throw RequestException.Invalid($"count: expected 1 to {MostAtOnce}, got {ask.Count}.");
-        var labels = LabelsFor(ask.Project, ask.Labels, context);
+        var request = await RequestBodies.ReadJsonAsync<DevicesRequest>(context);
+        if (request.Count is < 1 or > MaxAtOnce)
+            throw RequestException.Invalid(
+                $"count: expected 1 to {MaxAtOnce}, got {request.Count}."
+            );
+        var labels = LabelsFor(request.Project, request.Labels, context);
         var secrets = Enumerable
-            .Range(0, ask.Count)
+            .Range(0, request.Count)
             .Select(_ =>
                 Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(DeviceSecrets.Bytes))
             )
@@ -91,7 +93,7 @@ internal sealed class DeviceOperations(
             labels,
             context.RequestAborted
         );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             string.Create(
                 CultureInfo.InvariantCulture,

@@ -14,7 +14,7 @@ namespace OrleansMl.Gateway.Federated;
 internal sealed class DeviceOrigins(IOptions<DeviceOptions> options) : IStartupFilter
 {
     // The longest that browsers cache a preflight response.
-    private static readonly TimeSpan Remembered = TimeSpan.FromHours(2);
+    private static readonly TimeSpan PreflightMaxAge = TimeSpan.FromHours(2);
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         app =>
@@ -50,7 +50,7 @@ internal sealed class DeviceOrigins(IOptions<DeviceOptions> options) : IStartupF
                                     HeaderNames.RetryAfter,
                                     UpdateEndpoint.ReceivedHeader
                                 )
-                                .SetPreflightMaxAge(Remembered)
+                                .SetPreflightMaxAge(PreflightMaxAge)
                         )
                 );
             next(app);

@@ -48,10 +48,10 @@ internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
 
     /// <summary>Verifies a request's token.</summary>
     public TokenVerdict Verify(HttpRequest request, out DeviceClaims claims) =>
-        tokens.Verify(Shown(request), out claims);
+        tokens.Verify(GetBearerToken(request), out claims);
 
     /// <summary>Returns the request's bearer token; empty if there is none.</summary>
-    public static ReadOnlySpan<char> Shown(HttpRequest request)
+    public static ReadOnlySpan<char> GetBearerToken(HttpRequest request)
     {
         var shown = request.Headers.Authorization.ToString();
         return shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)

@@ -24,22 +24,25 @@ internal sealed class DeviceRegistrar(
 )
 {
     /// <summary>Handles <c>POST /fl/v1/devices</c>.</summary>
-    public async Task<IResult> AnswerAsync(HttpContext context)
+    public async Task<IResult> HandleAsync(HttpContext context)
     {
-        var ask = await RequestBodies.ReadJsonAsync<DeviceRegistration>(
+        var request = await RequestBodies.ReadJsonAsync<DeviceRegistration>(
             context,
             gateway.Value.MaxBodyBytes,
             areOthersPassedOver: true
         );
         context.Response.Headers.CacheControl = "no-store";
-        return JsonResults.Of(await RegisterAsync(ask, context));
+        return JsonResults.Of(await RegisterAsync(request, context));
     }
 
     /// <summary>Registers a device, or finds the one with this secret.</summary>
-    public async Task<DeviceRegistered> RegisterAsync(DeviceRegistration ask, HttpContext context)
+    public async Task<DeviceRegistered> RegisterAsync(
+        DeviceRegistration request,
+        HttpContext context
+    )
     {
-        var secret = DeviceSecrets.Hash(ask.Secret);
-        var labels = DeviceLabels.Check(ask.Labels ?? new Dictionary<string, string>());
+        var secret = DeviceSecrets.Hash(request.Secret);
+        var labels = DeviceLabels.Check(request.Labels ?? new Dictionary<string, string>());
         var enrolment = await RequireAsync(context, secret);
         labels = enrolment is null
             ? await RenewLabelsAsync(secret, labels, context.RequestAborted)
@@ -48,7 +51,7 @@ internal sealed class DeviceRegistrar(
                 DeviceProjects.Of(enrolment.Labels)
             );
         foreach (var attestation in attestations)
-            await attestation.CheckAsync(ask with { Labels = labels }, context.RequestAborted);
+            await attestation.CheckAsync(request with { Labels = labels }, context.RequestAborted);
         var device = await registry.RegisterAsync(secret, labels, context.RequestAborted);
         if (device.Status is DeviceStatus.Blocked or DeviceStatus.Deleted)
             throw DeviceRejection.NotSelected($"Device {device.Number} is blocked.");
@@ -111,7 +114,7 @@ internal sealed class DeviceRegistrar(
         ReadOnlyMemory<byte> secret
     )
     {
-        var shown = DeviceRecognition.Shown(context.Request).ToString();
+        var shown = DeviceRecognition.GetBearerToken(context.Request).ToString();
         if (shown.StartsWith(DeviceTokens.EnrolmentPrefix, StringComparison.Ordinal))
             return tokens.VerifyEnrolment(shown, out var claims) switch
             {

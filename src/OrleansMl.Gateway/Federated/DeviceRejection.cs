@@ -68,7 +68,7 @@ internal sealed class DeviceRejection(
         };
 
     /// <summary>Creates the response in the standard error format.</summary>
-    public IResult Answer(HttpContext context)
+    public IResult ToResult(HttpContext context)
     {
         var headers = context.Response.Headers;
         if (RetryAfter is { } wait)

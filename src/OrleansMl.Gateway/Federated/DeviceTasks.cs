@@ -15,7 +15,7 @@ internal sealed class DeviceTasks(
 )
 {
     // How long after a round ends a repeated upload still gets its original response. The previous cluster key is kept as long.
-    private static readonly TimeSpan Afterwards = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RetryGracePeriod = TimeSpan.FromHours(1);
 
     // The time that a newly started or lagging silo may need to learn of a round.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
@@ -28,7 +28,7 @@ internal sealed class DeviceTasks(
                 round.Round,
                 round.Plan.Revision,
                 device,
-                round.Deadline + Afterwards
+                round.Deadline + RetryGracePeriod
             )
         );
 
@@ -79,7 +79,7 @@ internal sealed class DeviceTasks(
     /// <summary>Rejects a task whose update this silo knows would be too late.</summary>
     public void RequireOpen(in TaskClaims task)
     {
-        switch (selector.Judge(task))
+        switch (selector.GetTaskStatus(task))
         {
             case DeviceTaskStatus.Closed:
                 throw Closed(task);

@@ -18,8 +18,8 @@ internal sealed partial class FederatedEvents(
     ILogger<FederatedEvents> logger
 )
 {
-    private const int MaxTries = 6;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private const int MaxAttempts = 6;
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(250);
 
     public async Task WriteAsync(HttpContext context, FederatedJobSnapshot job)
     {
@@ -61,7 +61,7 @@ internal sealed partial class FederatedEvents(
         CancellationToken cancellationToken
     )
     {
-        var pause = FirstPause;
+        var pause = InitialRetryDelay;
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -76,15 +76,15 @@ internal sealed partial class FederatedEvents(
                 if (next.Revision != seen.Revision)
                     return next;
                 await stream.WriteHeartbeatAsync(cancellationToken);
-                (attempt, pause) = (0, FirstPause);
+                (attempt, pause) = (0, InitialRetryDelay);
             }
             catch (Exception exception)
-                when (attempt < MaxTries
+                when (attempt < MaxAttempts
                     && !cancellationToken.IsCancellationRequested
                     && ErrorResult.Of(exception).Status == StatusCodes.Status503ServiceUnavailable
                 )
             {
-                LogAgain(exception, seen.Spec.Name, attempt);
+                LogRetrying(exception, seen.Spec.Name, attempt);
                 await Task.Delay(pause, time, cancellationToken);
                 pause *= 2;
             }
@@ -95,7 +95,7 @@ internal sealed partial class FederatedEvents(
         LogLevel.Information,
         "The watch of federated job {Job} was interrupted; reconnecting, attempt {Attempt}."
     )]
-    private partial void LogAgain(Exception exception, string job, int attempt);
+    private partial void LogRetrying(Exception exception, string job, int attempt);
 
     [LoggerMessage(LogLevel.Warning, "The event stream of federated job {Job} was interrupted.")]
     private partial void LogBroken(Exception exception, string job);

@@ -139,7 +139,11 @@ internal static class FederatedJobEndpoints
             Caller.Name(context),
             context.RequestAborted
         );
-        AuditTrail.Note(context, $"model {job.Spec.Model.RegisterAs}", $"{Kind}/{job.Spec.Name}");
+        AuditTrail.AddDetail(
+            context,
+            $"model {job.Spec.Model.RegisterAs}",
+            $"{Kind}/{job.Spec.Name}"
+        );
         context.Response.Headers.Location = $"/api/v1/federated/jobs/{job.Spec.Name}";
         return JsonResults.Of(job, StatusCodes.Status202Accepted);
     }

@@ -86,11 +86,11 @@ internal sealed class FederatedMetrics
 
     /// <summary>Counts bytes sent to a device.</summary>
     public void Sent(RoundPlan round, long device, long bytes) =>
-        _counts.Moved(round.Job, round.Round, device, bytes, 0);
+        _counts.RecordTransfer(round.Job, round.Round, device, bytes, 0);
 
     /// <summary>Counts bytes received from a device.</summary>
-    public void Took(in TaskClaims task, long bytes) =>
-        _counts.Moved(task.Job, task.Round, task.Device, 0, bytes);
+    public void RecordBytesReceived(in TaskClaims task, long bytes) =>
+        _counts.RecordTransfer(task.Job, task.Round, task.Device, 0, bytes);
 
     /// <summary>Counts an update.</summary>
     /// <param name="refusal">The rejection reason; null if accepted.</param>

@@ -40,19 +40,19 @@ internal sealed class StepEndpoint(
     )
     {
         var claims = await RequireAsync(task, step, SecureStepNames.Sent, context);
-        var answer = await Steps.SendAsync(claims, step, message, context.RequestAborted);
-        if (answer.Refusal is { } refusal)
+        var response = await Steps.SendAsync(claims, step, message, context.RequestAborted);
+        if (response.Refusal is { } rejection)
             throw DeviceRejection.OfUpdate(
-                refusal,
-                answer.Error ?? refusal,
+                rejection,
+                response.Error ?? rejection,
                 selector.GetRetryDelay(claims)
             );
     }
 
     /// <summary>Handles <c>GET …/steps/STEP</c>.</summary>
-    public async Task<IResult> AnswerAsync(string task, string step, HttpContext context) =>
-        await WaitAsync(task, step, context) is { } answer
-            ? Results.Bytes(answer, "application/octet-stream")
+    public async Task<IResult> HandleAsync(string task, string step, HttpContext context) =>
+        await WaitAsync(task, step, context) is { } response
+            ? Results.Bytes(response, "application/octet-stream")
             : JsonResults.Of(new StepPending(0), StatusCodes.Status202Accepted);
 
     /// <summary>Waits for a device's input to a step; returns null if the previous step is still open.</summary>

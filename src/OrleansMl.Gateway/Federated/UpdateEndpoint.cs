@@ -53,7 +53,7 @@ internal sealed class UpdateEndpoint(DeviceTasks tasks, UpdateReceiver receiver)
                 StatusCodes.Status416RangeNotSatisfiable,
                 ErrorCodes.RangeNotSatisfiable,
                 $"The range '{range}' does not continue the upload: {progress.Received} bytes of the update have been received. Resume from that offset."
-            ).Answer(context)
+            ).ToResult(context)
             : JsonResults.Of(new PartReceived(progress.Received), StatusCodes.Status202Accepted);
     }
 

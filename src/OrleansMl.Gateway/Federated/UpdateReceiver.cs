@@ -91,7 +91,7 @@ internal sealed class UpdateReceiver(
                 hash.AppendData(buffer, read, count);
                 read += count;
             }
-            metrics.Took(task, length);
+            metrics.RecordBytesReceived(task, length);
             return await SubmitAsync(
                 task,
                 announced,
@@ -137,7 +137,7 @@ internal sealed class UpdateReceiver(
             }
             finally
             {
-                metrics.Took(task, update.Received - before);
+                metrics.RecordBytesReceived(task, update.Received - before);
             }
             return new UpdateProgress(
                 update.Received == total ? await SubmitAsync(task, update, turn, context) : null,
@@ -156,7 +156,7 @@ internal sealed class UpdateReceiver(
     {
         try
         {
-            var answer = await SubmitAsync(
+            var response = await SubmitAsync(
                 task,
                 update.Content,
                 new UpdateBody
@@ -168,7 +168,7 @@ internal sealed class UpdateReceiver(
                 context
             );
             spool.Drop(update);
-            return answer;
+            return response;
         }
         catch (DeviceRejection)
         {
@@ -185,7 +185,7 @@ internal sealed class UpdateReceiver(
     )
     {
         if (body.Content != announced)
-            throw Refuse(
+            throw Reject(
                 task,
                 UpdateRefusals.Checksum,
                 $"Checksum mismatch: the body's SHA-256 is {body.Content}, expected {announced}. Send the update again.",
@@ -194,17 +194,17 @@ internal sealed class UpdateReceiver(
         var round = selector.Find(task.Job, task.Round);
         if (round is not null)
             metrics.Reached(round, task.Device, DeviceStep.Sent);
-        var answer = await intake.SubmitAsync(task, body, context.RequestAborted);
-        if (answer.Refusal is { } refusal)
-            throw Refuse(task, refusal, answer.Error ?? refusal, body.Bytes);
-        selector.Finish(task, new AcceptedUpdate(announced, answer.Round));
+        var response = await intake.SubmitAsync(task, body, context.RequestAborted);
+        if (response.Refusal is { } rejection)
+            throw Reject(task, rejection, response.Error ?? rejection, body.Bytes);
+        selector.Finish(task, new AcceptedUpdate(announced, response.Round));
         metrics.Received(refusal: null, body.Bytes);
         if (round is not null)
             metrics.Reached(round, task.Device, DeviceStep.Update);
-        return answer;
+        return response;
     }
 
-    private DeviceRejection Refuse(in TaskClaims task, string refusal, string message, long bytes)
+    private DeviceRejection Reject(in TaskClaims task, string refusal, string message, long bytes)
     {
         metrics.Received(refusal, bytes);
         return DeviceRejection.OfUpdate(refusal, message, selector.GetRetryDelay(task));

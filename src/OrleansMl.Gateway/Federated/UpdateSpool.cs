@@ -15,14 +15,14 @@ internal sealed class UpdateSpool : IDisposable
     private readonly ConcurrentDictionary<long, PartialUpdate> _updates = new();
     private readonly Spool _spool;
     private readonly TimeProvider _time;
-    private readonly int _most;
+    private readonly int _maxUpdates;
     private readonly ITimer _sweep;
 
     public UpdateSpool(Spool spool, TimeProvider time, IOptions<DeviceOptions> options)
     {
         _spool = spool;
         _time = time;
-        _most = options.Value.MaxPartialUpdates;
+        _maxUpdates = options.Value.MaxPartialUpdates;
         _sweep = time.CreateTimer(_ => Sweep(), null, SweepEvery, SweepEvery);
     }
 
@@ -44,9 +44,9 @@ internal sealed class UpdateSpool : IDisposable
             return known;
         if (_updates.TryRemove(task.Device, out var old))
             old.Dispose();
-        if (_updates.Count >= _most)
+        if (_updates.Count >= _maxUpdates)
             throw new OverloadedException(
-                $"This silo has reached its limit of {_most} partially uploaded updates ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxPartialUpdates)}). Try again later, or use another silo."
+                $"This silo has reached its limit of {_maxUpdates} partially uploaded updates ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxPartialUpdates)}). Try again later, or use another silo."
             );
         _spool.RequireSpace(total);
         var update = new PartialUpdate(task, content, total, _spool.CreateFolder());

@@ -19,10 +19,10 @@ internal sealed partial class WeightsDeltas(
 ) : IDisposable
 {
     // A delta that saves less is not worth the device's effort.
-    private const double MostOfWhole = 0.9;
+    private const double MaxSizeRatio = 0.9;
 
     // Enough for a few jobs, each with devices that missed a round or two.
-    private const int Kept = 16;
+    private const int MaxCached = 16;
 
     private readonly Lock _gate = new();
     private readonly LinkedList<(ArtifactId From, ArtifactId To, Task<DeltaFile?> Made)> _newest =
@@ -69,15 +69,15 @@ internal sealed partial class WeightsDeltas(
             foreach (var known in _newest)
                 if (known.From == from && known.To == to)
                     return known.Made;
-            var made = Task.Run(() => MakeAsync(from, to));
+            var made = Task.Run(() => CreateAsync(from, to));
             _newest.AddFirst((from, to, made));
-            if (_newest.Count > Kept)
+            if (_newest.Count > MaxCached)
                 Forget();
             return made;
         }
     }
 
-    private async Task<DeltaFile?> MakeAsync(ArtifactId from, ArtifactId to)
+    private async Task<DeltaFile?> CreateAsync(ArtifactId from, ArtifactId to)
     {
         await _turn.WaitAsync();
         SpoolFolder? folder = null;
@@ -96,14 +96,14 @@ internal sealed partial class WeightsDeltas(
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
-            LogMade(from, to, delta.Bytes, bytes);
-            if (delta.Bytes <= MostOfWhole * bytes)
+            LogCreated(from, to, delta.Bytes, bytes);
+            if (delta.Bytes <= MaxSizeRatio * bytes)
                 return delta;
         }
         catch (Exception error)
         {
             // Falling back to the full weights is always correct.
-            LogNotMade(error, from, to);
+            LogCreateFailed(error, from, to);
         }
         finally
         {
@@ -140,11 +140,11 @@ internal sealed partial class WeightsDeltas(
         LogLevel.Debug,
         "The delta from weights {From} to {To} is {Bytes} bytes; the full weights are {Whole} bytes."
     )]
-    private partial void LogMade(ArtifactId from, ArtifactId to, long bytes, long whole);
+    private partial void LogCreated(ArtifactId from, ArtifactId to, long bytes, long whole);
 
     [LoggerMessage(
         LogLevel.Warning,
         "The delta from weights {From} to {To} could not be computed; devices get the full weights."
     )]
-    private partial void LogNotMade(Exception error, ArtifactId from, ArtifactId to);
+    private partial void LogCreateFailed(Exception error, ArtifactId from, ArtifactId to);
 }

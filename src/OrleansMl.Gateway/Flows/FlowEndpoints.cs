@@ -203,14 +203,14 @@ internal static class FlowEndpoints
     private static async Task<IResult> RunAsync(string flow, HttpContext context)
     {
         var command = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
-        var ask = context.Request.ContentLength is > 0
+        var request = context.Request.ContentLength is > 0
             ? JsonSerializer.Serialize(
                 await RequestBodies.ReadJsonAsync<FlowRunRequest>(context),
                 ContractsJson.Options
             )
             : null;
         return JsonResults.Of(
-            await Grain(flow, context).RunAsync(command, ask, context.RequestAborted),
+            await Grain(flow, context).RunAsync(command, request, context.RequestAborted),
             StatusCodes.Status202Accepted
         );
     }

@@ -12,12 +12,12 @@ internal sealed class AnonymousCallers(AddressLimits addresses, LimitMetrics met
     /// <exception cref="RequestException">429: too many requests from the address.</exception>
     public void Require(HttpContext context)
     {
-        if (!GatewayLoad.IsProbe(context.Request) && Take(context) is { } refusal)
-            throw refusal;
+        if (!GatewayLoad.IsProbe(context.Request) && Take(context) is { } rejection)
+            throw rejection;
     }
 
     /// <summary>Counts an authentication failure against the address's limit and returns the error to send.</summary>
-    public Exception Judge(HttpContext context, Exception error) =>
+    public Exception CountAuthenticationFailure(HttpContext context, Exception error) =>
         error is RequestException { Status: StatusCodes.Status401Unauthorized }
             ? Take(context) ?? error
             : error;
@@ -27,7 +27,7 @@ internal sealed class AnonymousCallers(AddressLimits addresses, LimitMetrics met
         var wait = addresses.Take(context.Connection.RemoteIpAddress);
         if (wait <= TimeSpan.Zero)
             return null;
-        metrics.Refused("address");
+        metrics.Rejected("address");
         return RequestException.Limited(
             ErrorCodes.RateLimited,
             $"Too many requests without a valid API key from this address. Try again in {wait.TotalSeconds:0.###} s.",

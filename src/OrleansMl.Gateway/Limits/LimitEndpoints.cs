@@ -73,11 +73,11 @@ internal static class LimitEndpoints
                 },
                 context.RequestAborted
             );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"'{changed.Key.Name}', limits {System.Text.Json.JsonSerializer.Serialize(changed.Key.Limits, ContractsJson.Options)}"
         );
-        return KeyEndpoints.Answer(changed, secret: null, ring.Value);
+        return KeyEndpoints.CreateResponse(changed, secret: null, ring.Value);
     }
 
     private static async Task<UsageAnswer> OfKeyAsync(
@@ -151,7 +151,7 @@ internal static class LimitEndpoints
             Month = ledger.Month,
             ReservedRequests = ledger.Holdings.Sum(held => held.Requests),
             ReservedRows = ledger.Holdings.Sum(held => held.Rows),
-            Remaining = UsageLedgers.Rest(ledger, limits ?? new LimitPolicy()),
+            Remaining = UsageLedgers.GetRemainingQuota(ledger, limits ?? new LimitPolicy()),
         };
     }
 }

@@ -12,7 +12,7 @@ namespace OrleansMl.Gateway.Limits;
 internal sealed class LimitMiddleware(
     RequestDelegate next,
     LimitRegistry registry,
-    AnonymousCallers strangers,
+    AnonymousCallers anonymousCallers,
     GatewayLoad load,
     LimitMetrics metrics,
     IOptions<LimitOptions> options
@@ -24,7 +24,7 @@ internal sealed class LimitMiddleware(
     {
         if (context.Feature<Caller>() is not { } caller)
         {
-            strangers.Require(context);
+            anonymousCallers.Require(context);
             return next(context);
         }
         return caller.Limits is { } limits ? LimitAsync(context, limits) : next(context);
@@ -90,7 +90,7 @@ internal sealed class LimitMiddleware(
                 CultureInfo.InvariantCulture,
                 $"\"requests\";q={(long)burst};w={Math.Max(1, (long)Math.Ceiling(burst / rate))}"
             );
-            if (limits.Left() is var (left, full))
+            if (limits.GetRemaining() is var (left, full))
                 rest = string.Create(
                     CultureInfo.InvariantCulture,
                     $"\"requests\";r={left};t={(long)Math.Ceiling(full.TotalSeconds)}"

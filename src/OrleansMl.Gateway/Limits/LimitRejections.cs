@@ -13,7 +13,7 @@ internal static class LimitRejections
 
     public static Exception Of(LimitedSubject subject, LimitVerdict verdict, LimitMetrics metrics)
     {
-        metrics.Refused(CauseOf(verdict));
+        metrics.Rejected(CauseOf(verdict));
         var limits = subject.Policy;
         var who = subject.Name.Replace('/', ' ');
         var wait = $"Try again in {Seconds(verdict.RetryAfter):0.###} s.";

@@ -32,7 +32,7 @@ internal sealed partial class LimitRenewals(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         time.RepeatAsync(
             TimeSpan.FromSeconds(options.Value.RenewSeconds),
-            token => registry.TendAsync(LogNotRenewed, token),
+            token => registry.MaintainLeasesAsync(LogNotRenewed, token),
             stoppingToken
         );
 

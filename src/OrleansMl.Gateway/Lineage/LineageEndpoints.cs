@@ -47,7 +47,7 @@ internal static class LineageEndpoints
         if (LineageNodeIds.ResourceOf($"{kind}/{name}") is var (resourceKind, resource))
             Caller.Require(context, resourceKind, resource);
 
-        var thing = kind switch
+        var nodeId = kind switch
         {
             "data" => LineageNodeIds.Of(await FindDatasetAsync(name, context)),
             "model" => LineageNodeIds.Of(await FindModelAsync(name, context)),
@@ -60,7 +60,7 @@ internal static class LineageEndpoints
             ),
         };
         return await derivations.FollowAsync(
-            thing,
+            nodeId,
             QueryReading.Flag(context.Request, "from"),
             (madeKind, made) => Caller.May(context, Permission.Read, madeKind, made),
             context.RequestAborted

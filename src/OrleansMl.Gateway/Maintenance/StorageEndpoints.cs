@@ -105,7 +105,7 @@ internal static class StorageEndpoints
     )
     {
         var result = await storage.CollectAsync(only: null, context.RequestAborted);
-        AuditTrail.Note(context, $"{result.DeletedFiles} files, {result.DeletedBytes} bytes");
+        AuditTrail.AddDetail(context, $"{result.DeletedFiles} files, {result.DeletedBytes} bytes");
         return result;
     }
 
@@ -115,7 +115,7 @@ internal static class StorageEndpoints
     )
     {
         var result = await storage.CompactAsync(context.RequestAborted);
-        AuditTrail.Note(context, $"{result.BytesBefore} -> {result.BytesAfter} bytes");
+        AuditTrail.AddDetail(context, $"{result.BytesBefore} -> {result.BytesAfter} bytes");
         return result;
     }
 }

@@ -104,7 +104,7 @@ internal static class MlflowExperimentEndpoints
             call.Fields.Pairs("tags")
         );
         var (fullName, project) = (call.Scope.FullName(name), call.Scope.ProjectOf(name));
-        AuditTrail.Note(call.Context, "", $"experiment/{fullName}");
+        AuditTrail.AddDetail(call.Context, "", $"experiment/{fullName}");
         Caller.Require(call.Context, ResourceKind.Experiment, fullName);
 
         var experiment =
@@ -239,7 +239,7 @@ internal static class MlflowExperimentEndpoints
                 $"Experiment '{experiment.Name}' belongs to project '{experiment.Project}', but renaming it to '{name}' would move it to project '{call.Scope.ProjectOf(name)}'. Experiments cannot move between projects, so the new name must keep the same project prefix."
             );
 
-        AuditTrail.Note(call.Context, $"to {call.Scope.FullName(name)}");
+        AuditTrail.AddDetail(call.Context, $"to {call.Scope.FullName(name)}");
         return await call.Scope.Store.RenameExperimentAsync(
             experiment.Id,
             call.Scope.FullName(name),
@@ -276,7 +276,7 @@ internal static class MlflowExperimentEndpoints
     private static async Task<Experiment> FindAsync(MlflowCall call)
     {
         var experiment = await call.Scope.ExperimentAsync(call.Fields.Text("experiment_id"));
-        AuditTrail.Note(call.Context, $"ID {experiment.Id}", $"experiment/{experiment.Name}");
+        AuditTrail.AddDetail(call.Context, $"ID {experiment.Id}", $"experiment/{experiment.Name}");
         return experiment;
     }
 

@@ -131,7 +131,7 @@ internal static class MlflowRunEndpoints
     {
         var run = await call.Scope.RunAsync(call.RunId());
         var experiment = await call.Scope.ExperimentAsync(run.ExperimentId);
-        AuditTrail.Note(call.Context, $"run {run.Id}", $"experiment/{experiment.Name}");
+        AuditTrail.AddDetail(call.Context, $"run {run.Id}", $"experiment/{experiment.Name}");
 
         await call.Scope.Store.SetRunDeletedAsync(run.Id, isDeleted, call.Aborted);
         return null;

@@ -8,10 +8,10 @@ namespace OrleansMl.Gateway.Models;
 internal static class HistoryReading
 {
     /// <summary>The maximum number of versions per read.</summary>
-    public const int Most = 200;
+    public const int MaxVersions = 200;
 
     /// <summary>The default number of versions.</summary>
-    public const int Usual = 30;
+    public const int DefaultVersions = 30;
 
     /// <summary>Reads the newest versions.</summary>
     /// <exception cref="NotFoundException">There is no such model.</exception>

@@ -54,7 +54,7 @@ internal static class ModelEndpoints
             .WithSummary("Show how each version of a model scores on older and newer data")
             .TakesQuery(
                 "limit",
-                $"Maximum number of versions, newest first: 1 to {HistoryReading.Most}; default {HistoryReading.Usual}.",
+                $"Maximum number of versions, newest first: 1 to {HistoryReading.MaxVersions}; default {HistoryReading.DefaultVersions}.",
                 JsonSchemaType.Integer
             );
         models
@@ -193,9 +193,9 @@ internal static class ModelEndpoints
             QueryReading.Integer(
                 context.Request,
                 "limit",
-                HistoryReading.Usual,
+                HistoryReading.DefaultVersions,
                 1,
-                HistoryReading.Most
+                HistoryReading.MaxVersions
             ),
             context.RequestAborted
         );
@@ -287,7 +287,7 @@ internal static class ModelEndpoints
             change is null || change.Alias != move.Alias || change.To != move.Version
                 ? move.Version
                 : change.From;
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"{move.Alias}: {Describe(from)} -> {Describe(move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
         );

@@ -200,9 +200,9 @@ internal sealed class ModelImports(
             notes.Add(
                 "A cluster upgrade is in progress, so the model was imported without its class labels. If the model has a fixed batch size, requests must use that size. Import the model again after 'oml upgrade finish'."
             );
-        if (sample is null && read.Refusal is { } refusal)
+        if (sample is null && read.Refusal is { } rejection)
             notes.Add(
-                $"The model could not be test-run because it rejected synthetic inputs: {refusal.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
+                $"The model could not be test-run because it rejected synthetic inputs: {rejection.TrimEnd('.')}. To verify that it runs, provide a sample request with the next import."
             );
         if (
             signature is

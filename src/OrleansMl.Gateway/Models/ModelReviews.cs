@@ -18,31 +18,33 @@ internal sealed class ModelReviews(
     /// <summary>Approves a version and routes traffic to it once every serving silo has loaded it.</summary>
     public async Task<ModelSnapshot> ApproveAsync(
         ModelVersionId version,
-        ProposalRequest ask,
+        ProposalRequest request,
         string by,
         CancellationToken cancellationToken
     )
     {
         var grain = grains.GetGrain<IModelGrain>(version.Name);
         var before = await grain.GetAsync(cancellationToken);
-        if (!ask.KeepsAlias && before?.StoredVersions?.ContainsKey(version.Version) == true)
+        if (!request.KeepsAlias && before?.StoredVersions?.ContainsKey(version.Version) == true)
             ServedAliases.RequireNoOutage(
                 before,
                 PromotionPolicy.ChampionAlias,
                 version.Version,
                 $"To approve the version without making it the champion, run 'oml model approve {version} --keep-alias'."
             );
-        else if (!ask.KeepsAlias)
+        else if (!request.KeepsAlias)
             await warmUp.WarmAsync(version, cancellationToken);
 
         var model = await grain.DecideAsync(
             version.Version,
             isApproved: true,
-            ask.Reason ?? "",
+            request.Reason ?? "",
             by,
             cancellationToken
         );
-        return ask.KeepsAlias ? model : await PromoteAsync(model, version, by, cancellationToken);
+        return request.KeepsAlias
+            ? model
+            : await PromoteAsync(model, version, by, cancellationToken);
     }
 
     /// <summary>Makes an approved version the champion. The move gets its own audit entry, so that a search for alias moves finds it.</summary>

@@ -56,11 +56,11 @@ internal static class ReviewEndpoints
         HttpContext context
     )
     {
-        var ask = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
+        var request = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
         return await Grain(model, context)
             .ProposeAsync(
                 await NumberAsync(model, reference, context),
-                ask.Reason ?? "",
+                request.Reason ?? "",
                 Caller.Name(context),
                 context.RequestAborted
             );
@@ -73,10 +73,10 @@ internal static class ReviewEndpoints
         HttpContext context
     )
     {
-        var ask = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
+        var request = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
         return await reviews.ApproveAsync(
             new ModelVersionId(model, await NumberAsync(model, reference, context)),
-            ask,
+            request,
             Caller.Name(context),
             context.RequestAborted
         );
@@ -88,12 +88,12 @@ internal static class ReviewEndpoints
         HttpContext context
     )
     {
-        var ask = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
+        var request = await RequestBodies.ReadJsonAsync<ProposalRequest>(context);
         return await Grain(model, context)
             .DecideAsync(
                 await NumberAsync(model, reference, context),
                 isApproved: false,
-                ask.Reason ?? "",
+                request.Reason ?? "",
                 Caller.Name(context),
                 context.RequestAborted
             );
@@ -106,7 +106,7 @@ internal static class ReviewEndpoints
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var version = ModelRoutes.NumberOf(snapshot, reference);
         // The audited path may only say "latest".
-        AuditTrail.Note(context, $"version {version}");
+        AuditTrail.AddDetail(context, $"version {version}");
         return snapshot.HasVersion(version)
             ? version
             : throw new NotFoundException(snapshot.ExplainNotServable(version));

@@ -44,12 +44,12 @@ internal static class OperationDescription
             };
         }
         foreach (var (type, media) in operation.RequestBody?.Content ?? Empty)
-            media.Schema = Mend(type, media.Schema);
+            media.Schema = FixSchema(type, media.Schema);
         operation.Responses ??= [];
         foreach (var response in operation.Responses.Values)
         {
             foreach (var (type, media) in response.Content ?? Empty)
-                media.Schema = Mend(type, media.Schema);
+                media.Schema = FixSchema(type, media.Schema);
         }
         await AddErrorAsync(operation, context, cancellationToken);
         Secure(operation, metadata.OfType<AccessRequirement>().LastOrDefault(), context.Document!);
@@ -66,7 +66,7 @@ internal static class OperationDescription
                 $"head{char.ToUpperInvariant(operation.OperationId[0])}{operation.OperationId[1..]}";
     }
 
-    private static IOpenApiSchema? Mend(string contentType, IOpenApiSchema? schema) =>
+    private static IOpenApiSchema? FixSchema(string contentType, IOpenApiSchema? schema) =>
         contentType switch
         {
             // Binary outputs follow the JSON, and files are opaque bytes.

@@ -33,7 +33,7 @@ internal sealed class ClusterStatusReader(
     private const string Left = "Left";
 
     // Other calls wait out longer database outages, but a status request should report them. Shorter than the client's per-attempt timeout.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>The software's version.</summary>
     public static string Version { get; } =
@@ -49,9 +49,9 @@ internal sealed class ClusterStatusReader(
         CancellationToken cancellationToken
     )
     {
-        using var patience = new CancellationTokenSource(Patience, time);
+        using var timeout = new CancellationTokenSource(QueryTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(
-            patience.Token,
+            timeout.Token,
             cancellationToken
         );
         try
@@ -61,7 +61,7 @@ internal sealed class ClusterStatusReader(
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
             throw new UnavailableException(
-                $"The database or the training pool did not respond within {Patience.TotalSeconds:0} s. See GET /health for this silo's problems.",
+                $"The database or the training pool did not respond within {QueryTimeout.TotalSeconds:0} s. See GET /health for this silo's problems.",
                 error
             );
         }
@@ -186,21 +186,21 @@ internal sealed class ClusterStatusReader(
 
     private SiloSnapshot Describe(ClusterMember member, string status)
     {
-        var facts = metadata.GetSiloMetadata(member.SiloAddress).Metadata;
+        var siloMetadata = metadata.GetSiloMetadata(member.SiloAddress).Metadata;
         return new SiloSnapshot
         {
-            Name = facts.GetValueOrDefault(SiloMetadataKeys.Name, member.Name),
+            Name = siloMetadata.GetValueOrDefault(SiloMetadataKeys.Name, member.Name),
             Address = member.SiloAddress.ToParsableString(),
             Status = status,
             Roles = List(SiloMetadataKeys.Roles),
             Accelerators = List(SiloMetadataKeys.Accelerators),
             MemoryBytes = long.TryParse(
-                facts.GetValueOrDefault(SiloMetadataKeys.Memory),
+                siloMetadata.GetValueOrDefault(SiloMetadataKeys.Memory),
                 out var bytes
             )
                 ? bytes
                 : 0,
-            Labels = facts
+            Labels = siloMetadata
                 .Where(fact =>
                     fact.Key.StartsWith(SiloMetadataKeys.LabelPrefix, StringComparison.Ordinal)
                 )
@@ -208,12 +208,12 @@ internal sealed class ClusterStatusReader(
                     fact => fact.Key[SiloMetadataKeys.LabelPrefix.Length..],
                     fact => fact.Value
                 ),
-            GatewayUrl = facts.GetValueOrDefault(SiloMetadataKeys.GatewayUrl),
-            Version = facts.GetValueOrDefault(SiloMetadataKeys.Version),
+            GatewayUrl = siloMetadata.GetValueOrDefault(SiloMetadataKeys.GatewayUrl),
+            Version = siloMetadata.GetValueOrDefault(SiloMetadataKeys.Version),
         };
 
         string[] List(string key) =>
-            facts
+            siloMetadata
                 .GetValueOrDefault(key, "")
                 .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
     }

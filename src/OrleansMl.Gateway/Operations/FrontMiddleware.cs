@@ -32,14 +32,14 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
         }
         MlflowDialect.NormalizePath(request);
         if (request.PathBase.HasValue)
-            context.Response.OnStarting(LeadBelow, (context.Response, request.PathBase));
+            context.Response.OnStarting(PrefixLocationHeader, (context.Response, request.PathBase));
         if (request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true)
             ForgetFormType(request);
         return next(context);
     }
 
     // Routes set Location without the path base.
-    private static Task LeadBelow(object state)
+    private static Task PrefixLocationHeader(object state)
     {
         var (response, pathBase) = ((HttpResponse, PathString))state;
         var headers = response.Headers;

@@ -86,7 +86,7 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
 
     private UnavailableException Full(bool ofRequests)
     {
-        metrics.Refused(ofRequests ? "load" : "memory");
+        metrics.Rejected(ofRequests ? "load" : "memory");
         return new UnavailableException(
             ofRequests
                 ? $"This silo has reached its limit of concurrent requests ({GatewayOptions.Section}:{nameof(GatewayOptions.MaxConcurrentRequests)}). Use another silo, or try again later."

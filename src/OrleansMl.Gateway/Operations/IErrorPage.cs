@@ -6,5 +6,5 @@ namespace OrleansMl.Gateway.Operations;
 internal interface IErrorPage
 {
     /// <summary>Writes the error page. The response has not started yet.</summary>
-    Task WriteAsync(HttpContext context, ErrorResult answer);
+    Task WriteAsync(HttpContext context, ErrorResult errorResult);
 }

@@ -18,7 +18,7 @@ internal static class JsonResults
         EndpointFilterDelegate next
     )
     {
-        var answer = await next(invocation);
-        return answer is null or IResult ? answer : Of(answer);
+        var result = await next(invocation);
+        return result is null or IResult ? result : Of(result);
     }
 }

@@ -8,7 +8,7 @@ public static class ProxyPath
 {
     private const int MaxLength = 200;
 
-    private static readonly SearchValues<char> Taken = SearchValues.Create(
+    private static readonly SearchValues<char> AllowedCharacters = SearchValues.Create(
         "/ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
     );
 
@@ -22,7 +22,7 @@ public static class ProxyPath
         && path[0] == '/'
         && path[^1] != '/'
         && !path.Contains("//", StringComparison.Ordinal)
-        && !path.AsSpan().ContainsAnyExcept(Taken)
+        && !path.AsSpan().ContainsAnyExcept(AllowedCharacters)
         && !path.Split('/').Any(part => part is "." or "..");
 
     /// <summary>Parses a proxy's prefix header; empty for the root or an invalid path.</summary>

@@ -11,7 +11,7 @@ namespace OrleansMl.Gateway.Operations;
 /// <summary>Reads bodies whole, within a limit, into pooled memory.</summary>
 internal static class RequestBodies
 {
-    private const int FirstBuffer = 16 * 1024;
+    private const int InitialBufferSize = 16 * 1024;
 
     /// <summary>Lifts the server's 30 MB limit, which also counts chunk framing and so cannot enforce ours. The caller must enforce its own limit.</summary>
     public static void LiftServerLimit(HttpContext context)
@@ -33,7 +33,7 @@ internal static class RequestBodies
         if (request.ContentLength > limit)
             throw RequestException.TooLarge("The body", limit, option);
         LiftServerLimit(context);
-        var capacity = request.ContentLength is { } known ? (int)known + 1 : FirstBuffer;
+        var capacity = request.ContentLength is { } known ? (int)known + 1 : InitialBufferSize;
         var buffer = ArrayPool<byte>.Shared.Rent(capacity);
         var length = 0;
         try

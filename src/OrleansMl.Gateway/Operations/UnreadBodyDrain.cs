@@ -10,10 +10,10 @@ namespace OrleansMl.Gateway.Operations;
 internal static class UnreadBodyDrain
 {
     /// <summary>How long a rejected body is drained before the connection is closed.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends the response, then discards the rest of the body. HTTP/2 can reset the stream instead.</summary>
-    public static async Task PassOverAsync(HttpContext context, TimeProvider time)
+    public static async Task DrainAsync(HttpContext context, TimeProvider time)
     {
         var limit = context.Features.Get<IHttpMaxRequestBodySizeFeature>();
         if (
@@ -26,9 +26,9 @@ internal static class UnreadBodyDrain
         if (limit is { IsReadOnly: false })
             limit.MaxRequestBodySize = null;
         var body = context.Request.BodyReader;
-        using var patience = new CancellationTokenSource(Patience, time);
+        using var timeout = new CancellationTokenSource(DrainTimeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(
-            patience.Token,
+            timeout.Token,
             context.RequestAborted
         );
         try

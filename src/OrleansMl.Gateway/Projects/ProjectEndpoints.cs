@@ -111,7 +111,7 @@ internal static class ProjectEndpoints
             },
             context
         );
-        AuditTrail.Note(context, QuotasOf(result), $"project/{name}");
+        AuditTrail.AddDetail(context, QuotasOf(result), $"project/{name}");
         context.Response.Headers.Location = $"/api/v1/projects/{name}";
         return JsonResults.Of(result, StatusCodes.Status201Created);
     }
@@ -169,7 +169,7 @@ internal static class ProjectEndpoints
             Quotas = await RequestBodies.ReadJsonAsync<ProjectQuotas>(context),
         };
         var result = await ApplyAsync(change, context);
-        AuditTrail.Note(context, QuotasOf(result));
+        AuditTrail.AddDetail(context, QuotasOf(result));
         return result;
     }
 
@@ -254,7 +254,7 @@ internal static class ProjectEndpoints
         var owner = (await ReadAsync(context)).OwnerOf(share.Name);
         Caller.RequireProject(context, owner);
 
-        AuditTrail.Note(context, $"{share.Kind.Noun()} {share.Name}, project {share.With}");
+        AuditTrail.AddDetail(context, $"{share.Kind.Noun()} {share.Name}, project {share.With}");
         return await ApplyAsync(Change(kind, owner, context) with { Share = share }, context);
     }
 

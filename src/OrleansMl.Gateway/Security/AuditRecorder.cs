@@ -22,7 +22,7 @@ internal sealed partial class AuditRecorder(
         HttpContext context,
         AuditedAction action,
         Caller caller,
-        RequestException? refusal,
+        RequestException? rejection,
         RequestDelegate next
     )
     {
@@ -35,10 +35,10 @@ internal sealed partial class AuditRecorder(
             context.Connection.RemoteIpAddress?.ToString() ?? "",
             Guid.NewGuid().ToString("N")
         );
-        if (refusal is not null)
+        if (rejection is not null)
         {
-            await FinishAsync(entry, AuditOutcome.Refused, refusal.Message);
-            throw refusal;
+            await FinishAsync(entry, AuditOutcome.Refused, rejection.Message);
+            throw rejection;
         }
         // A call that frees space must be possible on a full disk, and this record is its first write.
         if (entry.Action.Split('.') is [.., "delete" or "purge"] or ["storage" or "retention", ..])
@@ -84,11 +84,11 @@ internal sealed partial class AuditRecorder(
             : $"{action.Kind}/{resource}/{name}";
     }
 
-    private Task FinishAsync(AuditEntry entry, ErrorResult answer) =>
+    private Task FinishAsync(AuditEntry entry, ErrorResult errorResult) =>
         FinishAsync(
             entry,
-            answer.Status < 500 ? AuditOutcome.Refused : AuditOutcome.Failed,
-            $"{answer.Status} {answer.Body.Code}: {answer.Body.Error}"
+            errorResult.Status < 500 ? AuditOutcome.Refused : AuditOutcome.Failed,
+            $"{errorResult.Status} {errorResult.Body.Code}: {errorResult.Body.Error}"
         );
 
     private async Task FinishAsync(AuditEntry entry, AuditOutcome outcome, string detail)

@@ -21,7 +21,7 @@ internal sealed class AuditTrail
     }
 
     /// <summary>Adds a description of the change, which must not contain secrets. Does nothing if the call is not audited.</summary>
-    public static void Note(HttpContext context, string detail, string? subject = null)
+    public static void AddDetail(HttpContext context, string detail, string? subject = null)
     {
         if (context.Features.Get<AuditTrail>() is not { } trail)
             return;

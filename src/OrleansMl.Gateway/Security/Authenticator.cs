@@ -39,17 +39,17 @@ internal sealed class Authenticator(
         var key = ReadKey(context.Request);
         if (key is not null)
         {
-            if (TaskTokenAuthenticator.Takes(key))
+            if (TaskTokenAuthenticator.Accepts(key))
             {
                 token = key;
                 return null;
             }
-            if (!tokens.Takes(key))
+            if (!tokens.Accepts(key))
                 return Find(key);
             if (FindConfigured(key) is { } configured)
                 return configured;
             token = key;
-            return tokens.Recall(key);
+            return tokens.FindCached(key);
         }
         return SessionsOf(context) is null ? WithoutCredentials(context) : null;
     }
@@ -82,7 +82,7 @@ internal sealed class Authenticator(
     /// <exception cref="RequestException">401: the token is invalid.</exception>
     /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
     public Task<Caller> ValidateAsync(string token, CancellationToken cancellationToken) =>
-        TaskTokenAuthenticator.Takes(token)
+        TaskTokenAuthenticator.Accepts(token)
             ? taskTokens.ValidateAsync(token, cancellationToken)
             : tokens.ValidateAsync(token, cancellationToken);
 

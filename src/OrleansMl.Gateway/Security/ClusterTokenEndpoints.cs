@@ -118,7 +118,7 @@ internal static class ClusterTokenEndpoints
     )
     {
         var made = await rotation.RotateAsync(context.RequestAborted);
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"new key {made.Id}, signs from {made.SignsFrom:O}",
             $"cluster-key/{made.Id}"

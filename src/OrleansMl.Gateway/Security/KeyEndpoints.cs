@@ -131,14 +131,14 @@ internal static class KeyEndpoints
                 },
                 context.RequestAborted
             );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"'{made.Key.Name}', roles {string.Join(' ', RoleText.Of(made.Key))}, models {string.Join(' ', made.Key.Models)}, expires {made.Key.ExpiresAt?.ToString("O") ?? "never"}",
             $"key/{made.Key.Id}"
         );
         context.Response.Headers.CacheControl = "no-store";
         var ring = context.RequestServices.GetRequiredService<IOptions<KeyRingOptions>>();
-        return Answer(made, secret, ring.Value);
+        return CreateResponse(made, secret, ring.Value);
     }
 
     private static async Task<ApiKeyAnswer> RotateAsync(
@@ -169,9 +169,12 @@ internal static class KeyEndpoints
                 },
                 context.RequestAborted
             );
-        AuditTrail.Note(context, $"'{rotated.Key.Name}', old until {rotated.Key.PreviousUntil:O}");
+        AuditTrail.AddDetail(
+            context,
+            $"'{rotated.Key.Name}', old until {rotated.Key.PreviousUntil:O}"
+        );
         context.Response.Headers.CacheControl = "no-store";
-        return Answer(rotated, secret, ring.Value);
+        return CreateResponse(rotated, secret, ring.Value);
     }
 
     /// <summary>Revokes a key that the caller may manage, and notes it in the audit log.</summary>
@@ -194,15 +197,19 @@ internal static class KeyEndpoints
                 },
                 context.RequestAborted
             );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"'{revoked.Key.Name}', confirmed by {string.Join(' ', revoked.Confirmed)}, not yet by {(revoked.Unconfirmed.Count == 0 ? "none" : string.Join(' ', revoked.Unconfirmed))}"
         );
-        return Answer(revoked, secret: null, ring.Value);
+        return CreateResponse(revoked, secret: null, ring.Value);
     }
 
     /// <summary>Builds the response to a key change. The secret is returned only this once.</summary>
-    public static ApiKeyAnswer Answer(ApiKeyOutcome outcome, string? secret, KeyRingOptions ring) =>
+    public static ApiKeyAnswer CreateResponse(
+        ApiKeyOutcome outcome,
+        string? secret,
+        KeyRingOptions ring
+    ) =>
         new()
         {
             Key = outcome.Key,

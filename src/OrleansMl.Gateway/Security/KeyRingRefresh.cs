@@ -42,13 +42,13 @@ internal sealed partial class KeyRingRefresh(
     internal async Task RefreshAsync(CancellationToken cancellationToken)
     {
         // Measure the keys' age from the start of the request.
-        var asked = time.GetTimestamp();
+        var requestedAt = time.GetTimestamp();
         try
         {
             var stored = await grains
                 .GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key)
                 .GetAsync(cancellationToken);
-            ring.Apply(stored, asked);
+            ring.Apply(stored, requestedAt);
             if (stored.Keys.Count > 0)
                 WarnIfKeysAreOptional(stored);
         }

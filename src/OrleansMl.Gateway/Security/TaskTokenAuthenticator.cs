@@ -16,7 +16,7 @@ internal sealed class TaskTokenAuthenticator(
     TimeProvider time
 )
 {
-    public static bool Takes(string key) =>
+    public static bool Accepts(string key) =>
         key.StartsWith(TaskToken.Prefix, StringComparison.Ordinal);
 
     /// <exception cref="RequestException">The token is not that of a running attempt, or its owner's key is no longer valid: 401.</exception>

@@ -48,19 +48,19 @@ internal sealed class ContentCoding
     {
         if (
             accepted.Count == 0
-            || !StringWithQualityHeaderValue.TryParseList(accepted, out var asked)
+            || !StringWithQualityHeaderValue.TryParseList(accepted, out var requested)
         )
             return null;
         ContentCoding? best = null;
-        var most = 0.0;
-        foreach (var value in asked)
+        var max = 0.0;
+        foreach (var value in requested)
         {
             if (
-                (value.Quality ?? 1) > most
+                (value.Quality ?? 1) > max
                 && value.Value.Value is { } name
                 && Find(name) is { } coding
             )
-                (best, most) = (coding, value.Quality ?? 1);
+                (best, max) = (coding, value.Quality ?? 1);
         }
         return best;
     }

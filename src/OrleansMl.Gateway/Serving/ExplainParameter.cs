@@ -20,7 +20,7 @@ internal static class ExplainParameter
         }
         catch (JsonException error)
         {
-            throw Refused(error);
+            throw Rejected(error);
         }
     }
 
@@ -34,7 +34,7 @@ internal static class ExplainParameter
         }
         catch (JsonException error)
         {
-            throw Refused(error);
+            throw Rejected(error);
         }
     }
 
@@ -45,7 +45,7 @@ internal static class ExplainParameter
             ? null
             : OfText(text.StartsWith('{') ? text : JsonSerializer.Serialize(new { method = text }));
 
-    private static InvalidInputException Refused(JsonException error) =>
+    private static InvalidInputException Rejected(JsonException error) =>
         new(
             $"parameters.explain: expected an object with any of method ('occlusion', 'shapley' or 'shapley-sampling'), samples, baseline ('mean' or 'zero'), output, class, target, seed and patch: {error.Message}"
         );

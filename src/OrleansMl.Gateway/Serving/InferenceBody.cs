@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Reads an inference request's body into memory that its tensors then use in place.</summary>
 internal static class InferenceBody
 {
-    private const int FirstBuffer = 16 * 1024;
+    private const int InitialBufferSize = 16 * 1024;
 
     // Array data keeps this alignment even when the GC moves it.
     private const int Alignment = sizeof(ulong);
@@ -44,7 +44,7 @@ internal static class InferenceBody
             throw TooLarge(limit);
         RequestBodies.LiftServerLimit(context);
         var buffer = memory.Rent(
-            pad + (request.ContentLength is { } known ? (int)known : FirstBuffer)
+            pad + (request.ContentLength is { } known ? (int)known : InitialBufferSize)
         );
         var length = 0;
         var reader = request.BodyReader;
@@ -116,7 +116,7 @@ internal static class InferenceBody
         TensorMemory memory
     )
     {
-        var buffer = memory.Rent(pad + FirstBuffer);
+        var buffer = memory.Rent(pad + InitialBufferSize);
         var length = 0;
         using var stream = coding.Inflate(body);
         while (true)

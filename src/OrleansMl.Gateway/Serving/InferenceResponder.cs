@@ -18,12 +18,12 @@ internal static class InferenceResponder
     private const string Json = "application/json";
 
     // Smaller responses do not benefit from compression.
-    private const long LeastCompressed = 1024;
+    private const long MinCompressed = 1024;
 
     // Larger responses are written in chunks, so that a slow reader causes backpressure rather than buffering.
     private const int Piece = 256 * 1024;
 
-    private const int FirstBuffer = 1024;
+    private const int InitialBufferSize = 1024;
 
     /// <summary>Sends the response and releases its memory.</summary>
     public static Task SendAsync(
@@ -33,7 +33,7 @@ internal static class InferenceResponder
         IReadOnlyList<string> labels
     )
     {
-        var json = new PooledBufferWriter(FirstBuffer);
+        var json = new PooledBufferWriter(InitialBufferSize);
         List<ReadOnlyMemory<byte>>? binary;
         try
         {
@@ -62,7 +62,7 @@ internal static class InferenceResponder
                 length += part.Length;
         }
         var coding =
-            length < LeastCompressed
+            length < MinCompressed
                 ? null
                 : ContentCoding.Choose(context.Request.Headers.AcceptEncoding);
         if (coding is not null)

@@ -35,7 +35,7 @@ internal sealed class InferenceService(
     public const string CacheHeader = "X-Cache";
 
     private const int MaxKeyLength = 200;
-    private const int FirstBuffer = 4096;
+    private const int InitialBufferSize = 4096;
 
     // A body of this size parses within half a millisecond; larger ones leave the I/O thread.
     private const int QuickBytes = 256 * 1024;
@@ -47,7 +47,7 @@ internal sealed class InferenceService(
     private const int QuickRowBytesTimesInputs = 64 * QuickRowBytes;
 
     // Outputs of this size take about as long to format as text.
-    private const int QuickAnswerBytes = 32 * 1024;
+    private const int QuickResponseBytes = 32 * 1024;
 
     /// <summary>Handles an Open Inference Protocol request.</summary>
     /// <param name="reference">A version or alias; empty to route by the model's traffic policy.</param>
@@ -118,19 +118,19 @@ internal sealed class InferenceService(
                 );
         }
         // A rejected request's memory is safe to release. A batch may still read an abandoned request's, so that is left to the GC.
-        catch (Exception error) when (!isRunning || IsRefusal(error))
+        catch (Exception error) when (!isRunning || IsRejection(error))
         {
             memory.Release();
             throw;
         }
         memory.Release();
-        if (SizeOf(response) > QuickAnswerBytes)
+        if (SizeOf(response) > QuickResponseBytes)
             await LeaveSocketThread();
         await InferenceResponder.SendAsync(context, response, parsed, labels);
     }
 
     /// <summary>Checks whether a failure guarantees that no batch still holds the request's tensors.</summary>
-    public static bool IsRefusal(Exception error) =>
+    public static bool IsRejection(Exception error) =>
         error
             is InvalidInputException
                 or NotFoundException
@@ -222,17 +222,17 @@ internal sealed class InferenceService(
             Name(route, request, response, context);
         }
         // As with tensor requests, memory that a batch may still read is left to the GC.
-        catch (Exception error) when (!isRunning || IsRefusal(error))
+        catch (Exception error) when (!isRunning || IsRejection(error))
         {
             memory.Release();
             throw;
         }
         memory.Release();
-        if (SizeOf(response) > QuickAnswerBytes)
+        if (SizeOf(response) > QuickResponseBytes)
             await LeaveSocketThread();
 
         // The response is buffered, so that a value that cannot be written gives an error instead of truncated JSON.
-        using var json = new PooledBufferWriter(FirstBuffer);
+        using var json = new PooledBufferWriter(InitialBufferSize);
         try
         {
             if (format is null)
@@ -349,14 +349,14 @@ internal sealed class InferenceService(
     )
     {
         Exception? failure = null;
-        var answered = route.Version;
+        var servedVersion = route.Version;
         var started = metrics.Start();
         try
         {
             var response = await models.PredictAsync(route, request, cancellationToken);
             // A sequence stays on the version that it began on.
-            if (response.Version != answered.Version)
-                answered = new ModelVersionId(answered.Name, response.Version);
+            if (response.Version != servedVersion.Version)
+                servedVersion = new ModelVersionId(servedVersion.Name, response.Version);
             return response;
         }
         catch (Exception error)
@@ -366,7 +366,7 @@ internal sealed class InferenceService(
         }
         finally
         {
-            metrics.End(context, answered, started, failure);
+            metrics.End(context, servedVersion, started, failure);
         }
     }
 

@@ -49,7 +49,7 @@ internal static partial class MediaBody
         var isText = IsText(contentType);
         var inputs = signature.Inputs.Where(input => !input.Optional).ToList();
         List<string> columns = [.. inputs.Select(input => input.Column ?? input.Name).Distinct()];
-        if (columns.Count != 1 || !inputs.TrueForAll(input => Takes(input, isText)))
+        if (columns.Count != 1 || !inputs.TrueForAll(input => Accepts(input, isText)))
             throw RequestException.UnsupportedMediaType(
                 contentType ?? ImageType,
                 $"application/json. Such a body requires a model whose only input is {(isText ? "text" : "an image file")}, but this model takes {ImportedColumns.Quote(columns)}"
@@ -68,7 +68,7 @@ internal static partial class MediaBody
     private static bool IsText(string? contentType) =>
         contentType?.StartsWith(TextType, StringComparison.OrdinalIgnoreCase) == true;
 
-    private static bool Takes(TensorSignature input, bool isText) =>
+    private static bool Accepts(TensorSignature input, bool isText) =>
         isText
             ? input
                 is {

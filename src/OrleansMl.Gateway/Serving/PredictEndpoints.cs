@@ -72,7 +72,7 @@ internal static class PredictEndpoints
             .MapPost(
                 "/{model}/predict/file",
                 (string model, FilePredictions files, HttpContext context) =>
-                    files.AnswerAsync(model, "", context)
+                    files.PredictAsync(model, "", context)
             )
             .WithName("predictModelFile")
             .WithSummary(
@@ -90,7 +90,7 @@ internal static class PredictEndpoints
             .MapPost(
                 "/{model}/versions/{reference}/predict/file",
                 (string model, string reference, FilePredictions files, HttpContext context) =>
-                    files.AnswerAsync(model, reference, context)
+                    files.PredictAsync(model, reference, context)
             )
             .WithName("predictModelVersionFile")
             .WithSummary("Get predictions for the rows of a file from a specific version")
@@ -107,7 +107,7 @@ internal static class PredictEndpoints
                 .MapPost(
                     "/{model}/predict/dataset",
                     (string model, DatasetPredictions datasets, HttpContext context) =>
-                        datasets.AnswerAsync(model, "", context)
+                        datasets.PredictAsync(model, "", context)
                 )
                 .WithName("predictModelDataset")
                 .WithSummary("Get predictions for a dataset's rows; also requires read permission")
@@ -121,7 +121,7 @@ internal static class PredictEndpoints
                         string reference,
                         DatasetPredictions datasets,
                         HttpContext context
-                    ) => datasets.AnswerAsync(model, reference, context)
+                    ) => datasets.PredictAsync(model, reference, context)
                 )
                 .WithName("predictModelVersionDataset")
                 .WithSummary(

@@ -107,17 +107,17 @@ internal sealed class PredictedClasses
 
     public void Write(Utf8JsonWriter writer, int row)
     {
-        var answer = Read(row);
-        writer.WriteString("label"u8, answer.Label);
-        if (!answer.AreProbabilities)
+        var prediction = Read(row);
+        writer.WriteString("label"u8, prediction.Label);
+        if (!prediction.AreProbabilities)
             return;
         writer.WritePropertyName("probability"u8);
-        WriteScore(writer, answer.Scores[answer.Class]);
+        WriteScore(writer, prediction.Scores[prediction.Class]);
         writer.WriteStartObject("probabilities"u8);
-        for (var i = 0; i < answer.Scores.Length; i++)
+        for (var i = 0; i < prediction.Scores.Length; i++)
         {
             writer.WritePropertyName(_labels[i]);
-            WriteScore(writer, answer.Scores[i]);
+            WriteScore(writer, prediction.Scores[i]);
         }
         writer.WriteEndObject();
     }

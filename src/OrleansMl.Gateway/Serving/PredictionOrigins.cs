@@ -16,7 +16,7 @@ namespace OrleansMl.Gateway.Serving;
 internal static class PredictionOrigins
 {
     // The longest time that browsers cache a preflight response.
-    private static readonly TimeSpan Remembered = TimeSpan.FromHours(2);
+    private static readonly TimeSpan PreflightMaxAge = TimeSpan.FromHours(2);
 
     /// <summary>Handles preflight requests and adds CORS headers to responses.</summary>
     public static void Use(IApplicationBuilder app)
@@ -49,7 +49,7 @@ internal static class PredictionOrigins
                             PredictionStream.ReadingHeader,
                             PredictionStream.FeaturesHeader
                         )
-                        .SetPreflightMaxAge(Remembered)
+                        .SetPreflightMaxAge(PreflightMaxAge)
                 )
         );
     }

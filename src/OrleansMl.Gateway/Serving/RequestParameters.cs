@@ -86,16 +86,16 @@ internal sealed record RequestParameters(InferenceParameters Inference, bool IsO
         }
         var text = ahead.TokenType is JsonTokenType.String or JsonTokenType.Null
             ? InferenceRequestReader.ReadText(ref reader, new("sequence_id"))
-            : throw Refused();
+            : throw Rejected();
         return text switch
         {
             null or "" => null,
             { Length: <= MaxSequenceIdLength } => text,
-            _ => throw Refused(),
+            _ => throw Rejected(),
         };
     }
 
-    private static InvalidInputException Refused() =>
+    private static InvalidInputException Rejected() =>
         new(
             $"{Where}: expected the parameter 'sequence_id' to be a non-negative integer or a string of at most {MaxSequenceIdLength} characters."
         );

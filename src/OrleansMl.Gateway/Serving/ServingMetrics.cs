@@ -10,7 +10,7 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Records prediction latency as seen by callers.</summary>
 internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
 {
-    private const int MaxRemembered = 4096;
+    private const int MaxCached = 4096;
     private static readonly string[] Outcomes =
     [
         .. Enum.GetNames<CallOutcome>().Select(name => name.ToLowerInvariant()),
@@ -68,7 +68,7 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
     {
         if (!_tags.TryGetValue(version, out var tags))
         {
-            if (_tags.Count >= MaxRemembered)
+            if (_tags.Count >= MaxCached)
                 _tags.Clear();
             _tags[version] = tags = [.. Outcomes.Select(name => Tags(version, name))];
         }

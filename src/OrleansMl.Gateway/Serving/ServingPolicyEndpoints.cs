@@ -70,7 +70,7 @@ internal static class ServingPolicyEndpoints
             },
             context.RequestAborted
         );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             ServingPolicyChanges.Describe(before.Revision, before.Policy, set)
         );

@@ -116,7 +116,7 @@ internal static class TrafficEndpoints
             },
             context.RequestAborted
         );
-        AuditTrail.Note(context, $"{request.Action}: {request.Reason}");
+        AuditTrail.AddDetail(context, $"{request.Action}: {request.Reason}");
         modelRoutes.Invalidate(model);
         return moved;
     }

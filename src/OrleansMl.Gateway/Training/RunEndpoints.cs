@@ -144,7 +144,7 @@ internal static class RunEndpoints
             model => Caller.RequireModel(context, model),
             context.RequestAborted
         );
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             context,
             $"model {run.Spec.Model}, data {run.Spec.Dataset}",
             $"run/{run.Id}"
@@ -166,10 +166,10 @@ internal static class RunEndpoints
 
     private static async Task<IResult> TemplateAsync(HttpContext context)
     {
-        var ask = await RequestBodies.ReadJsonAsync<RunTemplateRequest>(context);
-        Caller.Require(context, ResourceKind.Dataset, ask.Dataset ?? "");
+        var templateRequest = await RequestBodies.ReadJsonAsync<RunTemplateRequest>(context);
+        Caller.Require(context, ResourceKind.Dataset, templateRequest.Dataset ?? "");
         return Results.Text(
-            await RunTemplates.WriteAsync(context.Grains, ask, context.RequestAborted),
+            await RunTemplates.WriteAsync(context.Grains, templateRequest, context.RequestAborted),
             DocumentText.AllTypes[0],
             Encoding.UTF8
         );

@@ -21,10 +21,10 @@ internal sealed partial class RunEvents(
     ILogger<RunEvents> logger
 )
 {
-    private const int MaxTries = 6;
+    private const int MaxAttempts = 6;
     private const int MaxFilledPoints = 2000;
     private const int QueuedEvents = 64;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(250);
 
     public async Task WriteAsync(HttpContext context, TrainingRunId id)
     {
@@ -76,7 +76,7 @@ internal sealed partial class RunEvents(
     {
         try
         {
-            var pause = FirstPause;
+            var pause = InitialRetryDelay;
             for (var attempt = 1; ; attempt++)
             {
                 try
@@ -85,18 +85,18 @@ internal sealed partial class RunEvents(
                     {
                         cursor = Advance(cursor, item);
                         await events.WriteAsync(item, cancellationToken);
-                        (attempt, pause) = (0, FirstPause);
+                        (attempt, pause) = (0, InitialRetryDelay);
                     }
                     return;
                 }
                 catch (Exception exception)
-                    when (attempt < MaxTries
+                    when (attempt < MaxAttempts
                         && !cancellationToken.IsCancellationRequested
                         && ErrorResult.Of(exception).Status
                             == StatusCodes.Status503ServiceUnavailable
                     )
                 {
-                    LogAgain(exception, id.Value, attempt);
+                    LogRetrying(exception, id.Value, attempt);
                     await Task.Delay(pause, time, cancellationToken);
                     pause *= 2;
                 }
@@ -162,7 +162,7 @@ internal sealed partial class RunEvents(
         LogLevel.Information,
         "The watch of run {Run} was interrupted; reconnecting, attempt {Attempt}."
     )]
-    private partial void LogAgain(Exception exception, string run, int attempt);
+    private partial void LogRetrying(Exception exception, string run, int attempt);
 
     [LoggerMessage(LogLevel.Warning, "The event stream of run {Run} was interrupted.")]
     private partial void LogBroken(Exception exception, string run);

@@ -16,11 +16,11 @@ internal static class RunTemplates
     /// <exception cref="InvalidInputException">The column does not exist or cannot be used as a target.</exception>
     public static async Task<string> WriteAsync(
         IGrainFactory grains,
-        RunTemplateRequest ask,
+        RunTemplateRequest request,
         CancellationToken cancellationToken
     )
     {
-        var parts = (ask.Dataset ?? "").Split('@', 2);
+        var parts = (request.Dataset ?? "").Split('@', 2);
         var name = QueryReading.Name(parts[0], "dataset");
         int? version = null;
         if (parts is [_, not "latest"])
@@ -34,13 +34,13 @@ internal static class RunTemplates
                 && number > 0
                     ? number
                     : throw new InvalidInputException(
-                        $"'{ask.Dataset}' is not a valid dataset reference: expected name, name@3 or name@latest."
+                        $"'{request.Dataset}' is not a valid dataset reference: expected name, name@3 or name@latest."
                     );
         var dataset =
             await grains.GetGrain<IDatasetGrain>(name).GetVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException(
-                $"Dataset '{ask.Dataset}' was not found. Import it first."
+                $"Dataset '{request.Dataset}' was not found. Import it first."
             );
-        return TrainingTemplate.Write(dataset, ask.Targets ?? []);
+        return TrainingTemplate.Write(dataset, request.Targets ?? []);
     }
 }

@@ -20,7 +20,7 @@ namespace OrleansMl.Gateway.Work;
 internal static class WorkEndpoints
 {
     private const int MaxSlots = 256;
-    private const int MostNamed = 20;
+    private const int MaxListed = 20;
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -142,7 +142,7 @@ internal static class WorkEndpoints
             kind.GetUses(spec.Document, [])
         );
         var work = await Grain(id, context).SubmitAsync(spec, context.RequestAborted);
-        AuditTrail.Note(context, $"kind {name}", $"work/{id}");
+        AuditTrail.AddDetail(context, $"kind {name}", $"work/{id}");
         context.Response.Headers.Location = $"/api/v1/work/{id}";
         return JsonResults.Of(work, StatusCodes.Status202Accepted);
     }
@@ -167,7 +167,7 @@ internal static class WorkEndpoints
         var found =
             files.FirstOrDefault(each => each.Name == file)
             ?? throw new NotFoundException(
-                $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MostNamed).Select(each => each.Name).DefaultIfEmpty("none"))}."
+                $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MaxListed).Select(each => each.Name).DefaultIfEmpty("none"))}."
             );
         return await ArtifactDownload.SendAsync(
             found.Artifact,

@@ -51,7 +51,7 @@ internal sealed partial class FeatureSnapshotGrain(
         return Snapshot;
     }
 
-    public async Task WantAsync(string name, IReadOnlyList<PublishedView> versions)
+    public async Task SetDesiredVersionsAsync(string name, IReadOnlyList<PublishedView> versions)
     {
         var known = Snapshot.Views.Where(view => view.Name == name).ToList();
         List<PublishedView> next =
@@ -92,10 +92,10 @@ internal sealed partial class FeatureSnapshotGrain(
             return current;
 
         // A file that was recomputed to the same bytes keeps its snapshot number.
-        var facts = published.Facts!;
-        if (facts.Snapshot == 0)
-            facts = facts with { Snapshot = Snapshot.Number + 1 };
-        return published with { StaleAfter = current.StaleAfter, Facts = facts };
+        var metadata = published.Facts!;
+        if (metadata.Snapshot == 0)
+            metadata = metadata with { Snapshot = Snapshot.Number + 1 };
+        return published with { StaleAfter = current.StaleAfter, Facts = metadata };
     }
 
     /// <summary>Releases the tables and files of a view's earlier publications, including those left by a failed silo.</summary>
@@ -245,7 +245,7 @@ internal sealed partial class FeatureSnapshotGrain(
         foreach (var view in Snapshot.Views)
         {
             var (isStale, wasStale) = (stale.Contains(view.Id), known.Contains(view.Id));
-            if (isStale != wasStale && !await notices.TryTellAsync(view, isStale))
+            if (isStale != wasStale && !await notices.TryPublishAsync(view, isStale))
                 return;
         }
 

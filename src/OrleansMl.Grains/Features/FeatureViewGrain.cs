@@ -76,7 +76,7 @@ internal sealed partial class FeatureViewGrain(
 
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;
-        var resolved = await views.MeetAsync(Name, view, cancellationToken);
+        var resolved = await views.ResolveAsync(Name, view, cancellationToken);
         var isUnchanged =
             newest is not null
             && newest.Of == resolved.Base
@@ -171,7 +171,7 @@ internal sealed partial class FeatureViewGrain(
                 $"Feature view '{Name}' cannot be deleted because it is used by {string.Join(", ", dependents.Take(MaxListedDependents))}{(dependents.Count > MaxListedDependents ? $" and {dependents.Count - MaxListedDependents} more" : "")}."
             );
 
-        await Snapshots.WantAsync(Name, []);
+        await Snapshots.SetDesiredVersionsAsync(Name, []);
         foreach (var version in _state.Current.Versions)
             await RemoveLineageAsync(version.Version, cancellationToken);
         await catalog.RemoveAsync(CatalogKinds.FeatureView, Name, cancellationToken);
@@ -242,7 +242,7 @@ internal sealed partial class FeatureViewGrain(
     }
 
     private Task SyncSnapshotAsync() =>
-        Snapshots.WantAsync(
+        Snapshots.SetDesiredVersionsAsync(
             Name,
             [
                 .. _state.Current.Versions.Select(version =>

@@ -112,7 +112,7 @@ internal sealed partial class FlowGrain(
                 Initiators = Initiators.Current,
                 Revision = State.Revision + 1,
                 SetBy = by.Length > MaxAuthorLength ? by[..MaxAuthorLength] : by,
-                Seen = await causes.SeeAsync(plan, State.Seen, cancellationToken),
+                Seen = await causes.InitializeLastSeenAsync(plan, State.Seen, cancellationToken),
             },
             plan.Document.Schedule
         );
@@ -207,9 +207,9 @@ internal sealed partial class FlowGrain(
         var found = backfill.Dataset is { } dataset
             ? await causes.ListAsync(dataset, backfill, Now, cancellationToken)
             : GetBackfillTimes(backfill);
-        if (found.Count is 0 or > BackfillDocument.MostRuns)
+        if (found.Count is 0 or > BackfillDocument.MaxRuns)
             throw new InvalidInputException(
-                $"The backfill range is {(found.Count == 0 ? "empty" : "too large")}. A backfill must have 1 to {BackfillDocument.MostRuns} runs, one for each dataset version or scheduled time in the range."
+                $"The backfill range is {(found.Count == 0 ? "empty" : "too large")}. A backfill must have 1 to {BackfillDocument.MaxRuns} runs, one for each dataset version or scheduled time in the range."
             );
 
         List<BackfillTrigger> runs =
@@ -479,7 +479,7 @@ internal sealed partial class FlowGrain(
         return
         [
             .. Times(timetable)
-                .Next(from.AddTicks(-1), BackfillDocument.MostRuns + 1)
+                .Next(from.AddTicks(-1), BackfillDocument.MaxRuns + 1)
                 .TakeWhile(time => time <= until)
                 .Select(time => ($"{time:O}", time)),
         ];

@@ -49,7 +49,7 @@ internal abstract partial class FlowGrainBase
     protected async Task<ScheduleFiring> FireAsync(
         string commandId,
         CancellationToken cancellationToken,
-        string? ask = null,
+        string? request = null,
         IReadOnlyList<string>? initiators = null
     )
     {
@@ -77,7 +77,7 @@ internal abstract partial class FlowGrainBase
                 Outcome = FiringOutcome.Starting,
                 Job = job,
                 IsManual = true,
-                Ask = ask,
+                Ask = request,
                 Initiators = initiators,
             },
             State,

@@ -161,7 +161,7 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
         return
         [
             .. DueFiring
-                .Coming(times, timetable, State.Cursor, Now)
+                .Upcoming(times, timetable, State.Cursor, Now)
                 .Take(count)
                 .Select(times.Jittered),
         ];

@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Flows;
 internal sealed class FlowTriggerSources(IGrainFactory grains)
 {
     /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
-    public async Task<IReadOnlyDictionary<string, string>> SeeAsync(
+    public async Task<IReadOnlyDictionary<string, string>> InitializeLastSeenAsync(
         FlowPlan plan,
         IReadOnlyDictionary<string, string> seen,
         CancellationToken cancellationToken

@@ -130,7 +130,7 @@ internal sealed partial class ModelGrain
         AuditEntry? auditEntry = null;
         if (pending.Proposal is { } proposal)
         {
-            auditEntry = await audit.AskAsync(
+            auditEntry = await audit.RecordRequestedAsync(
                 "promotion",
                 "model.propose",
                 $"model/{Name}",
@@ -148,7 +148,7 @@ internal sealed partial class ModelGrain
         }
         else if (version.Promotion is { Promoted: true } promotion)
         {
-            auditEntry = await audit.AskAsync(
+            auditEntry = await audit.RecordRequestedAsync(
                 "promotion",
                 "model.alias.move",
                 $"model/{Name}",
@@ -185,7 +185,7 @@ internal sealed partial class ModelGrain
     {
         try
         {
-            await audit.DoneAsync(auditEntry, CancellationToken.None);
+            await audit.RecordCompletedAsync(auditEntry, CancellationToken.None);
         }
         catch (UnavailableException error)
         {

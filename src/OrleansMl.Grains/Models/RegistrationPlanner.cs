@@ -156,7 +156,9 @@ internal sealed class RegistrationPlanner(
     {
         var model = state.ToSnapshot(name);
         Dictionary<int, ModelSignature> signatures = [];
-        foreach (var number in ModelSuccession.Concerned(model, registration.PromotionAlias))
+        foreach (
+            var number in ModelSuccession.GetAffectedVersions(model, registration.PromotionAlias)
+        )
             signatures[number] = (await readVersion(number, cancellationToken)).Signature;
         var succession = ModelSuccession.Decide(
             model,

@@ -360,16 +360,16 @@ internal sealed partial class ModelWatchGrain(
         ];
 
         return new CatalogChange(
-            CatalogKinds.StandingAlerts,
+            CatalogKinds.ActiveAlerts,
             Model,
             active.Length == 0
                 ? null
                 : CatalogPublisher.Row(
-                    CatalogKinds.StandingAlerts,
+                    CatalogKinds.ActiveAlerts,
                     Model,
                     "",
                     active[0].RaisedAt,
-                    new StandingAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
+                    new ActiveAlerts(Model, active.Length, [.. active.Take(MaxListedAlerts)])
                     {
                         Summary = AlertText.Summarize(active),
                     }

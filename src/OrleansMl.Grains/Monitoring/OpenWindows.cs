@@ -51,12 +51,12 @@ internal sealed class OpenWindows(VersionProfile profile)
             _windows.Remove(_windows.First().Key);
     }
 
-    public IReadOnlyList<OutlierExample> Outliers(int most) => Newest(_outliers, most);
+    public IReadOnlyList<OutlierExample> Outliers(int max) => Newest(_outliers, max);
 
-    public IReadOnlyList<OutlierExample> OutOfDistribution(int most) => Newest(_distant, most);
+    public IReadOnlyList<OutlierExample> OutOfDistribution(int max) => Newest(_distant, max);
 
     private static OutlierExample[] Newest(
         Dictionary<string, IReadOnlyList<OutlierExample>> examples,
-        int most
-    ) => [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
+        int max
+    ) => [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(max)];
 }

@@ -28,7 +28,7 @@ internal sealed class QualityMonitor(IQualityStore store)
 
     /// <summary>Evaluates the windows that have closed since the last evaluation.</summary>
     /// <returns>The new state (the same instance if unchanged), and whether outcomes may need evaluating later.</returns>
-    public async Task<(ModelWatchState State, bool GoesOn)> CloseAsync(
+    public async Task<(ModelWatchState State, bool HasMore)> CloseAsync(
         string model,
         ModelWatchState state,
         WatchPolicy policy,

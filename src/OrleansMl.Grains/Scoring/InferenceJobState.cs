@@ -112,7 +112,7 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
         };
 
     public InferenceJobState With(
-        WorkStateMachine course,
+        WorkStateMachine stateMachine,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt
@@ -123,21 +123,21 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
             Phase =
                 Phase is InferenceJobPhase.Expired
                     ? Phase
-                    : Enum.Parse<InferenceJobPhase>(course.Phase.ToString()),
+                    : Enum.Parse<InferenceJobPhase>(stateMachine.Phase.ToString()),
             Revision = revision,
-            Attempt = course.Attempt,
-            LeaseId = course.LeaseId,
-            Attempts = course.Attempts,
-            FailedAttempts = course.FailedAttempts,
-            LostAttempts = course.LostAttempts,
-            CancelRequested = course.CancelRequested,
-            Error = course.Error ?? GetErrorDuringRetry(course),
-            SubmittedAt = course.SubmittedAt,
-            EndedAt = course.EndedAt,
+            Attempt = stateMachine.Attempt,
+            LeaseId = stateMachine.LeaseId,
+            Attempts = stateMachine.Attempts,
+            FailedAttempts = stateMachine.FailedAttempts,
+            LostAttempts = stateMachine.LostAttempts,
+            CancelRequested = stateMachine.CancelRequested,
+            Error = stateMachine.Error ?? GetErrorDuringRetry(stateMachine),
+            SubmittedAt = stateMachine.SubmittedAt,
+            EndedAt = stateMachine.EndedAt,
             ExpiresAt = expiresAt,
         };
 
-        if (course.Attempt == Attempt || course.Attempts is not [.., var newAttempt])
+        if (stateMachine.Attempt == Attempt || stateMachine.Attempts is not [.., var newAttempt])
             return next;
         return next with
         {
@@ -153,11 +153,11 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
         chunks.Sum(chunk => chunk.Rows + chunk.Unanswered);
 
     /// <summary>Returns the last attempt error, so that users can see it while the job is being retried.</summary>
-    private static string? GetErrorDuringRetry(WorkStateMachine course)
+    private static string? GetErrorDuringRetry(WorkStateMachine stateMachine)
     {
-        if (course.IsEnded)
+        if (stateMachine.IsEnded)
             return null;
-        return course
+        return stateMachine
             .Attempts.LastOrDefault(attempt => attempt.Outcome is AttemptOutcome.Error)
             ?.Error;
     }

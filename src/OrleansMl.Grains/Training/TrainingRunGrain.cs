@@ -108,7 +108,7 @@ internal sealed partial class TrainingRunGrain(
         return await DescribeAsync(cancellationToken);
     }
 
-    public override async Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken)
+    public override async Task<WorkStatus?> RepairAsync(CancellationToken cancellationToken)
     {
         await RegisterAsync(cancellationToken);
         if (Exists && State.Phase is TrainingRunPhase.Queued)
@@ -165,7 +165,7 @@ internal sealed partial class TrainingRunGrain(
     protected override bool KeepsIdTaken(TrainingRunState trashed) =>
         trashed.Spec!.DatasetPolicy is not null;
 
-    protected override async Task CommitAsync(TrainingRunState next, WorkStateMachine course)
+    protected override async Task CommitAsync(TrainingRunState next, WorkStateMachine stateMachine)
     {
         var before = State.Course;
         await base.CommitAsync(
@@ -174,12 +174,12 @@ internal sealed partial class TrainingRunGrain(
                 Progress = _progress,
                 TrainingSeconds = _elapsedSeconds,
             },
-            course
+            stateMachine
         );
 
         if (
             before.Phase is WorkPhase.Running
-            && course is { Phase: not WorkPhase.Running, Attempts: [.., var attempt] }
+            && stateMachine is { Phase: not WorkPhase.Running, Attempts: [.., var attempt] }
         )
         {
             GrainTelemetry.AttemptsEnded.Add(1, GrainTelemetry.Tag("outcome", attempt.Outcome));
@@ -187,11 +187,11 @@ internal sealed partial class TrainingRunGrain(
                 Id,
                 attempt.Number,
                 attempt.Outcome,
-                course.Phase,
+                stateMachine.Phase,
                 attempt.Error ?? ""
             );
         }
-        if (course.IsEnded && !before.IsEnded)
+        if (stateMachine.IsEnded && !before.IsEnded)
             GrainTelemetry.RunsEnded.Add(1, GrainTelemetry.Tag("phase", State.Phase));
     }
 

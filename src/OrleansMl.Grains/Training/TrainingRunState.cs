@@ -130,24 +130,24 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
         };
 
     public TrainingRunState With(
-        WorkStateMachine course,
+        WorkStateMachine stateMachine,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt
     ) =>
         this with
         {
-            Phase = (TrainingRunPhase)course.Phase,
-            Attempt = course.Attempt,
-            LeaseId = course.LeaseId,
-            Attempts = course.Attempts,
-            FailedAttempts = course.FailedAttempts,
-            LostAttempts = course.LostAttempts,
-            CancelRequested = course.CancelRequested,
-            Error = course.Error,
-            SubmittedAt = course.SubmittedAt,
-            StartedAt = course.StartedAt,
-            EndedAt = course.EndedAt,
+            Phase = (TrainingRunPhase)stateMachine.Phase,
+            Attempt = stateMachine.Attempt,
+            LeaseId = stateMachine.LeaseId,
+            Attempts = stateMachine.Attempts,
+            FailedAttempts = stateMachine.FailedAttempts,
+            LostAttempts = stateMachine.LostAttempts,
+            CancelRequested = stateMachine.CancelRequested,
+            Error = stateMachine.Error,
+            SubmittedAt = stateMachine.SubmittedAt,
+            StartedAt = stateMachine.StartedAt,
+            EndedAt = stateMachine.EndedAt,
             Sequence = revision,
         };
 }

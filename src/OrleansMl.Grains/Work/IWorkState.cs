@@ -20,7 +20,7 @@ internal interface IWorkState<TSelf>
 
     /// <summary>Returns an updated copy. Progress is null if none was reported since the grain was activated.</summary>
     TSelf With(
-        WorkStateMachine course,
+        WorkStateMachine stateMachine,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt

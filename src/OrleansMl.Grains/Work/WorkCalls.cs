@@ -26,7 +26,7 @@ internal sealed class WorkCalls(IGrainFactory grains) : IWorkCalls
         CancellationToken cancellationToken
     ) => Item(work).EndAttemptAsync(end, cancellationToken);
 
-    public Task<WorkStanding?> RepairAsync(WorkKey work, CancellationToken cancellationToken) =>
+    public Task<WorkStatus?> RepairAsync(WorkKey work, CancellationToken cancellationToken) =>
         Item(work).RepairAsync(cancellationToken);
 
     private IWorkItem Item(WorkKey work) =>

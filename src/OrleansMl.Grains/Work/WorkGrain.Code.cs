@@ -50,10 +50,10 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
             ? Task.CompletedTask
             : CodeAccess.RequireAsync(Id, cancellationToken);
 
-    protected override async Task CommitAsync(WorkState next, WorkStateMachine course)
+    protected override async Task CommitAsync(WorkState next, WorkStateMachine stateMachine)
     {
         var previous = State.Files;
-        await base.CommitAsync(next, course);
+        await base.CommitAsync(next, stateMachine);
 
         // Checkpoints and logs are replaced many times, and would otherwise fill the store.
         if (next.CodeOwner is not null && !ReferenceEquals(previous, next.Files))

@@ -135,26 +135,26 @@ internal sealed partial class WorkGrain(
 
     protected override WorkSnapshot Snapshot()
     {
-        var (state, course) = (State, State.Course);
+        var (state, stateMachine) = (State, State.Course);
         return new WorkSnapshot
         {
             Id = Id,
             Spec = state.Spec!,
-            Phase = course.Phase,
+            Phase = stateMachine.Phase,
             Revision = Revision,
-            Attempt = course.Attempt,
-            Attempts = course.Attempts,
+            Attempt = stateMachine.Attempt,
+            Attempts = stateMachine.Attempts,
             Progress = Progress ?? state.Progress,
             Subject = Description.Subject,
             Result = state.Result,
             Rejection = Description.Rejection,
             Files = state.Files,
-            Error = course.Error,
-            ErrorCode = course.ErrorCode,
-            CancelRequested = course.CancelRequested,
-            SubmittedAt = course.SubmittedAt,
-            StartedAt = course.StartedAt,
-            EndedAt = course.EndedAt,
+            Error = stateMachine.Error,
+            ErrorCode = stateMachine.ErrorCode,
+            CancelRequested = stateMachine.CancelRequested,
+            SubmittedAt = stateMachine.SubmittedAt,
+            StartedAt = stateMachine.StartedAt,
+            EndedAt = stateMachine.EndedAt,
             ExpiresAt = state.ExpiresAt,
             ReusedFromId = state.FoundIn,
             Checkpoint = state.Result is null ? state.Checkpoint : null,
@@ -163,29 +163,29 @@ internal sealed partial class WorkGrain(
 
     protected override CatalogEntry Row()
     {
-        var course = State.Course;
+        var stateMachine = State.Course;
         return CatalogPublisher.Row(
             CatalogKinds.Work,
             Id,
-            course.Phase.ToString(),
-            course.SubmittedAt,
+            stateMachine.Phase.ToString(),
+            stateMachine.SubmittedAt,
             new WorkSummary
             {
                 Id = Id,
                 Kind = State.Spec?.Kind ?? "",
                 Subject = Description.Subject,
                 IsRejected = Description.Rejection is not null,
-                Phase = course.Phase,
-                Attempt = course.Attempt,
+                Phase = stateMachine.Phase,
+                Attempt = stateMachine.Attempt,
                 // An import's progress is its row count, and the dataset may be private or become so.
                 Progress = State.Spec?.Kind == ImportWork.Kind ? null : Progress ?? State.Progress,
                 SubmittedBy = State.Spec?.SubmittedBy ?? "",
-                Error = course.Error is { Length: > MaxCatalogErrorLength } error
+                Error = stateMachine.Error is { Length: > MaxCatalogErrorLength } error
                     ? error[..MaxCatalogErrorLength]
-                    : course.Error,
-                SubmittedAt = course.SubmittedAt,
-                StartedAt = course.StartedAt,
-                EndedAt = course.EndedAt,
+                    : stateMachine.Error,
+                SubmittedAt = stateMachine.SubmittedAt,
+                StartedAt = stateMachine.StartedAt,
+                EndedAt = stateMachine.EndedAt,
             }
         );
     }
@@ -266,8 +266,8 @@ internal sealed partial class WorkGrain(
     }
 
     // A task that reuses an earlier result ends before it has a state, and so records no lineage of its own.
-    protected override Task PrepareEndAsync(WorkStateMachine course) =>
-        course.Phase is WorkPhase.Succeeded && State.Derivation is { } derivation
+    protected override Task PrepareEndAsync(WorkStateMachine stateMachine) =>
+        stateMachine.Phase is WorkPhase.Succeeded && State.Derivation is { } derivation
             ? derivations.RecordAsync(derivation with { At = Now }, CancellationToken.None)
             : Task.CompletedTask;
 
@@ -340,9 +340,9 @@ internal sealed partial class WorkGrain(
                 cancellationToken
             );
 
-        var course = new WorkStateMachine { SubmittedAt = Now };
+        var stateMachine = new WorkStateMachine { SubmittedAt = Now };
         if (cached is not null)
-            course = course with { Phase = WorkPhase.Succeeded, EndedAt = Now };
+            stateMachine = stateMachine with { Phase = WorkPhase.Succeeded, EndedAt = Now };
         await CommitAsync(
             new WorkState
             {
@@ -356,7 +356,7 @@ internal sealed partial class WorkGrain(
                 Result = cached?.Result,
                 Files = cached?.Files ?? [],
             },
-            course
+            stateMachine
         );
     }
 

@@ -118,7 +118,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     protected abstract Task<TState> ApplyResultAsync(string result);
 
     /// <summary>Writes whatever must be durable before the task's end is. Must be idempotent.</summary>
-    protected virtual Task PrepareEndAsync(WorkStateMachine course) => Task.CompletedTask;
+    protected virtual Task PrepareEndAsync(WorkStateMachine stateMachine) => Task.CompletedTask;
 
     /// <summary>Protects the task's inputs from deletion. Must be idempotent.</summary>
     protected virtual Task HoldAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -174,9 +174,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     public async Task<TSnapshot> CancelAsync(CancellationToken cancellationToken)
     {
         RequireExisting();
-        var course = State.Course.Cancel(Now);
-        if (course != State.Course)
-            await CommitAsync(State, course);
+        var stateMachine = State.Course.Cancel(Now);
+        if (stateMachine != State.Course)
+            await CommitAsync(State, stateMachine);
 
         await DequeueIfCancelledAsync();
         return await DescribeAsync(cancellationToken);
@@ -294,19 +294,19 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
                 $"{_names.Noun} '{Id}': EndAttemptAsync records only attempts that ended unsuccessfully, but was called with the outcome '{end.Outcome}'."
             );
 
-        var course = State.Course;
-        if (course.Phase is not WorkPhase.Running || course.Attempt != end.Attempt)
+        var stateMachine = State.Course;
+        if (stateMachine.Phase is not WorkPhase.Running || stateMachine.Attempt != end.Attempt)
             return;
 
-        await CommitAsync(State, course.Close(end, Limits, Now));
-        await EndLeaseAsync(end.Attempt, course.LeaseId);
+        await CommitAsync(State, stateMachine.Close(end, Limits, Now));
+        await EndLeaseAsync(end.Attempt, stateMachine.LeaseId);
     }
 
-    public virtual async Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken)
+    public virtual async Task<WorkStatus?> RepairAsync(CancellationToken cancellationToken)
     {
         // Also removes an orphaned row, left if a submission was rejected and the silo failed during cleanup.
         await PublishRowAsync();
-        return Exists ? new WorkStanding(State.Course.Phase, State.Course.Attempt, Needs) : null;
+        return Exists ? new WorkStatus(State.Course.Phase, State.Course.Attempt, Needs) : null;
     }
 
     public async Task ReceiveReminder(string reminderName, TickStatus status)
@@ -355,15 +355,15 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     }
 
     /// <summary>Persists the state, updates the catalogue and notifies waiters. Schedules expiry if the task has just ended.</summary>
-    protected virtual async Task CommitAsync(TState next, WorkStateMachine course)
+    protected virtual async Task CommitAsync(TState next, WorkStateMachine stateMachine)
     {
         // Computed before the reminder is registered, so that the task has expired at the reminder's first tick.
-        var expiresAt = course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
-        var isEnding = course.IsEnded && !State.Course.IsEnded;
+        var expiresAt = stateMachine.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
+        var isEnding = stateMachine.IsEnded && !State.Course.IsEnded;
         if (isEnding)
-            await Task.WhenAll(ScheduleExpiryAsync(next), PrepareEndAsync(course));
+            await Task.WhenAll(ScheduleExpiryAsync(next), PrepareEndAsync(stateMachine));
 
-        await WriteAsync(next.With(course, Revision + 1, Progress, expiresAt));
+        await WriteAsync(next.With(stateMachine, Revision + 1, Progress, expiresAt));
 
         var published = PublishRowAsync();
         if (!WritesRowInBackground)
@@ -372,7 +372,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
         if (!isEnding)
             return;
-        LogEnded(_services.Logger, Key, course.Phase, course.Error ?? "");
+        LogEnded(_services.Logger, Key, stateMachine.Phase, stateMachine.Error ?? "");
         if (HasInputs)
             await TryReleaseInputsAsync();
     }

@@ -49,14 +49,14 @@ internal sealed record WorkState : IWorkState<WorkState>
     public WorkState? Trashed { get; init; }
 
     public WorkState With(
-        WorkStateMachine course,
+        WorkStateMachine stateMachine,
         long revision,
         WorkProgress? progress,
         DateTimeOffset? expiresAt
     ) =>
         this with
         {
-            Course = course,
+            Course = stateMachine,
             Revision = revision,
             Progress = progress ?? Progress,
             ExpiresAt = expiresAt,

@@ -10,26 +10,26 @@ internal static class ArtifactPeerEndpoints
 
     /// <summary>Maps the route, which does its own authentication and requires the cluster secret.</summary>
     public static void MapArtifactPeers(this WebApplication app) =>
-        app.MapMethods(Route, [HttpMethods.Get, HttpMethods.Head], AnswerAsync)
+        app.MapMethods(Route, [HttpMethods.Get, HttpMethods.Head], HandleAsync)
             .IsOpen()
             .ExcludeFromDescription();
 
-    private static async Task AnswerAsync(
+    private static async Task HandleAsync(
         string id,
         HttpContext context,
         IArtifactPeerResponder responder
     )
     {
-        await using var answer = await responder.AnswerAsync(
+        await using var response = await responder.HandleAsync(
             id,
             context.Request.Headers.Authorization,
             context.Request.Headers.Range,
             context.RequestAborted
         );
-        context.Response.StatusCode = answer.Status;
-        foreach (var (name, value) in answer.Headers)
+        context.Response.StatusCode = response.Status;
+        foreach (var (name, value) in response.Headers)
             context.Response.Headers[name] = value;
-        if (answer.Body is not null && HttpMethods.IsGet(context.Request.Method))
-            await answer.Body.CopyToAsync(context.Response.Body, context.RequestAborted);
+        if (response.Body is not null && HttpMethods.IsGet(context.Request.Method))
+            await response.Body.CopyToAsync(context.Response.Body, context.RequestAborted);
     }
 }

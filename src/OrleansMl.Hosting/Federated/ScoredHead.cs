@@ -41,13 +41,13 @@ internal sealed class ScoredHead
     /// <param name="metrics">Accumulates the results.</param>
     /// <param name="index">The head's index in the metrics.</param>
     /// <param name="outputs">The model's outputs for these rows.</param>
-    /// <param name="truth">The column's values for the whole batch.</param>
+    /// <param name="groundTruth">The column's values for the whole batch.</param>
     /// <param name="rows">The row indexes within the batch.</param>
     public void Add(
         ModelMetrics metrics,
         int index,
         IReadOnlyList<InferenceTensor> outputs,
-        ColumnBatch truth,
+        ColumnBatch groundTruth,
         int[] rows
     )
     {
@@ -58,7 +58,7 @@ internal sealed class ScoredHead
                     .Category(index)
                     .Add(
                         Values(outputs, PlanSignature.ProbabilitiesOutput(_head)),
-                        [.. rows.Select(row => ClassOf(truth, row))]
+                        [.. rows.Select(row => ClassOf(groundTruth, row))]
                     );
                 break;
             case FeatureType.Binary:
@@ -66,7 +66,7 @@ internal sealed class ScoredHead
                     .Binary(index)
                     .Add(
                         Values(outputs, PlanSignature.ProbabilityOutput(_head)),
-                        [.. rows.Select(row => FlagOf(truth, row))]
+                        [.. rows.Select(row => FlagOf(groundTruth, row))]
                     );
                 break;
             default:
@@ -76,7 +76,7 @@ internal sealed class ScoredHead
                         Predictions(outputs),
                         [
                             .. rows.Select(row =>
-                                (float)(NumberOf(truth, row) - (_head.TargetOffset ?? 0))
+                                (float)(NumberOf(groundTruth, row) - (_head.TargetOffset ?? 0))
                             ),
                         ]
                     );
@@ -112,9 +112,9 @@ internal sealed class ScoredHead
             ),
         };
 
-    private int ClassOf(ColumnBatch truth, int row)
+    private int ClassOf(ColumnBatch groundTruth, int row)
     {
-        var name = CategoryText.Of(_head.Source ?? Column, truth, row);
+        var name = CategoryText.Of(_head.Source ?? Column, groundTruth, row);
         return name is not null && _classes.TryGetValue(name, out var index)
             ? index
             : throw new InvalidInputException(
@@ -122,29 +122,29 @@ internal sealed class ScoredHead
             );
     }
 
-    private bool FlagOf(ColumnBatch truth, int row)
+    private bool FlagOf(ColumnBatch groundTruth, int row)
     {
-        if (Missing(truth, row))
+        if (Missing(groundTruth, row))
             throw NoValue();
-        if (_head.Tag is { } tag && truth.Texts is { } texts)
+        if (_head.Tag is { } tag && groundTruth.Texts is { } texts)
             return tag.IsIn(texts[row]!);
-        return truth.Booleans is { } flags ? flags[row] : NumberOf(truth, row) != 0;
+        return groundTruth.Booleans is { } flags ? flags[row] : NumberOf(groundTruth, row) != 0;
     }
 
-    private double NumberOf(ColumnBatch truth, int row)
+    private double NumberOf(ColumnBatch groundTruth, int row)
     {
         var value =
-            Missing(truth, row) ? double.NaN
-            : truth.Integers is { } integers ? integers[row]
-            : truth.Numbers?[row] ?? double.NaN;
+            Missing(groundTruth, row) ? double.NaN
+            : groundTruth.Integers is { } integers ? integers[row]
+            : groundTruth.Numbers?[row] ?? double.NaN;
         return double.IsNaN(value) ? throw NoValue() : value;
     }
 
     /// <summary>Whether a row has no value in a target column.</summary>
-    public static bool Missing(ColumnBatch truth, int row) =>
-        (truth.Missing is { } missing && missing[row])
-        || (truth.Texts is { } texts && texts[row] is null)
-        || (truth.Numbers is { } numbers && double.IsNaN(numbers[row]));
+    public static bool Missing(ColumnBatch groundTruth, int row) =>
+        (groundTruth.Missing is { } missing && missing[row])
+        || (groundTruth.Texts is { } texts && texts[row] is null)
+        || (groundTruth.Numbers is { } numbers && double.IsNaN(numbers[row]));
 
     private InvalidInputException NoValue() =>
         new(

@@ -7,9 +7,9 @@ namespace OrleansMl.Hosting.Operations;
 internal sealed record DiskPlace(string Name, string Path)
 {
     // Keeps a small volume from always counting as full.
-    private const int LeastShare = 10;
+    private const int MinShare = 10;
 
-    /// <summary>Tries to create the directory. <see cref="Look"/> reports any failure.</summary>
+    /// <summary>Tries to create the directory. <see cref="Check"/> reports any failure.</summary>
     public void Make()
     {
         try
@@ -25,7 +25,7 @@ internal sealed record DiskPlace(string Name, string Path)
     /// <summary>Checks that the directory is writable and has free space.</summary>
     /// <param name="minFreeBytes">The required free bytes, capped at a tenth of the volume's size.</param>
     /// <returns>The free bytes, and the problem or null.</returns>
-    public (long Free, string? Problem) Look(long minFreeBytes)
+    public (long Free, string? Problem) Check(long minFreeBytes)
     {
         try
         {
@@ -33,7 +33,7 @@ internal sealed record DiskPlace(string Name, string Path)
                 return (0, $"the folder '{Path}' ({Name}) no longer exists; recreate it");
             var drive = new DriveInfo(Path);
             var free = drive.AvailableFreeSpace;
-            var wanted = Math.Min(minFreeBytes, drive.TotalSize / LeastShare);
+            var wanted = Math.Min(minFreeBytes, drive.TotalSize / MinShare);
             if (free < wanted)
                 return (
                     free,

@@ -172,8 +172,8 @@ internal sealed class SiloConfiguration
             }
         )
         {
-            if (url is not null && RefusalOf(url) is { } refused)
-                yield return $"{SiloOptions.Section}:{key}: {refused}";
+            if (url is not null && RejectionOf(url) is { } rejected)
+                yield return $"{SiloOptions.Section}:{key}: {rejected}";
         }
         foreach (var error in CheckTls())
             yield return error;
@@ -190,7 +190,7 @@ internal sealed class SiloConfiguration
             yield return $"Storage:Database:Provider: expected PostgreSql, got Sqlite. SQLite supports only one silo process, but this silo is configured to accept connections from other silos at {Silo.AdvertisedAddress}.";
     }
 
-    private string? RefusalOf(string url)
+    private string? RejectionOf(string url)
     {
         try
         {

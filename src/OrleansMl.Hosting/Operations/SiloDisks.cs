@@ -18,11 +18,11 @@ internal sealed partial class SiloDisks(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     // Remember disk-full errors: the failed write frees its partial data, but a retry would fail again.
-    private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan DiskFullRetention = TimeSpan.FromMinutes(1);
     private readonly Lock _gate = new();
     private string? _problem;
-    private string? _refused;
-    private long _refusedAt;
+    private string? _diskFull;
+    private long _diskFullAt;
 
     /// <summary>Raised when a problem appears or clears. Handlers must not block.</summary>
     public event EventHandler? Changed;
@@ -31,7 +31,7 @@ internal sealed partial class SiloDisks(
     public string? Problem => Volatile.Read(ref _problem);
 
     /// <summary>Checks whether an error was caused by a full local disk, and records it. Database errors are excluded, since they affect all silos.</summary>
-    public bool Refused(Exception error)
+    public bool RecordDiskFull(Exception error)
     {
         for (var e = error; e is not null; e = e.InnerException)
         {
@@ -40,20 +40,20 @@ internal sealed partial class SiloDisks(
         }
         if (DiskSpace.FindFull(error) is not { } full)
             return false;
-        Refused(full);
+        RecordDiskFull(full);
         return true;
     }
 
     /// <summary>Records a disk-full error.</summary>
-    public void Refused(string error)
+    public void RecordDiskFull(string error)
     {
         lock (_gate)
-            (_refused, _refusedAt) = (error, time.GetTimestamp());
-        Look();
+            (_diskFull, _diskFullAt) = (error, time.GetTimestamp());
+        Check();
     }
 
     /// <summary>Checks the disks now.</summary>
-    public void Look()
+    public void Check()
     {
         bool isNew;
         lock (_gate)
@@ -64,17 +64,17 @@ internal sealed partial class SiloDisks(
             string? problem = null;
             foreach (var place in places)
             {
-                var (free, found) = place.Look(wanted);
+                var (free, found) = place.Check(wanted);
                 SiloTelemetry.DiskFree.Record(
                     free,
                     new KeyValuePair<string, object?>("place", place.Name)
                 );
                 problem ??= found;
             }
-            if (_refused is { } refused && time.GetElapsedTime(_refusedAt) < Remembered)
-                problem ??= refused;
+            if (_diskFull is { } rejected && time.GetElapsedTime(_diskFullAt) < DiskFullRetention)
+                problem ??= rejected;
             else
-                _refused = null;
+                _diskFull = null;
             Volatile.Write(ref _problem, problem);
             isNew = before is null != problem is null;
         }
@@ -105,7 +105,7 @@ internal sealed partial class SiloDisks(
         // Some directories are otherwise created on first write. Creating them now means that a missing one was removed.
         foreach (var place in places)
             place.Make();
-        Look();
+        Check();
         return base.StartAsync(cancellationToken);
     }
 
@@ -114,7 +114,7 @@ internal sealed partial class SiloDisks(
     {
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
-            Look();
+            Check();
     }
 
     [LoggerMessage(

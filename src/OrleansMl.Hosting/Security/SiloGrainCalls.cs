@@ -18,10 +18,10 @@ internal static class SiloGrainCalls
     }
 
     /// <summary>Resolves <see cref="GrainCallCheck.Auto"/>. Checks are off on a single development machine, where nothing else requires credentials either.</summary>
-    public static GrainCallCheck Decide(GrainCallCheck asked, SiloConfiguration configuration)
+    public static GrainCallCheck Decide(GrainCallCheck requested, SiloConfiguration configuration)
     {
-        if (asked != GrainCallCheck.Auto)
-            return asked;
+        if (requested != GrainCallCheck.Auto)
+            return requested;
         return configuration.IsLocalOnly ? GrainCallCheck.Off : GrainCallCheck.Check;
     }
 }

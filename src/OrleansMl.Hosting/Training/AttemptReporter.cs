@@ -33,7 +33,7 @@ internal sealed partial class AttemptReporter
         _retry = ReportRetry.Create(
             TimeSpan.FromSeconds(services.Options.ReportRetryTimeoutSeconds),
             services.Time,
-            services.Disks.Refused,
+            services.Disks.RecordDiskFull,
             (number, e) => LogRetry(_run, _attempt, number + 1, e.Message)
         );
     }

@@ -131,7 +131,7 @@ internal sealed partial class AttemptSession
                         _mailbox.Add(progress);
                         await WaitForRoomAsync(watch, reports);
                         break;
-                    case var asked when partner?.Hear(asked) == true:
+                    case var asked when partner?.TryEnqueue(asked) == true:
                         break;
                     case WorkerCheckpoint checkpoint:
                         _mailbox.Add(checkpoint);

@@ -71,7 +71,7 @@ internal sealed partial class AttemptSession(
             {
                 LogBroken(e, Assignment.Run, Assignment.Attempt);
                 SetVerdict(
-                    JudgeRoom(e)
+                    GetDiskFullVerdict(e)
                         ?? new AttemptVerdict(
                             e is InvalidInputException
                                 ? AttemptOutcome.InvalidInput
@@ -161,13 +161,13 @@ internal sealed partial class AttemptSession(
     {
         try
         {
-            return await _reporter.PumpAsync(_mailbox, Obey, _abandon.Token);
+            return await _reporter.PumpAsync(_mailbox, ApplyDirective, _abandon.Token);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
             LogBroken(e, Assignment.Run, Assignment.Attempt);
             Kill(
-                JudgeRoom(e)
+                GetDiskFullVerdict(e)
                     ?? new AttemptVerdict(
                         AttemptOutcome.Error,
                         $"The worker's reports could not be delivered: {e.GetType().Name}: {e.Message}"
@@ -183,14 +183,14 @@ internal sealed partial class AttemptSession(
             return AttemptOutcome.LeaseLost;
         if (_last is WorkerCompleted { Outcome: { HandedOver: false } outcome })
         {
-            if (await CheckAsync(outcome) is { } refused)
-                return await EndAsync(refused);
+            if (await CheckAsync(outcome) is { } rejected)
+                return await EndAsync(rejected);
             AttemptDirective directive;
             try
             {
                 directive = await _reporter.CompleteAsync(outcome, _abandon.Token);
             }
-            catch (Exception e) when (JudgeRoom(e) is { } full)
+            catch (Exception e) when (GetDiskFullVerdict(e) is { } full)
             {
                 return await EndAsync(full);
             }
@@ -200,12 +200,12 @@ internal sealed partial class AttemptSession(
                 return AttemptOutcome.LeaseLost;
             SetVerdict(AttemptVerdict.Cancelled);
         }
-        return await EndAsync(_verdict ?? Judge(_last));
+        return await EndAsync(_verdict ?? GetVerdict(_last));
     }
 
     // A full disk is local to this silo, so the attempt is handed over instead of failing.
-    private AttemptVerdict? JudgeRoom(Exception error) =>
-        services.Disks.Refused(error)
+    private AttemptVerdict? GetDiskFullVerdict(Exception error) =>
+        services.Disks.RecordDiskFull(error)
             ? new AttemptVerdict(AttemptOutcome.HandedOver, services.Disks.Problem ?? error.Message)
             : null;
 
@@ -245,7 +245,7 @@ internal sealed partial class AttemptSession(
         }
     }
 
-    private AttemptVerdict Judge(WorkerMessage? last) =>
+    private AttemptVerdict GetVerdict(WorkerMessage? last) =>
         last switch
         {
             WorkerCompleted => new AttemptVerdict(
@@ -268,11 +268,11 @@ internal sealed partial class AttemptSession(
 
     private AttemptVerdict HandOver(string full)
     {
-        services.Disks.Refused(full);
+        services.Disks.RecordDiskFull(full);
         return new AttemptVerdict(AttemptOutcome.HandedOver, full);
     }
 
-    private void Obey(AttemptDirective directive)
+    private void ApplyDirective(AttemptDirective directive)
     {
         if (directive == AttemptDirective.Stale)
             Kill(AttemptVerdict.Stale);

@@ -17,10 +17,10 @@ internal sealed partial class OnlineRun(
     AttemptAssignment assignment
 ) : WorkerPartner(services, assignment)
 {
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The wait for events before an empty reply, which lets the worker react to a handover.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan EventWaitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logger;
 
@@ -35,7 +35,7 @@ internal sealed partial class OnlineRun(
             : base.OutcomeOf(error);
 
     /// <inheritdoc/>
-    protected override async Task AnswerAsync(
+    protected override async Task HandleAsync(
         WorkerMessage message,
         WorkerChannel channel,
         CancellationToken cancellationToken
@@ -76,13 +76,13 @@ internal sealed partial class OnlineRun(
                 ResourceUse.Read(ResourceKind.Topic, topic)
             );
             var (events, next) = await log.ReadAsync(topic, from, wanted.Most, cancellationToken);
-            if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= Patience)
+            if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= EventWaitTimeout)
                 return new TrainingEventBatch(
                     [.. events.Select(e => Encoding.UTF8.GetString(e.Message.Data.Span))],
                     $"{next}",
                     next.Next.Sum() - from.Next.Sum() - events.Count
                 );
-            await Task.Delay(LookAgain, Services.Time, cancellationToken);
+            await Task.Delay(PollInterval, Services.Time, cancellationToken);
         }
     }
 

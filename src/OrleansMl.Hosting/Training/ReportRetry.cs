@@ -12,17 +12,17 @@ internal static class ReportRetry
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>Creates a pipeline that retries until success, a permanent failure or the timeout.</summary>
-    /// <param name="patience">The total retry timeout.</param>
+    /// <param name="timeout">The total retry timeout.</param>
     /// <param name="isFull">Detects a full local disk, which may not affect other silos.</param>
     /// <param name="onRetry">Called before each retry, with the error.</param>
     public static ResiliencePipeline Create(
-        TimeSpan patience,
+        TimeSpan timeout,
         TimeProvider time,
         Func<Exception, bool> isFull,
         Action<int, Exception> onRetry
     ) =>
         new ResiliencePipelineBuilder { TimeProvider = time }
-            .AddTimeout(patience)
+            .AddTimeout(timeout)
             .AddRetry(
                 new RetryStrategyOptions
                 {

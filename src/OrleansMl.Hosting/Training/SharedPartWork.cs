@@ -54,21 +54,21 @@ internal sealed partial class SharedPartWork(
     /// Cancels <paramref name="ended"/> once the leader's attempt is over; never throws. A leader that has died cannot end its parts,
     /// and the run's next attempt needs their slots.
     /// </summary>
-    private async Task WatchAttemptAsync(SharedPart ask, CancellationTokenSource ended)
+    private async Task WatchAttemptAsync(SharedPart request, CancellationTokenSource ended)
     {
         while (!ended.IsCancellationRequested)
         {
             try
             {
                 await Task.Delay(AttemptCheckInterval, services.Time, ended.Token);
-                if (await FindRunAsync(ask, ended.Token) is null)
+                if (await FindRunAsync(request, ended.Token) is null)
                     await ended.CancelAsync();
             }
             catch (Exception e)
             {
                 // The run's grain may be moving to another silo, which says nothing about the attempt.
                 if (!ended.IsCancellationRequested)
-                    LogUnchecked(e, ask.Run, ask.Place);
+                    LogUnchecked(e, request.Run, request.Place);
             }
         }
     }
@@ -79,12 +79,14 @@ internal sealed partial class SharedPartWork(
         CancellationToken stop
     )
     {
-        var ask = work.Document;
-        var meeting = grains.GetGrain<ISharedTraining>(SharedPart.KeyOf(ask.Run, ask.Attempt));
+        var request = work.Document;
+        var meeting = grains.GetGrain<ISharedTraining>(
+            SharedPart.KeyOf(request.Run, request.Attempt)
+        );
         TrainingPart? part;
-        while ((part = await meeting.JoinAsync(ask.Place, stop)) is null)
+        while ((part = await meeting.JoinAsync(request.Place, stop)) is null)
             stop.ThrowIfCancellationRequested();
-        if (part.Of == 0 || await FindRunAsync(ask, stop) is not { } run)
+        if (part.Of == 0 || await FindRunAsync(request, stop) is not { } run)
             return;
         var dataset =
             await grains
@@ -92,7 +94,10 @@ internal sealed partial class SharedPartWork(
                 .GetVersionAsync(run.Spec.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {run.Spec.Dataset} was not found.");
         using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var scratch = services.Directories.CreateScratch($"{ask.Run}-{ask.Place}", ask.Attempt);
+        var scratch = services.Directories.CreateScratch(
+            $"{request.Run}-{request.Place}",
+            request.Attempt
+        );
         try
         {
             using var files = new AttemptFiles(id => services.Local.AcquireAsync(id, kill.Token));
@@ -111,7 +116,7 @@ internal sealed partial class SharedPartWork(
                     Part = part,
                 },
                 kill,
-                verdict => LogKilled(ask.Run, ask.Place, verdict.Error),
+                verdict => LogKilled(request.Run, request.Place, verdict.Error),
                 (channel, process, watch) =>
                     FollowAsync(work, counted, meeting, channel, process, watch, kill)
             );
@@ -120,7 +125,7 @@ internal sealed partial class SharedPartWork(
         finally
         {
             // Not awaited: an unresponsive leader must not keep this slot busy.
-            meeting.LeaveAsync(ask.Place).Ignore();
+            meeting.LeaveAsync(request.Place).Ignore();
             Directory.Delete(scratch, recursive: true);
         }
     }
@@ -135,10 +140,10 @@ internal sealed partial class SharedPartWork(
         CancellationTokenSource kill
     )
     {
-        var ask = work.Document;
+        var request = work.Document;
         var idle = Channel.CreateUnbounded<int>();
         idle.Writer.TryWrite(0);
-        var telling = ForwardRoundsAsync(ask, meeting, channel, idle.Reader, kill);
+        var forwarding = ForwardRoundsAsync(request, meeting, channel, idle.Reader, kill);
         try
         {
             while (await channel.ReceiveAsync(kill.Token) is { } message)
@@ -152,7 +157,7 @@ internal sealed partial class SharedPartWork(
                             change.Path,
                             kill.Token
                         );
-                        var update = new SharedChange(change.Round, ask.Place, content);
+                        var update = new SharedChange(change.Round, request.Place, content);
                         if (await meeting.SendAsync(update).WaitAsync(kill.Token))
                             counted.Value++;
                         else
@@ -178,7 +183,7 @@ internal sealed partial class SharedPartWork(
         finally
         {
             await kill.CancelAsync();
-            await telling;
+            await forwarding;
         }
     }
 
@@ -187,7 +192,7 @@ internal sealed partial class SharedPartWork(
     /// which would otherwise wait forever, and fails this attempt of the part.
     /// </summary>
     private async Task ForwardRoundsAsync(
-        SharedPart ask,
+        SharedPart request,
         ISharedTraining meeting,
         WorkerChannel channel,
         ChannelReader<int> idle,
@@ -204,7 +209,7 @@ internal sealed partial class SharedPartWork(
                 weights = null;
                 while (weights is null)
                 {
-                    var round = await meeting.NextAsync(ask.Place, after, cancellationToken);
+                    var round = await meeting.NextAsync(request.Place, after, cancellationToken);
                     cancellationToken.ThrowIfCancellationRequested();
                     if (round is null)
                         continue;
@@ -262,12 +267,12 @@ internal sealed partial class SharedPartWork(
 
     /// <summary>Gets the run if it is still in the attempt that requested this slot.</summary>
     private async Task<TrainingRunSnapshot?> FindRunAsync(
-        SharedPart ask,
+        SharedPart request,
         CancellationToken cancellationToken
     ) =>
-        await grains.GetGrain<ITrainingRunGrain>(ask.Run.Value).GetAsync(cancellationToken)
+        await grains.GetGrain<ITrainingRunGrain>(request.Run.Value).GetAsync(cancellationToken)
             is { Phase: TrainingRunPhase.Running } run
-        && run.Attempt == ask.Attempt
+        && run.Attempt == request.Attempt
             ? run
             : null;
 

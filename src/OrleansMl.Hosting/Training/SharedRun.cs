@@ -22,14 +22,14 @@ internal sealed partial class SharedRun(
 ) : WorkerPartner(services, assignment)
 {
     /// <summary>How long a run waits for its requested slots before continuing with those that joined.</summary>
-    private static readonly TimeSpan GatherPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan GatherTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The time allowed for silos that start together to report their slots.</summary>
-    private static readonly TimeSpan TellPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SlotReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The minimum time that followers get after the leader finishes a round, and the longer allowance for the first round, which includes startup.</summary>
-    private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MinFollowerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstRoundTimeout = TimeSpan.FromSeconds(60);
 
     private readonly ISharedTraining _meeting = grains.GetGrain<ISharedTraining>(
         SharedPart.KeyOf(assignment.Run, assignment.Attempt)
@@ -73,10 +73,10 @@ internal sealed partial class SharedRun(
         var began = Services.Time.GetTimestamp();
         while (
             await _meeting.GatherAsync(wanted, cancellationToken) < wanted
-            && Services.Time.GetElapsedTime(began) < GatherPatience
+            && Services.Time.GetElapsedTime(began) < GatherTimeout
         )
             cancellationToken.ThrowIfCancellationRequested();
-        var of = await _meeting.DealAsync();
+        var of = await _meeting.AssignPartitionsAsync();
         LogGathered(Assignment.Run, Assignment.Attempt, of, spec.Workers);
         return new TrainingPart(0, of);
     }
@@ -88,7 +88,7 @@ internal sealed partial class SharedRun(
         var slots = await CountAsync();
         if (slots < spec.Workers)
         {
-            await Task.Delay(TellPatience, Services.Time, cancellationToken);
+            await Task.Delay(SlotReportTimeout, Services.Time, cancellationToken);
             slots = await CountAsync();
         }
         return Math.Clamp(slots, 1, spec.Workers);
@@ -109,7 +109,7 @@ internal sealed partial class SharedRun(
         message is RoundOpened or RoundClosing;
 
     /// <inheritdoc/>
-    protected override async Task AnswerAsync(
+    protected override async Task HandleAsync(
         WorkerMessage message,
         WorkerChannel channel,
         CancellationToken cancellationToken
@@ -168,15 +168,15 @@ internal sealed partial class SharedRun(
     )
     {
         var own = Services.Time.GetElapsedTime(_openedAt);
-        var patience =
-            round == 1 ? FirstPatience
-            : own > LeastPatience ? own
-            : LeastPatience;
+        var timeout =
+            round == 1 ? FirstRoundTimeout
+            : own > MinFollowerTimeout ? own
+            : MinFollowerTimeout;
         var began = Services.Time.GetTimestamp();
         IReadOnlyList<SharedChange>? changes;
         do changes = await _meeting.CollectAsync(
             round,
-            isLate: Services.Time.GetElapsedTime(began) >= patience,
+            isLate: Services.Time.GetElapsedTime(began) >= timeout,
             cancellationToken
         );
         while (changes is null);

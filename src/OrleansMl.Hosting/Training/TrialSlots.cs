@@ -8,7 +8,7 @@ namespace OrleansMl.Hosting.Training;
 internal sealed record TrialSlots(int Spare, int All)
 {
     /// <summary>The minimum memory for a worker and its data.</summary>
-    private const long Least = 2L << 30;
+    private const long MinMemoryBytes = 2L << 30;
 
     /// <summary>Computes a silo's trial slots. In a container, memory is divided among the compute slots only.</summary>
     public static TrialSlots Of(SiloOptions silo) =>
@@ -20,7 +20,8 @@ internal sealed record TrialSlots(int Spare, int All)
 
     public static TrialSlots Of(int slots, int cores, long memory)
     {
-        var spare = slots == 0 ? 0 : (int)Math.Max(0, Math.Min(cores, memory / Least) - slots);
+        var spare =
+            slots == 0 ? 0 : (int)Math.Max(0, Math.Min(cores, memory / MinMemoryBytes) - slots);
         return new TrialSlots(spare, slots + spare);
     }
 

@@ -9,7 +9,7 @@ internal static class WorkerCall
     /// <summary>Runs a job in a worker process.</summary>
     /// <param name="slot">The slot's id.</param>
     /// <param name="kill">Kills the process. Always cancelled at the end.</param>
-    /// <param name="refused">Receives the reason if the worker is killed.</param>
+    /// <param name="rejected">Receives the reason if the worker is killed.</param>
     /// <param name="follow">Reads the worker's messages through the final one.</param>
     /// <param name="givesWay">Whether the worker runs at lower priority.</param>
     public static async Task<T> RunAsync<T>(
@@ -17,7 +17,7 @@ internal static class WorkerCall
         string slot,
         AttemptInput job,
         CancellationTokenSource kill,
-        Action<AttemptVerdict> refused,
+        Action<AttemptVerdict> rejected,
         Func<WorkerChannel, WorkerProcess, WorkerWatch, Task<T>> follow,
         bool givesWay = false
     )
@@ -29,7 +29,7 @@ internal static class WorkerCall
         try
         {
             if (givesWay)
-                process.GiveWay();
+                process.LowerPriority();
             await using var killing = kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, services.Options, kill.Token);
             await link.Channel.SendAsync(
@@ -43,7 +43,7 @@ internal static class WorkerCall
                 process,
                 verdict =>
                 {
-                    refused(verdict);
+                    rejected(verdict);
                     kill.Cancel();
                 }
             );

@@ -14,9 +14,9 @@ internal sealed partial class WorkerDrain(
     /// <inheritdoc/>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        var patience = TimeSpan.FromSeconds(options.Value.HandOverTimeoutSeconds);
-        LogDraining(patience.TotalSeconds);
-        await supervisor.DrainAsync(patience, cancellationToken);
+        var timeout = TimeSpan.FromSeconds(options.Value.HandOverTimeoutSeconds);
+        LogDraining(timeout.TotalSeconds);
+        await supervisor.DrainAsync(timeout, cancellationToken);
         await heartbeat.SayGoodbyeAsync(cancellationToken);
         LogDrained();
     }

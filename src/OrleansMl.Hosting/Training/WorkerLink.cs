@@ -24,13 +24,13 @@ internal sealed class WorkerLink(string path) : IDisposable
         _channel?.Dispose();
         _channel = new WorkerChannel(stream);
         await _channel.SendAsync(hello, cancellationToken);
-        if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello answer)
+        if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello response)
             throw new WorkerProtocolException(
                 "The worker's first message was not the expected hello message."
             );
-        if (answer.Version != WorkerProtocol.Version)
+        if (response.Version != WorkerProtocol.Version)
             throw new WorkerProtocolException(
-                $"The worker uses protocol version {answer.Version}, but this silo uses {WorkerProtocol.Version}: install both from the same release."
+                $"The worker uses protocol version {response.Version}, but this silo uses {WorkerProtocol.Version}: install both from the same release."
             );
     }
 

@@ -36,10 +36,10 @@ internal static class WorkerLocation
     {
         var name = OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet";
         // <root>/shared/Microsoft.NETCore.App/<version>/ holds the runtime, <root>/dotnet starts it.
-        var beside = Path.GetFullPath(
+        var adjacentPath = Path.GetFullPath(
             Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", name)
         );
-        return File.Exists(beside) ? beside : name;
+        return File.Exists(adjacentPath) ? adjacentPath : name;
     }
 
     private static IEnumerable<string> Candidates(string baseDirectory)

@@ -18,7 +18,8 @@ internal abstract partial class WorkerPartner(
     protected AttemptAssignment Assignment => assignment;
 
     /// <summary>Queues a message if this partner handles it, and returns whether it did.</summary>
-    public bool Hear(WorkerMessage message) => IsForMe(message) && _heard.Writer.TryWrite(message);
+    public bool TryEnqueue(WorkerMessage message) =>
+        IsForMe(message) && _heard.Writer.TryWrite(message);
 
     /// <summary>Handles the worker's messages until cancelled. Never throws.</summary>
     /// <param name="kill">Kills a worker that would otherwise wait forever for an unreachable cluster.</param>
@@ -31,7 +32,7 @@ internal abstract partial class WorkerPartner(
         try
         {
             await foreach (var message in _heard.Reader.ReadAllAsync(cancellationToken))
-                await AnswerAsync(message, channel, cancellationToken);
+                await HandleAsync(message, channel, cancellationToken);
         }
         catch (Exception e)
         {
@@ -51,7 +52,7 @@ internal abstract partial class WorkerPartner(
     protected abstract bool IsForMe(WorkerMessage message);
 
     /// <summary>Handles a message.</summary>
-    protected abstract Task AnswerAsync(
+    protected abstract Task HandleAsync(
         WorkerMessage message,
         WorkerChannel channel,
         CancellationToken cancellationToken

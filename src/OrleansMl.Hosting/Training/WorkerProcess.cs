@@ -69,7 +69,7 @@ internal sealed class WorkerProcess : IDisposable
         }
     }
 
-    /// <summary>Whether <see cref="GiveWay"/> has lowered the process's priority.</summary>
+    /// <summary>Whether <see cref="LowerPriority"/> has lowered the process's priority.</summary>
     public bool GivesWay { get; private set; }
 
     /// <summary>Forgets the lines of an earlier job.</summary>
@@ -80,7 +80,7 @@ internal sealed class WorkerProcess : IDisposable
     }
 
     /// <summary>Lowers the process's scheduling priority, which its new threads inherit.</summary>
-    public void GiveWay()
+    public void LowerPriority()
     {
         GivesWay = true;
         HostPlatform.Processes.LowerPriority(_process);

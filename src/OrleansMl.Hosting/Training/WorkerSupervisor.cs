@@ -128,7 +128,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
     }
 
     /// <summary>Stops accepting attempts, has every worker checkpoint and hand over, and kills those that time out. Completes when all are reported or abandoned.</summary>
-    public async Task DrainAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task DrainAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         KeyValuePair<AttemptSession, Task>[] open;
         lock (_lock)
@@ -142,7 +142,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         var all = Task.WhenAll(open.Select(entry => entry.Value));
         try
         {
-            await all.WaitAsync(patience, _services.Time, cancellationToken);
+            await all.WaitAsync(timeout, _services.Time, cancellationToken);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {

@@ -58,7 +58,7 @@ internal sealed partial class WorkerWatch(
                 if (_time.GetElapsedTime(before, now) > interval * 3)
                     Restart(now);
                 before = now;
-                if (Judge(now) is { } verdict)
+                if (GetVerdict(now) is { } verdict)
                 {
                     kill(verdict);
                     return;
@@ -73,7 +73,7 @@ internal sealed partial class WorkerWatch(
         }
     }
 
-    private AttemptVerdict? Judge(long now)
+    private AttemptVerdict? GetVerdict(long now)
     {
         var resident = process.ResidentBytes;
         SiloTelemetry.ResidentBytes.Record(

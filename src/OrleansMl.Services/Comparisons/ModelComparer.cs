@@ -25,7 +25,7 @@ public sealed class ModelComparer(
 )
 {
     private const int BatchRows = 1_024;
-    private const int TellingRows = 30;
+    private const int MinSampleRows = 30;
 
     private readonly ScoringCalls _calls = calls.WithoutMonitoring();
 
@@ -102,11 +102,19 @@ public sealed class ModelComparer(
                     );
                 foreach (var rows in SplitForAll(joined, wanted))
                 {
-                    var answers = new List<Dictionary<int, ScoredPrediction>[]>();
+                    var predictions = new List<Dictionary<int, ScoredPrediction>[]>();
                     foreach (var (side, inputs) in sides.Zip(joined))
-                        answers.Add(await AskAsync(side, columns, inputs, rows, cancellationToken));
+                        predictions.Add(
+                            await ScoreOutputsAsync(side, columns, inputs, rows, cancellationToken)
+                        );
                     unanswered += rows.Count(row =>
-                        !Add(tallies, answers, parts, row, RowKey.Of(dataset, model, columns, row))
+                        !Add(
+                            tallies,
+                            predictions,
+                            parts,
+                            row,
+                            RowKey.Of(dataset, model, columns, row)
+                        )
                     );
                     await report(done += rows.Length);
                 }
@@ -220,7 +228,7 @@ public sealed class ModelComparer(
     )
     {
         if (
-            rows >= TellingRows
+            rows >= MinSampleRows
             && metrics.TryGetValue("accuracy", out var accuracy)
             && accuracy == 0
         )
@@ -232,7 +240,7 @@ public sealed class ModelComparer(
     /// <summary>Counts a row for each output that all versions predicted. Returns false if only the baseline predicted an output.</summary>
     private static bool Add(
         OutputComparisonAccumulator[] tallies,
-        List<Dictionary<int, ScoredPrediction>[]> answers,
+        List<Dictionary<int, ScoredPrediction>[]> predictions,
         IReadOnlyList<ColumnBatch>? parts,
         int row,
         RowKey? key
@@ -242,12 +250,14 @@ public sealed class ModelComparer(
         for (var i = 0; i < tallies.Length; i++)
         {
             ScoredPrediction? beside =
-                answers.Count > 1 && answers[1][i].TryGetValue(row, out var other) ? other : null;
-            if (!answers[0][i].TryGetValue(row, out var answer))
+                predictions.Count > 1 && predictions[1][i].TryGetValue(row, out var other)
+                    ? other
+                    : null;
+            if (!predictions[0][i].TryGetValue(row, out var prediction))
                 isAnswered &= beside is null;
-            else if (answers.Count == 1 || beside is not null)
+            else if (predictions.Count == 1 || beside is not null)
                 tallies[i]
-                    .Add(answer with { Key = key }, beside, slice => parts![slice].Texts![row]);
+                    .Add(prediction with { Key = key }, beside, slice => parts![slice].Texts![row]);
         }
         return isAnswered;
     }
@@ -272,7 +282,7 @@ public sealed class ModelComparer(
     }
 
     /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
-    private async Task<Dictionary<int, ScoredPrediction>[]> AskAsync(
+    private async Task<Dictionary<int, ScoredPrediction>[]> ScoreOutputsAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,
         InputBatch inputs,
@@ -281,24 +291,29 @@ public sealed class ModelComparer(
     )
     {
         var rows = await inputs.ReadAsync(positions, cancellationToken);
-        var answered = await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
-        side.HasScored |= answered.Rows.Length > 0;
-        side.CountImputed(answered.Imputed);
-        return [.. side.Outputs.Select(Judge)];
+        var predicted = await _calls.ScoreAsync(
+            side.Model,
+            rows,
+            side.HasScored,
+            cancellationToken
+        );
+        side.HasScored |= predicted.Rows.Length > 0;
+        side.CountImputed(predicted.Imputed);
+        return [.. side.Outputs.Select(ScoreOutput)];
 
-        Dictionary<int, ScoredPrediction> Judge(ComparedOutput output)
+        Dictionary<int, ScoredPrediction> ScoreOutput(ComparedOutput output)
         {
-            var judged = new Dictionary<int, ScoredPrediction>();
-            foreach (var (value, row) in output.Read(answered.Outputs).Zip(answered.Rows))
+            var scored = new Dictionary<int, ScoredPrediction>();
+            foreach (var (value, row) in output.Read(predicted.Outputs).Zip(predicted.Rows))
             {
-                if (output.Judge(value, columns[output.Truth.Name], row) is not { } answer)
+                if (output.Score(value, columns[output.Truth.Name], row) is not { } prediction)
                     continue;
 
-                judged[row] = answer;
-                if (answer.UnknownLabel is { } label)
+                scored[row] = prediction;
+                if (prediction.UnknownLabel is { } label)
                     side.CountUnknown(output, label);
             }
-            return judged;
+            return scored;
         }
     }
 }

@@ -66,11 +66,11 @@ public sealed class PromoteWork(
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        var ask = work.Document;
+        var request = work.Document;
         // Reuse an earlier attempt's comparison, since the alias may have moved.
         var found = work.Checkpoint?.Comparison is { } before
             ? work.Checkpoint
-            : await GrainRetry.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
+            : await GrainRetry.CallAsync(() => EvaluateAsync(work, request, stop), time, stop);
         return found.IsPromoted
             ? await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
             : found;
@@ -83,40 +83,40 @@ public sealed class PromoteWork(
         CancellationToken stop
     )
     {
-        var ask = work.Document;
+        var request = work.Document;
         var model = grains.GetGrain<IModelGrain>(found.Model.Name);
-        var there = await model.ResolveAsync(ask.Alias, stop);
+        var there = await model.ResolveAsync(request.Alias, stop);
         if (there == found.Model.Version)
             return found;
-        if (ask.ForwardOnly && there > found.Model.Version)
+        if (request.ForwardOnly && there > found.Model.Version)
             return found with
             {
                 IsPromoted = false,
                 Reason = $"the alias already points to the newer version {there}",
             };
         if (
-            ask.Alias == PromotionPolicy.ChampionAlias
+            request.Alias == PromotionPolicy.ChampionAlias
             && await AwaitsAsync(found, work.Id, stop) is { } why
         )
             return found with { IsPromoted = false, Reason = why };
         // The comparison was against the alias's holder at that time, if any. Do not override a later move.
         if (
-            ask.Against is null
+            request.Against is null
             && found.Comparison is { } compared
             && compared.Against?.Version != there
         )
             throw new ConflictException(
-                $"The alias '{ask.Alias}' changed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
+                $"The alias '{request.Alias}' changed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
             );
-        if (ask.Canary is { } canary && there is not null)
+        if (request.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);
 
         var submitter = await GetSubmitterAsync(work.Id, stop);
-        var entry = await audit.AskAsync(
+        var entry = await audit.RecordRequestedAsync(
             "promotion",
             "model.alias.move",
             $"model/{found.Model.Name}",
-            $"{ask.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}, submitted by {submitter}): {found.Reason}",
+            $"{request.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}, submitted by {submitter}): {found.Reason}",
             $"work/{work.Id}",
             stop
         );
@@ -126,7 +126,7 @@ public sealed class PromoteWork(
                 new AliasMove
                 {
                     CommandId = work.Id,
-                    Alias = ask.Alias,
+                    Alias = request.Alias,
                     Version = found.Model.Version,
                     Expected = there ?? 0,
                     Reason = Short($"submitted by {submitter}: {found.Reason}"),
@@ -138,69 +138,72 @@ public sealed class PromoteWork(
         catch (Exception error)
             when (error is ConflictException or NotFoundException or InvalidInputException)
         {
-            await audit.RefusedAsync(entry, error.Message, CancellationToken.None);
+            await audit.RecordRejectedAsync(entry, error.Message, CancellationToken.None);
             throw;
         }
 
-        await audit.DoneAsync(entry, CancellationToken.None);
+        await audit.RecordCompletedAsync(entry, CancellationToken.None);
         return found;
     }
 
-    private async Task<PromotedVersion> JudgeAsync(
+    private async Task<PromotedVersion> EvaluateAsync(
         WorkContext<PromoteDocument, PromotedVersion> work,
-        PromoteDocument ask,
+        PromoteDocument request,
         CancellationToken stop
     )
     {
         var things = work.MadeOf;
         var id = ModelVersionId.Parse(things[0]["model/".Length..], CultureInfo.InvariantCulture);
-        if (await grains.GetGrain<IModelGrain>(id.Name).ResolveAsync(ask.Alias, stop) == id.Version)
+        if (
+            await grains.GetGrain<IModelGrain>(id.Name).ResolveAsync(request.Alias, stop)
+            == id.Version
+        )
             return new PromotedVersion
             {
                 Model = id,
-                Alias = ask.Alias,
+                Alias = request.Alias,
                 IsPromoted = true,
                 Reason = Promotions.AlreadyHasAlias,
             };
 
-        DatasetVersionId? dataset = ask.Dataset is null
+        DatasetVersionId? dataset = request.Dataset is null
             ? null
             : DatasetVersionId.Parse(things[^1]["data/".Length..], CultureInfo.InvariantCulture);
 
         // Rules come first: a version with target leakage would win the comparison.
-        var rules = await ApplyRulesAsync(work.Id, id, dataset, ask, stop);
+        var rules = await ApplyRulesAsync(work.Id, id, dataset, request, stop);
         if (rules is { Promoted: false })
             return new PromotedVersion
             {
                 Model = id,
-                Alias = ask.Alias,
+                Alias = request.Alias,
                 IsPromoted = false,
                 Reason = rules.Reason,
             };
 
-        var (blocks, change) = await CheckCallersAsync(id, ask.Alias, stop);
+        var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
         var (deserves, reason) = (true, "no comparison was requested");
         ModelComparison? comparison = null;
-        if (ask.If is not PromotionRequirement.Any)
+        if (request.If is not PromotionRequirement.Any)
         {
             comparison = await versions.CompareAsync(
                 things,
-                ask,
+                request,
                 rows => work.ReportAsync(rows, unit: "rows"),
                 stop
             );
-            (deserves, reason) = Promotions.Decide(comparison, ask.If);
+            (deserves, reason) = Promotions.Decide(comparison, request.If);
         }
         var isLasting = !deserves;
         if (deserves && change is not null)
-            (deserves, reason) = (!blocks && !ask.ForwardOnly, $"{reason}. {change}");
+            (deserves, reason) = (!blocks && !request.ForwardOnly, $"{reason}. {change}");
         if (deserves)
         {
             try
             {
                 await warmUp.WarmAsync(id, stop);
                 if (
-                    ask.LatencyP99Ms is { } most
+                    request.LatencyP99Ms is { } most
                     && await served.MeasureAsync(id, stop) is var taken
                     && taken > most
                 )
@@ -217,7 +220,7 @@ public sealed class PromoteWork(
         var found = new PromotedVersion
         {
             Model = id,
-            Alias = ask.Alias,
+            Alias = request.Alias,
             IsPromoted = deserves,
             Reason = rules is null || !deserves ? reason : $"{reason}. {rules.Reason}",
             Comparison = comparison,
@@ -268,11 +271,11 @@ public sealed class PromoteWork(
         string work,
         ModelVersionId id,
         DatasetVersionId? dataset,
-        PromoteDocument ask,
+        PromoteDocument request,
         CancellationToken stop
     )
     {
-        if (ask.When is not { } rules)
+        if (request.When is not { } rules)
             return null;
 
         var model = grains.GetGrain<IModelGrain>(id.Name);
@@ -287,7 +290,7 @@ public sealed class PromoteWork(
 
         // No report is computed for a version that the other rules reject.
         var decision = PromotionPolicy.Decide(
-            ask.Alias,
+            request.Alias,
             previous: null,
             [.. parsed.Where(rule => !rule.TestsReports)],
             version.Evaluations,
@@ -302,17 +305,17 @@ public sealed class PromoteWork(
 
         // Online learning registers versions faster than reports are computed, and the backlog must not grow.
         var latest = await model.ResolveAsync("latest", stop);
-        if (ask.ForwardOnly && latest - id.Version > MaxNewerVersions)
+        if (request.ForwardOnly && latest - id.Version > MaxNewerVersions)
             return new PromotionDecision
             {
-                Alias = ask.Alias,
+                Alias = request.Alias,
                 Promoted = false,
                 Reason =
                     $"the report on {id} was skipped because the newer version {latest} already exists, so the promotion rules could not be checked",
             };
 
         List<string> problems = [];
-        (DatasetVersionId, string)? rows = dataset is { } named ? (named, ask.Split) : null;
+        (DatasetVersionId, string)? rows = dataset is { } named ? (named, request.Split) : null;
         var own = await reports.GetAsync(work, version, [.. needed[false]], rows, problems, stop);
         if (holder is not null)
             holder = holder with
@@ -328,7 +331,7 @@ public sealed class PromoteWork(
             };
 
         decision = PromotionPolicy.Decide(
-            ask.Alias,
+            request.Alias,
             previous: null,
             parsed,
             version.Evaluations,
@@ -366,7 +369,7 @@ public sealed class PromoteWork(
     {
         var (name, version) = (found.Model.Name, found.Model.Version);
         var submitter = await GetSubmitterAsync(id, stop);
-        var entry = await audit.AskAsync(
+        var entry = await audit.RecordRequestedAsync(
             "promotion",
             "model.propose",
             $"model/{name}",
@@ -377,7 +380,7 @@ public sealed class PromoteWork(
         await grains
             .GetGrain<IModelGrain>(name)
             .ProposeAsync(version, Short($"task {id}: {found.Reason}"), submitter, stop);
-        await audit.DoneAsync(entry, CancellationToken.None);
+        await audit.RecordCompletedAsync(entry, CancellationToken.None);
     }
 
     private async Task<string> GetSubmitterAsync(string id, CancellationToken stop)

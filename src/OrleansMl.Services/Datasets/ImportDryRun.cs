@@ -68,7 +68,7 @@ public sealed class ImportDryRun(
                 .. ImportProtection.DescribeEarlierVersions(dataset, result.PersonalData),
             ],
             PersonalData = result.PersonalData,
-            Verdict = await new DataValidation(scratch, shards, sql).JudgeAsync(
+            Verdict = await new DataValidation(scratch, shards, sql).ValidateAsync(
                 dataset,
                 result.Schema,
                 result.Shards,

@@ -39,20 +39,20 @@ internal sealed class ImportStages(
         CancellationToken stop
     )
     {
-        using var refused = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var rejected = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var progress = new Newest();
-        var import = importer.ImportAsync(request, progress, refused.Token);
+        var import = importer.ImportAsync(request, progress, rejected.Token);
         try
         {
-            DatasetImportProgress? told = null;
+            DatasetImportProgress? reported = null;
             bool hasEnded;
             do
             {
                 // Check completion first, so that the final progress is reported too.
                 hasEnded = import.IsCompleted;
-                if (progress.Value != told && progress.Value is { } newest)
+                if (progress.Value != reported && progress.Value is { } newest)
                 {
-                    told = newest;
+                    reported = newest;
                     await work.ReportAsync(
                         new WorkProgress
                         {
@@ -73,7 +73,7 @@ internal sealed class ImportStages(
         {
             // However reporting ended, the import must stop reading the files before this returns.
             if (!import.IsCompleted)
-                await refused.CancelAsync();
+                await rejected.CancelAsync();
             await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -118,7 +118,7 @@ internal sealed class ImportStages(
     {
         var grain = grains.GetGrain<IDatasetGrain>(work.Document.Dataset);
         var dataset = await grain.GetAsync(stop);
-        var verdict = await validation.JudgeAsync(
+        var verdict = await validation.ValidateAsync(
             dataset,
             result.Schema,
             result.Shards,

@@ -188,11 +188,11 @@ public sealed class ImportWork(
     /// Computes the version's origin. It includes the reader, since another build may parse the same files differently. Returns null if a
     /// file's content hash is unknown.
     /// </summary>
-    private DatasetOrigin? OriginOf(ImportSpec ask, PersonalDataPlan personalData)
+    private DatasetOrigin? OriginOf(ImportSpec spec, PersonalDataPlan personalData)
     {
-        if (ask.Files.Any(file => file.Artifact is null))
+        if (spec.Files.Any(file => file.Artifact is null))
             return null;
-        var options = ask.Options with
+        var options = spec.Options with
         {
             CommandId = null,
             Reuse = false,
@@ -204,10 +204,10 @@ public sealed class ImportWork(
                 Kind,
                 $"{importer.GetType().Module.ModuleVersionId}",
                 JsonSerializer.Serialize(options, ContractsJson.Options),
-                .. ask.Files.Select(file => $"{file.Name}/{file.Artifact}"),
-                .. projects.CacheScopeOf(ask.Dataset),
+                .. spec.Files.Select(file => $"{file.Name}/{file.Artifact}"),
+                .. projects.CacheScopeOf(spec.Dataset),
             ]),
-            Files = [.. ask.Files.Select(file => file.Artifact!.Value)],
+            Files = [.. spec.Files.Select(file => file.Artifact!.Value)],
         };
     }
 

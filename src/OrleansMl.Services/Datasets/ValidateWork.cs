@@ -36,7 +36,7 @@ public sealed class ValidateWork(
         List<string> inputs = [LineageNodeIds.Of(checkedVersion)];
         if (document.Against is { } against)
             inputs.Add(LineageNodeIds.Of(await FindAsync(against, cancellationToken)));
-        else if (Before(dataset!, checkedVersion.Version, document.Mark) is { } before)
+        else if (FindBaselineVersion(dataset!, checkedVersion.Version, document.Mark) is { } before)
             inputs.Add(LineageNodeIds.Of(new DatasetVersionId(checkedVersion.Name, before)));
         // Expectations describe the columns of the reference, which is the last input so far.
         if (document.Expect is { } expected)
@@ -89,7 +89,9 @@ public sealed class ValidateWork(
             rows,
             areAppended: work.Document.Against is null && rows.Count < manifest.Shards.Count,
             before,
-            work.Document.Expect ?? DataValidation.Expected(dataset) ?? new DataExpectations(),
+            work.Document.Expect
+                ?? DataValidation.ParseExpectations(dataset)
+                ?? new DataExpectations(),
             stop
         ) with
         {
@@ -123,13 +125,17 @@ public sealed class ValidateWork(
         DatasetVersionId.Parse(input[Data.Length..], CultureInfo.InvariantCulture);
 
     /// <summary>Checks whether the version was approved manually. Approval does not apply to a comparison with an explicit baseline.</summary>
-    private static bool IsBlessed(ValidateDocument ask, DatasetSnapshot? dataset, int version) =>
-        ask.Against is null
+    private static bool IsBlessed(
+        ValidateDocument request,
+        DatasetSnapshot? dataset,
+        int version
+    ) =>
+        request.Against is null
         && dataset?.Verdicts.FirstOrDefault(verdict => verdict.Version == version)
             is { IsBlocked: false, By.Length: > 0 };
 
     /// <summary>Finds the baseline: the last unblocked version or, if the check records verdicts, the last that passed, so that no intervening rows go unchecked.</summary>
-    private static int? Before(DatasetSnapshot dataset, int version, bool marks)
+    private static int? FindBaselineVersion(DatasetSnapshot dataset, int version, bool marks)
     {
         var isBlocked = dataset.Verdicts.ToDictionary(
             verdict => verdict.Version,

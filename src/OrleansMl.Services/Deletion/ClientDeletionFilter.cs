@@ -36,7 +36,7 @@ internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomin
     // An application's code calls from inside the silo, as pruning does.
     private static bool IsFromApplication(IIncomingGrainCallContext context) =>
         GrainTypeNames.HasPrefix(context.TargetId.Type)
-        && RequestContext.Get(OutgrownVersions.PruningHeader) is null;
+        && RequestContext.Get(DatasetVersionPruner.PruningHeader) is null;
 
     private async Task DeleteAsync(IIncomingGrainCallContext context)
     {

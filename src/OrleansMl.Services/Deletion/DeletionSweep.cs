@@ -168,7 +168,7 @@ internal sealed partial class DeletionSweep(
         CancellationToken cancellationToken
     )
     {
-        var entry = await audit.AskAsync(
+        var entry = await audit.RecordRequestedAsync(
             Rule,
             action,
             resource.Key(),
@@ -177,7 +177,7 @@ internal sealed partial class DeletionSweep(
             cancellationToken
         );
         var result = await change();
-        await audit.DoneAsync(entry, cancellationToken);
+        await audit.RecordCompletedAsync(entry, cancellationToken);
         return result with { Notes = [] };
     }
 

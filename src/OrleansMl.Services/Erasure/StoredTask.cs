@@ -53,8 +53,8 @@ internal sealed partial record StoredTask(
         if (root["spec"] is not { } spec)
             return null;
 
-        var course = root["course"] ?? root;
-        var submittedAt = (DateTimeOffset)course["submittedAt"]!;
+        var stateMachine = root["course"] ?? root;
+        var submittedAt = (DateTimeOffset)stateMachine["submittedAt"]!;
         var inputs =
             $"{spec["dataset"]} {spec["data"]?["source"]} {spec["featureSources"]} {root["derivation"]?["inputs"]} {spec["document"]}";
         var source = DatasetVersion()
@@ -66,7 +66,7 @@ internal sealed partial record StoredTask(
         return new(
             new(kind, state.Key),
             submittedAt,
-            (string?)course["phase"] is "succeeded" or "failed" or "cancelled",
+            (string?)stateMachine["phase"] is "succeeded" or "failed" or "cancelled",
             source,
             kind is not DeletionKinds.Task || KindsThatKeepRows.Contains((string?)spec["kind"])
         )

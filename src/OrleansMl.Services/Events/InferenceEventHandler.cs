@@ -56,25 +56,25 @@ public sealed class InferenceEventHandler(
                 ),
                 cancellationToken
             );
-        var answers = new EventMessage[events.Count];
+        var results = new EventMessage[events.Count];
         // A split may send the events of a batch to several versions.
         foreach (var version in Enumerable.Range(0, events.Count).GroupBy(i => routes[i].Version))
         {
             var signature = await signatures.OfCallersAsync(version.Key, cancellationToken);
             if (spec.Input.Format == EventInputFormat.Instance)
-                await AnswerTogetherAsync(
+                await PredictBatchAsync(
                     group,
                     events,
                     [.. version],
                     routes[version.First()],
                     signature,
-                    answers,
+                    results,
                     cancellationToken
                 );
             else
             {
                 foreach (var i in version)
-                    answers[i] = await AnswerAsync(
+                    results[i] = await PredictAsync(
                         group,
                         events[i],
                         routes[i],
@@ -83,16 +83,16 @@ public sealed class InferenceEventHandler(
                     );
             }
         }
-        return answers;
+        return results;
     }
 
-    private async Task AnswerTogetherAsync(
+    private async Task PredictBatchAsync(
         ConsumerGroupSnapshot group,
         IReadOnlyList<LoggedEvent> events,
         int[] indexes,
         InferenceRoute route,
         ModelSignature signature,
-        EventMessage[] answers,
+        EventMessage[] results,
         CancellationToken cancellationToken
     )
     {
@@ -115,7 +115,7 @@ public sealed class InferenceEventHandler(
         foreach (var prediction in predictions.EnumerateArray())
         {
             var e = events[indexes[row++]];
-            answers[indexes[row - 1]] = Answer(
+            results[indexes[row - 1]] = CreateOutputEvent(
                 group,
                 e,
                 response,
@@ -151,7 +151,7 @@ public sealed class InferenceEventHandler(
         }
     }
 
-    private async Task<EventMessage> AnswerAsync(
+    private async Task<EventMessage> PredictAsync(
         ConsumerGroupSnapshot group,
         LoggedEvent e,
         InferenceRoute route,
@@ -176,7 +176,7 @@ public sealed class InferenceEventHandler(
         response.Release();
         using var document = JsonDocument.Parse(written.WrittenMemory);
         var root = document.RootElement;
-        return Answer(
+        return CreateOutputEvent(
             group,
             e,
             response,
@@ -188,7 +188,7 @@ public sealed class InferenceEventHandler(
         );
     }
 
-    private static EventMessage Answer(
+    private static EventMessage CreateOutputEvent(
         ConsumerGroupSnapshot group,
         LoggedEvent e,
         InferenceResponse response,
@@ -207,7 +207,7 @@ public sealed class InferenceEventHandler(
         }
         return new EventMessage
         {
-            Id = EventJson.AnswerId(group, e.Message.Id),
+            Id = EventJson.GetPredictionId(group, e.Message.Id),
             Key = e.Message.Key ?? e.Message.Id,
             Type = "prediction",
             Data = data.WrittenMemory,

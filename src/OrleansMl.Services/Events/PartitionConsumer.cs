@@ -52,7 +52,7 @@ internal sealed partial class PartitionConsumer(
             catch (Exception e)
             {
                 // The database is unavailable or the output topic is full. Retry the batch.
-                LogAgain(e, lease.Group, lease.Partition, _pause);
+                LogRetrying(e, lease.Group, lease.Partition, _pause);
                 await PauseAsync(cancellationToken);
             }
         }
@@ -77,7 +77,7 @@ internal sealed partial class PartitionConsumer(
         {
             var outputs = await HandleAsync(batch.Events, cancellationToken);
             await CommitAsync(
-                Answered(batch.Position, batch.Events[^1].Position + 1, outputs),
+                CreateCommit(batch.Position, batch.Events[^1].Position + 1, outputs),
                 cancellationToken
             );
         }
@@ -88,7 +88,7 @@ internal sealed partial class PartitionConsumer(
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            if (await IsLastTryAsync(batch.Position, e, cancellationToken))
+            if (await IsLastAttemptAsync(batch.Position, e, cancellationToken))
                 await OneByOneAsync(batch, isExhausted: true, cancellationToken);
             else
                 await PauseAsync(cancellationToken);
@@ -110,15 +110,15 @@ internal sealed partial class PartitionConsumer(
             try
             {
                 var outputs = await HandleAsync([e], cancellationToken);
-                await CommitAsync(Answered(position, next, outputs), cancellationToken);
+                await CommitAsync(CreateCommit(position, next, outputs), cancellationToken);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
                 var isInvalid = error is InvalidInputException or AccessRefusedException;
                 var isDead =
                     isInvalid
-                    || (isExhausted && !IsClusterAway(error))
-                    || await IsLastTryAsync(position, error, cancellationToken);
+                    || (isExhausted && !IsClusterUnavailable(error))
+                    || await IsLastAttemptAsync(position, error, cancellationToken);
                 if (!isDead)
                 {
                     await PauseAsync(cancellationToken);
@@ -143,13 +143,13 @@ internal sealed partial class PartitionConsumer(
     }
 
     // Records a failed attempt at the group's position. Cluster failures do not count toward the limit.
-    private async Task<bool> IsLastTryAsync(
+    private async Task<bool> IsLastAttemptAsync(
         long position,
         Exception error,
         CancellationToken cancellationToken
     )
     {
-        var isCounted = !IsClusterAway(error);
+        var isCounted = !IsClusterUnavailable(error);
         var tries = await services.Groups.FailAsync(
             lease,
             position,
@@ -183,7 +183,7 @@ internal sealed partial class PartitionConsumer(
             {
                 var outputs = await HandleAsync([letter], cancellationToken);
                 await CommitAsync(
-                    Answered(batch.Position, batch.Position, outputs) with
+                    CreateCommit(batch.Position, batch.Position, outputs) with
                     {
                         Retried = [letter.Position],
                     },
@@ -191,7 +191,7 @@ internal sealed partial class PartitionConsumer(
                 );
             }
             catch (Exception error)
-                when (!cancellationToken.IsCancellationRequested && !IsClusterAway(error))
+                when (!cancellationToken.IsCancellationRequested && !IsClusterUnavailable(error))
             {
                 await CommitAsync(
                     new EventCommit(batch.Position, batch.Position)
@@ -204,7 +204,7 @@ internal sealed partial class PartitionConsumer(
         }
     }
 
-    private EventCommit Answered(long from, long next, IReadOnlyList<EventMessage> outputs) =>
+    private EventCommit CreateCommit(long from, long next, IReadOnlyList<EventMessage> outputs) =>
         new(from, next)
         {
             OutputTopic = outputs.Count > 0 ? group.Subscription?.Output : null,
@@ -224,7 +224,7 @@ internal sealed partial class PartitionConsumer(
             }
             catch (OverloadedException e)
             {
-                LogAgain(e, lease.Group, lease.Partition, _pause);
+                LogRetrying(e, lease.Group, lease.Partition, _pause);
                 await PauseAsync(cancellationToken);
             }
         }
@@ -263,7 +263,7 @@ internal sealed partial class PartitionConsumer(
 
     // Failures not caused by the event, which are waited out: the model is loading, overloaded, moved or not yet registered, or part of the
     // cluster is down.
-    private static bool IsClusterAway(Exception error) =>
+    private static bool IsClusterUnavailable(Exception error) =>
         error
             is UnavailableException
                 or OverloadedException
@@ -293,7 +293,7 @@ internal sealed partial class PartitionConsumer(
         LogLevel.Warning,
         "Group {Group} can't make progress in partition {Partition}; retrying in {Pause}."
     )]
-    private partial void LogAgain(Exception error, GroupId group, int partition, TimeSpan pause);
+    private partial void LogRetrying(Exception error, GroupId group, int partition, TimeSpan pause);
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -46,5 +46,5 @@ internal struct ColumnSink(ColumnBatch[] columns) : IFeatureSink
                     : float.NaN;
     }
 
-    public readonly void Missing(int place) => columns[place].Miss(Row);
+    public readonly void Missing(int place) => columns[place].SetMissing(Row);
 }

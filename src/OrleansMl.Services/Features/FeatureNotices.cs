@@ -19,7 +19,7 @@ internal sealed partial class FeatureNotices(
     private const string Topic = "alerts";
 
     /// <summary>Publishes a staleness change. Returns false if it must be retried. Duplicates produce one event.</summary>
-    public async Task<bool> TryTellAsync(PublishedView view, bool isStale)
+    public async Task<bool> TryPublishAsync(PublishedView view, bool isStale)
     {
         var change = isStale ? "raised" : "cleared";
         var newest = view.Facts?.Newest;
@@ -53,7 +53,7 @@ internal sealed partial class FeatureNotices(
         }
         catch (Exception error)
         {
-            LogNotTold(error, view.Id);
+            LogNotifyFailed(error, view.Id);
             return false;
         }
         FeatureTelemetry.Alerts.Add(1, GrainTelemetry.Tag("change", change));
@@ -71,5 +71,5 @@ internal sealed partial class FeatureNotices(
         LogLevel.Warning,
         "Feature view {View} became stale or fresh again, but the alert could not be published; will retry."
     )]
-    private partial void LogNotTold(Exception error, string view);
+    private partial void LogNotifyFailed(Exception error, string view);
 }

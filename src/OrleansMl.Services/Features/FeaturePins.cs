@@ -4,20 +4,20 @@ namespace OrleansMl.Services.Features;
 /// <param name="known">The pins of the first resolution, or null if this is the first.</param>
 internal sealed class FeaturePins(IReadOnlyList<string>? known = null)
 {
-    private readonly List<string> _things = [];
+    private readonly List<string> _nodeIds = [];
 
     /// <summary>Whether the view is loaded for online reads. These check shares on each request, so that sharing again takes effect at once.</summary>
     public bool IsForServing { get; init; }
 
     /// <summary>The lineage node IDs of the pinned versions.</summary>
-    public IReadOnlyList<string> Things => _things;
+    public IReadOnlyList<string> Things => _nodeIds;
 
     /// <summary>The next pinned version, or null to resolve the reference now.</summary>
     public int? Next =>
         known is null
             ? null
-            : int.Parse(known[_things.Count][(known[_things.Count].LastIndexOf('@') + 1)..]);
+            : int.Parse(known[_nodeIds.Count][(known[_nodeIds.Count].LastIndexOf('@') + 1)..]);
 
     /// <summary>Records a resolved version.</summary>
-    public void Add(string thing) => _things.Add(thing);
+    public void Add(string nodeId) => _nodeIds.Add(nodeId);
 }

@@ -41,13 +41,13 @@ public sealed class FeatureReading
     /// <param name="keys">Unnormalized key values by name; null means missing.</param>
     /// <param name="at">The lookup time, in microseconds since the Unix epoch.</param>
     /// <param name="sink">Receives the values, indexed as in <see cref="Features"/>.</param>
-    /// <param name="tell">Called for each view with the position of its features, the lookup status and the values' timestamp.</param>
+    /// <param name="report">Called for each view with the position of its features, the lookup status and the values' timestamp.</param>
     /// <exception cref="InvalidInputException">A required key is absent.</exception>
     public void Read(
         IReadOnlyDictionary<string, string?> keys,
         long at,
         IFeatureSink sink,
-        Action<int, int, FeatureStatus, long>? tell = null
+        Action<int, int, FeatureStatus, long>? report = null
     )
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -64,7 +64,7 @@ public sealed class FeatureReading
                         $"Key '{names[i]}' of feature view {view.Published.Id} is missing from the request. The request contains {string.Join(", ", keys.Keys.Select(key => $"'{key}'").DefaultIfEmpty("no keys"))}."
                     );
             var (status, time) = view.Read(parts, at, asked, ref placed);
-            tell?.Invoke(placed.From, asked.Length, status, time);
+            report?.Invoke(placed.From, asked.Length, status, time);
             placed.From += asked.Length;
         }
         FeatureTelemetry.End(began);

@@ -30,13 +30,16 @@ internal sealed record FeatureRequestRows(
         ];
         return _keys[name] = new RowKeys(
             new FeatureKeys([.. places.Select(place => Schema[place])]),
-            [.. places.Select((place, i) => Spell(Columns[place], kinds[i]))],
+            [.. places.Select((place, i) => NormalizeKeys(Columns[place], kinds[i]))],
             Rows
         );
     }
 
-    private static ColumnBatch Spell(ColumnBatch keys, ColumnKind kind) =>
+    private static ColumnBatch NormalizeKeys(ColumnBatch keys, ColumnKind kind) =>
         keys.Texts is { } texts && kind is not ColumnKind.Text
-            ? new ColumnBatch { Texts = [.. texts.Select(text => ServedView.Spell(text, kind))] }
+            ? new ColumnBatch
+            {
+                Texts = [.. texts.Select(text => ServedView.NormalizeKey(text, kind))],
+            }
             : keys;
 }

@@ -36,13 +36,13 @@ public sealed class FeatureViews(
     /// <summary>Resolves a view document, which may be unsaved, against its source.</summary>
     /// <exception cref="InvalidInputException">The view is incompatible with its source.</exception>
     /// <exception cref="NotFoundException">The source does not exist.</exception>
-    internal async Task<ResolvedFeatureView> MeetAsync(
+    internal async Task<ResolvedFeatureView> ResolveAsync(
         string name,
         FeatureViewDocument view,
         CancellationToken cancellationToken
     )
     {
-        var met = await MeetAsync(name, view, new FeaturePins(), 0, cancellationToken);
+        var met = await ResolveAsync(name, view, new FeaturePins(), 0, cancellationToken);
         for (var of = met.Of; of is not null; of = of.Of)
         {
             if (of.Id.Split('@')[0] == name)
@@ -55,21 +55,21 @@ public sealed class FeatureViews(
 
     /// <summary>Resolves a selected view and checks that it can be joined.</summary>
     internal async Task<ResolvedFeatureView> FindAsync(
-        FeatureSelection ask,
+        FeatureSelection selection,
         FeaturePins pins,
         CancellationToken cancellationToken
-    ) => await FindAsync(ask.View, pins, 0, cancellationToken);
+    ) => await FindAsync(selection.View, pins, 0, cancellationToken);
 
     /// <summary>The columns that a view adds to rows, under their new names.</summary>
     /// <exception cref="InvalidInputException">A feature or key is missing.</exception>
     internal static IReadOnlyList<DatasetColumn> Added(
-        FeatureSelection ask,
+        FeatureSelection selection,
         ResolvedFeatureView view,
         DatasetManifest rows,
         string? time
     )
     {
-        IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
+        IReadOnlyList<string> keys = selection.Keys.Count > 0 ? selection.Keys : view.Keys;
         if (keys.Count != view.Keys.Count)
             throw new InvalidInputException(
                 $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies these key columns: {string.Join(", ", keys)}. Specify exactly one column for each of the view's keys."
@@ -83,8 +83,8 @@ public sealed class FeatureViews(
         }
         var ownEventTime = view.FindOwnEventTime(rows, time);
         var names =
-            ask.Columns.Count > 0
-                ? ask.Columns
+            selection.Columns.Count > 0
+                ? selection.Columns
                 : [.. view.Features.Where((_, i) => !view.IsArray(i)).Select(f => f.Name)];
         if (names.Count == 0)
             names = [.. view.Features.Select(feature => feature.Name)];
@@ -97,7 +97,7 @@ public sealed class FeatureViews(
             .. names.Select(name =>
                 view.ColumnOf(name) with
                 {
-                    Name = ask.Prefix + name,
+                    Name = selection.Prefix + name,
                     Nullable = true,
                     Feature = new FeatureOrigin
                     {
@@ -123,7 +123,7 @@ public sealed class FeatureViews(
         CancellationToken stop
     )
     {
-        int[] asked = [.. columns.Select(column => view.PlaceOf(column.Feature!.Name))];
+        int[] requested = [.. columns.Select(column => view.PlaceOf(column.Feature!.Name))];
         if (view.Model is { } model)
         {
             var plan = ModelFeatureView.Plan(
@@ -136,7 +136,7 @@ public sealed class FeatureViews(
                 columns,
                 model,
                 plan,
-                [.. asked.Select(place => outputs.IndexOf(view.Outputs[place]))],
+                [.. requested.Select(place => outputs.IndexOf(view.Outputs[place]))],
                 calls,
                 (hashes, token) => DatasetImages.OpenAsync(artifacts, dataset!, hashes, token)
             );
@@ -162,7 +162,10 @@ public sealed class FeatureViews(
                 columns,
                 joined,
                 () =>
-                    sql.Prepare(joined.Columns, [.. asked.Select(place => view.Expressions[place])])
+                    sql.Prepare(
+                        joined.Columns,
+                        [.. requested.Select(place => view.Expressions[place])]
+                    )
             );
         }
         var (file, owner, notes) = await OpenAsync(view, stop);
@@ -172,7 +175,7 @@ public sealed class FeatureViews(
             [.. view.Plan!.Keys.Select(key => key.Kind)],
             schema,
             view.Plan!.Reader,
-            asked,
+            requested,
             notes,
             file,
             owner
@@ -240,8 +243,8 @@ public sealed class FeatureViews(
                     stop
                 );
             }
-            var facts = await ScoringCalls.OffPoolAsync(() => writer.Write(stop), stop);
-            return (writer, FeatureViewNotes.Of(plan, table, rows.Skipped, facts));
+            var metadata = await ScoringCalls.OffPoolAsync(() => writer.Write(stop), stop);
+            return (writer, FeatureViewNotes.Of(plan, table, rows.Skipped, metadata));
         }
         catch
         {
@@ -268,7 +271,7 @@ public sealed class FeatureViews(
         var id = $"{view.Name}@{view.Version}";
         pins.Add(LineageNodeIds.OfView(id));
         var document = FeatureViewDocument.Parse(view.Document);
-        return await MeetAsync(
+        return await ResolveAsync(
             id,
             document with
             {
@@ -281,7 +284,7 @@ public sealed class FeatureViews(
         );
     }
 
-    private async Task<ResolvedFeatureView> MeetAsync(
+    private async Task<ResolvedFeatureView> ResolveAsync(
         string id,
         FeatureViewDocument view,
         FeaturePins pins,

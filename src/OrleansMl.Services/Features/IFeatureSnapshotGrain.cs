@@ -21,7 +21,7 @@ internal interface IFeatureSnapshotGrain : IGrainWithStringKey
     /// <param name="name">The view.</param>
     /// <param name="versions">The versions, without publication results. Empty removes the view.</param>
     [Alias("Want")]
-    Task WantAsync(string name, IReadOnlyList<PublishedView> versions);
+    Task SetDesiredVersionsAsync(string name, IReadOnlyList<PublishedView> versions);
 
     /// <summary>Activates published views atomically, ignoring versions that are no longer requested.</summary>
     [Alias("Publish")]

@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Features;
 /// <param name="columns">The columns to add.</param>
 /// <param name="keyKinds">The types of the view's key columns.</param>
 /// <param name="schema">The columns of the rows that it is joined to.</param>
-/// <param name="asked">The features' indexes in the view, in column order.</param>
+/// <param name="requested">The features' indexes in the view, in column order.</param>
 /// <param name="notes">The rows of its table that it could not use or treats specially.</param>
 /// <param name="file">The view's events.</param>
 /// <param name="owner">Owns the file's lifetime.</param>
@@ -21,14 +21,14 @@ internal sealed class LookedUpView(
     IReadOnlyList<ColumnKind> keyKinds,
     IReadOnlyList<DatasetColumn> schema,
     FeatureReader reader,
-    int[] asked,
+    int[] requested,
     IReadOnlyList<FeatureViewNote> notes,
     IFeatureFile file,
     IDisposable owner
 ) : JoinedView(columns)
 {
     // The number of lookups batched to overlap their memory latency.
-    private const int Together = 64;
+    private const int BatchSize = 64;
 
     private readonly long[] _counts = new long[3];
     private readonly FeatureOrigin _origin = columns[0].Feature!;
@@ -88,8 +88,8 @@ internal sealed class LookedUpView(
         var unknownKeyRows = 0;
         for (var i = 0; i < rows.Rows; i++)
         {
-            if (i % Together == 0)
-                file.Expect(keyed.Ordered.AsSpan(i, Math.Min(Together, rows.Rows - i)));
+            if (i % BatchSize == 0)
+                file.Prefetch(keyed.Ordered.AsSpan(i, Math.Min(BatchSize, rows.Rows - i)));
             sink.Row = keyed.Order[i];
             var moment = MomentOf(rows.Moments, ownTimes, sink.Row);
             counts[(int)Read(keyed, moment, ref previous, ref sink, ref unknownKeyRows)]++;
@@ -153,18 +153,18 @@ internal sealed class LookedUpView(
         var key = keyed[sink.Row];
         if (key.IsEmpty || moment is null)
         {
-            FeatureReader.Miss(asked, ref sink);
+            FeatureReader.WriteAllMissing(requested, ref sink);
             return FeatureStatus.Unseen;
         }
         if (!file.TryFind(keyed.Hashes[sink.Row], key, out var events))
         {
             unknownKeyRows++;
-            reader.ReadUnseen(asked, ref sink);
+            reader.ReadUnseen(requested, ref sink);
             return FeatureStatus.Unseen;
         }
 
         if (previous.Timelines is null || !key.SequenceEqual(keyed[previous.Row]))
             previous = (sink.Row, _timelines.Find(events));
-        return reader.Read(events, moment.Value, asked, ref sink, previous.Timelines).Status;
+        return reader.Read(events, moment.Value, requested, ref sink, previous.Timelines).Status;
     }
 }

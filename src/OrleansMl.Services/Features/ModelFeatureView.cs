@@ -12,18 +12,18 @@ namespace OrleansMl.Services.Features;
 /// <summary>Features computed by running a model on the rows.</summary>
 /// <param name="columns">The columns to add.</param>
 /// <param name="plan">Maps the model's inputs and outputs to columns.</param>
-/// <param name="asked">The output indexes, in column order.</param>
+/// <param name="requested">The output indexes, in column order.</param>
 /// <param name="openImages">Fetches the image files with the given hashes.</param>
 internal sealed class ModelFeatureView(
     IReadOnlyList<DatasetColumn> columns,
     ModelVersionId model,
     ScoringPlan plan,
-    int[] asked,
+    int[] requested,
     ScoringCalls calls,
     Func<IEnumerable<string?>, CancellationToken, Task<DatasetImages>> openImages
 ) : JoinedView(columns)
 {
-    private const int Together = 512;
+    private const int BatchSize = 512;
 
     /// <summary>Maps rows to a model. An encoder reads the column that the join names in <c>keys</c>.</summary>
     public static ScoringPlan Plan(
@@ -74,7 +74,7 @@ internal sealed class ModelFeatureView(
             .Where((_, i) => plan.Inputs.Columns[i].Kind is ColumnKind.ImageFile)
             .ToList();
 
-        foreach (var group in Enumerable.Range(0, rows.Rows).Chunk(Together))
+        foreach (var group in Enumerable.Range(0, rows.Rows).Chunk(BatchSize))
         {
             using var images =
                 files.Count == 0
@@ -83,7 +83,7 @@ internal sealed class ModelFeatureView(
                         files.SelectMany(column => group.Select(row => column.Texts![row])),
                         stop
                     );
-            foreach (var some in plan.Inputs.Split(inputs, group, Together, images))
+            foreach (var some in plan.Inputs.Split(inputs, group, BatchSize, images))
             {
                 var read = plan.Inputs.Read(inputs, some, images);
                 if (read.Refused is [var note, ..])
@@ -91,8 +91,8 @@ internal sealed class ModelFeatureView(
                         $"{model} cannot make a prediction for a row: {note.Text}. Remove such rows from the dataset."
                     );
                 var outputs = await calls.CallAsync(model, read.Tensors, stop);
-                var answers = plan.Outputs.ToColumns(outputs, some.Length);
-                parts.Add([.. asked.Select(place => answers[place])]);
+                var predictions = plan.Outputs.ToColumns(outputs, some.Length);
+                parts.Add([.. requested.Select(place => predictions[place])]);
             }
         }
         return [.. Columns.Select((_, i) => ColumnBatch.Join([.. parts.Select(part => part[i])]))];

@@ -36,8 +36,8 @@ public sealed class PublishWork(
         ArgumentNullException.ThrowIfNull(work);
         var snapshots = grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
         var snapshot = await GrainRetry.CallAsync(snapshots.GetAsync, time, stop);
-        var asked = work.Document.Views;
-        foreach (var name in asked)
+        var requested = work.Document.Views;
+        foreach (var name in requested)
         {
             if (snapshot.Views.All(view => view.Name != name))
                 throw new NotFoundException($"Feature view '{name}' was not found.");
@@ -47,7 +47,7 @@ public sealed class PublishWork(
             .. snapshot.Views.Where(view =>
                 view.Dataset is not null
                 && projects.OwnerOf(view.Name) == projects.OwnerOf(work.Id)
-                && (asked.Count == 0 || asked.Contains(view.Name))
+                && (requested.Count == 0 || requested.Contains(view.Name))
             ),
         ];
         List<PublishedView> made = [];
@@ -96,7 +96,7 @@ public sealed class PublishWork(
                 );
             var (written, notes) = await views.WriteAsync(met, stop);
             using var writer = written;
-            var facts = writer.Facts!;
+            var metadata = writer.Facts!;
             await using var file = File.OpenRead(writer.FilePath);
             var stored = await store.PutAsync(file, stop);
             await references.AddAsync(holder, [stored.Id], stop);
@@ -124,11 +124,11 @@ public sealed class PublishWork(
                     Dataset = $"{met.Table.Id}",
                     At = isUnchanged ? view.Facts!.At : time.GetUtcNow(),
                     Notes = notes.Count > 0 ? notes : null,
-                    Keys = facts.Keys,
-                    Rows = facts.Events,
+                    Keys = metadata.Keys,
+                    Rows = metadata.Events,
                     Bytes = stored.Bytes,
                     Newest =
-                        met.IsTimed && facts.Newest is { } newest
+                        met.IsTimed && metadata.Newest is { } newest
                             ? DateTimeOffset.UnixEpoch.AddTicks(
                                 newest * TimeSpan.TicksPerMicrosecond
                             )

@@ -10,8 +10,8 @@ namespace OrleansMl.Services.Features;
 internal sealed class ServedFeatures
 {
     // Cache limits. Callers request the same features repeatedly.
-    private const int MostReadings = 1_000;
-    private const int MostLetters = 16_384;
+    private const int MaxReadings = 1_000;
+    private const int MaxCharacters = 16_384;
 
     private readonly IProjects _projects;
     private readonly Dictionary<string, ServedView> _views = [];
@@ -40,26 +40,26 @@ internal sealed class ServedFeatures
 
     /// <summary>Prepares a lookup for the feature references.</summary>
     /// <exception cref="InvalidInputException">A feature does not exist, or the list is empty.</exception>
-    public FeatureReading Read(IReadOnlyList<string> asks)
+    public FeatureReading Read(IReadOnlyList<string> references)
     {
-        var all = string.Join('\n', asks);
+        var all = string.Join('\n', references);
         if (_readings.TryGetValue(all, out var known))
             return known;
-        var reading = new FeatureReading(this, asks);
-        if (all.Length <= MostLetters && _readings.Count < MostReadings)
+        var reading = new FeatureReading(this, references);
+        if (all.Length <= MaxCharacters && _readings.Count < MaxReadings)
             _readings.TryAdd(all, reading);
         return reading;
     }
 
     /// <summary>Checks whether all referenced views are readable.</summary>
-    public bool Knows(IReadOnlyList<string> asks)
+    public bool Knows(IReadOnlyList<string> references)
     {
         var views = _views.GetAlternateLookup<ReadOnlySpan<char>>();
-        foreach (var ask in asks)
+        foreach (var reference in references)
         {
-            var colon = ask.IndexOf(':', StringComparison.Ordinal);
+            var colon = reference.IndexOf(':', StringComparison.Ordinal);
             if (
-                !views.TryGetValue(colon < 0 ? ask : ask.AsSpan(0, colon), out var view)
+                !views.TryGetValue(colon < 0 ? reference : reference.AsSpan(0, colon), out var view)
                 || !view.IsReady
             )
                 return false;
@@ -68,15 +68,15 @@ internal sealed class ServedFeatures
     }
 
     /// <summary>Throws if a requested view depends on a resource that is no longer shared with its project.</summary>
-    public void RequireSources(IProjects projects, IReadOnlyList<string> asks)
+    public void RequireSources(IProjects projects, IReadOnlyList<string> references)
     {
         if (!projects.Any)
             return;
 
-        foreach (var ask in asks)
+        foreach (var reference in references)
         {
             for (
-                var view = _views.GetValueOrDefault(ask.Split(':')[0]);
+                var view = _views.GetValueOrDefault(reference.Split(':')[0]);
                 view is not null;
                 view = view.Of
             )
@@ -86,22 +86,22 @@ internal sealed class ServedFeatures
 
     /// <summary>Resolves references such as <c>carriers</c> and <c>carriers:late_share</c>, grouping consecutive ones of the same view.</summary>
     /// <exception cref="InvalidInputException">A feature does not exist, or the list is empty.</exception>
-    public IReadOnlyList<(ServedView View, int[] Asked)> Select(IReadOnlyList<string> asks)
+    public IReadOnlyList<(ServedView View, int[] Asked)> Select(IReadOnlyList<string> references)
     {
         List<(ServedView, int[])> parts = [];
         List<int> places = [];
         HashSet<(ServedView, int)> seen = [];
         ServedView? current = null;
-        foreach (var ask in asks)
+        foreach (var reference in references)
         {
-            var colon = ask.IndexOf(':', StringComparison.Ordinal);
-            var view = Find(colon < 0 ? ask : ask[..colon]);
+            var colon = reference.IndexOf(':', StringComparison.Ordinal);
+            var view = Find(colon < 0 ? reference : reference[..colon]);
             if (current is not null && view != current)
                 Close();
             current = view;
             // Duplicates are returned once.
-            int[] asked = colon < 0 ? view.All : [view.View.PlaceOf(ask[(colon + 1)..])];
-            places.AddRange(asked.Where(place => seen.Add((view, place))));
+            int[] requested = colon < 0 ? view.All : [view.View.PlaceOf(reference[(colon + 1)..])];
+            places.AddRange(requested.Where(place => seen.Add((view, place))));
         }
         if (current is null)
             throw new InvalidInputException(

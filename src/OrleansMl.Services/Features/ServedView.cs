@@ -58,25 +58,25 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     public (FeatureStatus Status, long Time) Read<TSink>(
         IReadOnlyList<string?> parts,
         long at,
-        int[] asked,
+        int[] requested,
         ref TSink sink
     )
-        where TSink : IFeatureSink => Read(parts, new FeatureReadTime(at), asked, ref sink);
+        where TSink : IFeatureSink => Read(parts, new FeatureReadTime(at), requested, ref sink);
 
     /// <summary>Reads one entity's features.</summary>
     /// <param name="parts">The unnormalized key components, in the view's order; null means missing.</param>
     /// <param name="at">The point in time.</param>
-    /// <param name="asked">The feature indexes.</param>
+    /// <param name="requested">The feature indexes.</param>
     public (FeatureStatus Status, long Time) Read<TSink>(
         IReadOnlyList<string?> parts,
         FeatureReadTime at,
-        int[] asked,
+        int[] requested,
         ref TSink sink
     )
         where TSink : IFeatureSink
     {
         if (Of is not null)
-            return Compute(parts, at, asked, ref sink);
+            return Compute(parts, at, requested, ref sink);
         if (File is null)
             throw new InvalidInputException(
                 $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Request a prediction from that model instead."
@@ -84,7 +84,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
         var plan = View.Plan!;
         var spelt = new string?[parts.Count];
         for (var i = 0; i < spelt.Length; i++)
-            spelt[i] = Spell(parts[i], plan.Keys[i].Kind);
+            spelt[i] = NormalizeKey(parts[i], plan.Keys[i].Kind);
         var key = new FeatureKeys(plan.Keys).Of(spelt);
         var hash = FeatureEvents.HashOf(key);
         if (
@@ -96,12 +96,12 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
         )
         {
             if (key.IsEmpty)
-                FeatureReader.Miss(asked, ref sink);
+                FeatureReader.WriteAllMissing(requested, ref sink);
             else
-                plan.Reader.ReadUnseen(asked, ref sink);
+                plan.Reader.ReadUnseen(requested, ref sink);
             return (FeatureStatus.Unseen, 0);
         }
-        var found = plan.Reader.Read(events, at, asked, ref sink);
+        var found = plan.Reader.Read(events, at, requested, ref sink);
         // The file is unmapped once unreferenced, and a span does not keep it alive.
         GC.KeepAlive(File);
         return found;
@@ -118,7 +118,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
     private (FeatureStatus Status, long Time) Compute<TSink>(
         IReadOnlyList<string?> parts,
         FeatureReadTime at,
-        int[] asked,
+        int[] requested,
         ref TSink sink
     )
         where TSink : IFeatureSink
@@ -131,13 +131,13 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
         var program = _programs.TryTake(out var free) ? free : Prepare!();
         var results = program.Run(values, 1);
         _programs.Add(program);
-        for (var i = 0; i < asked.Length; i++)
-            FeatureValues.WriteTo(results[asked[i]], 0, i, ref sink);
+        for (var i = 0; i < requested.Length; i++)
+            FeatureValues.WriteTo(results[requested[i]], 0, i, ref sink);
         return found;
     }
 
     // Normalizes keys as tables store them: 7 for 7.0 and ' 7', 2025-03-31 for a timestamp at midnight.
-    internal static string? Spell(string? text, ColumnKind kind)
+    internal static string? NormalizeKey(string? text, ColumnKind kind)
     {
         if (text is null || kind is ColumnKind.Text)
             return text;

@@ -27,7 +27,7 @@ public sealed class TopicTables(
     // Events per read and per file.
     private const int Page = 1_000;
     private const int FileEvents = 100_000;
-    private const int Tries = 20;
+    private const int MaxAttempts = 20;
 
     // Readers are assumed to be done with a version once this many newer ones exist.
     private const int KeptVersions = 10;
@@ -71,7 +71,7 @@ public sealed class TopicTables(
                     return latest!;
                 attempt = 0;
             }
-            catch (ConflictException) when (attempt < Tries)
+            catch (ConflictException) when (attempt < MaxAttempts)
             {
                 // Another silo appended first.
             }
@@ -175,7 +175,7 @@ public sealed class TopicTables(
             cancellationToken
         );
         if (await dataset.GetAsync(cancellationToken) is { } there)
-            await OutgrownVersions.DeleteAsync(
+            await DatasetVersionPruner.DeleteAsync(
                 dataset,
                 there,
                 KeptVersions,

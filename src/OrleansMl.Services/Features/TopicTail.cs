@@ -19,7 +19,7 @@ internal sealed partial class TopicTail : IDisposable
     private const int Page = 1_000;
 
     // Polling interval, for notifications lost with a database connection.
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private readonly ConcurrentDictionary<byte[], Entry> _keys = new(Utf8Names.Comparer);
     private readonly CancellationTokenSource _stop = new();
     private readonly ResolvedFeatureView _view;
@@ -116,7 +116,7 @@ internal sealed partial class TopicTail : IDisposable
                 }
                 var signal = _signals.NextAsync(_topic);
                 if (!await ReadAsync(stop))
-                    await TimedWait.ForAsync(signal, LookAgain, _time, stop);
+                    await TimedWait.ForAsync(signal, PollInterval, _time, stop);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
@@ -125,7 +125,7 @@ internal sealed partial class TopicTail : IDisposable
             catch (Exception error)
             {
                 LogAway(error, _topic);
-                await Task.Delay(LookAgain, _time, stop)
+                await Task.Delay(PollInterval, _time, stop)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -38,7 +38,7 @@ public sealed class TrainingSetWork(
         ArgumentNullException.ThrowIfNull(document);
         var pins = new FeaturePins();
         // Reject invalid documents before queueing.
-        await MeetAsync(document, pins, cancellationToken);
+        await ResolveAsync(document, pins, cancellationToken);
         return pins.Things;
     }
 
@@ -60,7 +60,7 @@ public sealed class TrainingSetWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var document = work.Document;
-        var (rows, met) = await MeetAsync(document, new FeaturePins(work.MadeOf), stop);
+        var (rows, met) = await ResolveAsync(document, new FeaturePins(work.MadeOf), stop);
         List<JoinedView> joined = [];
         try
         {
@@ -149,7 +149,7 @@ public sealed class TrainingSetWork(
     private async Task<(
         DatasetManifest Rows,
         IReadOnlyList<(ResolvedFeatureView View, IReadOnlyList<DatasetColumn> Columns)> Views
-    )> MeetAsync(
+    )> ResolveAsync(
         TrainingSetDocument document,
         FeaturePins pins,
         CancellationToken cancellationToken
@@ -167,14 +167,14 @@ public sealed class TrainingSetWork(
             FeatureColumns.Date($"{rows.Id}", rows.Schema, moment);
         List<(ResolvedFeatureView, IReadOnlyList<DatasetColumn>)> met = [];
         HashSet<string> names = [.. rows.Schema.Select(column => column.Name)];
-        foreach (var ask in document.Features)
+        foreach (var selection in document.Features)
         {
-            var view = await views.FindAsync(ask, pins, cancellationToken);
+            var view = await views.FindAsync(selection, pins, cancellationToken);
             if (document.Time is null && view.IsTimed)
                 throw new InvalidInputException(
                     $"time: this setting is required, because the features of {view.Id} change over time. Set it to the timestamp column of {rows.Id}."
                 );
-            var columns = FeatureViews.Added(ask, view, rows, document.Time);
+            var columns = FeatureViews.Added(selection, view, rows, document.Time);
             if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
                 throw new InvalidInputException(
                     $"Column '{twice.Name}' would occur twice in the training set. Set 'prefix' on one of the feature views to make the column names unique."
@@ -196,7 +196,7 @@ public sealed class TrainingSetWork(
     {
         var parts = new JoinedShard[rows.Shards.Count];
         var done = 0L;
-        using var telling = new SemaphoreSlim(1);
+        using var reportLock = new SemaphoreSlim(1);
         await Parallel.ForEachAsync(
             Enumerable.Range(0, parts.Length),
             new ParallelOptions
@@ -216,7 +216,7 @@ public sealed class TrainingSetWork(
                     statistics.ToStatistics(),
                     [.. schema.Select((_, column) => statistics.HasMissing(column))]
                 );
-                await telling.WaitAsync(token);
+                await reportLock.WaitAsync(token);
                 try
                 {
                     done += parts[i].Shard.Rows;
@@ -224,7 +224,7 @@ public sealed class TrainingSetWork(
                 }
                 finally
                 {
-                    telling.Release();
+                    reportLock.Release();
                 }
             }
         );
@@ -260,7 +260,7 @@ public sealed class TrainingSetWork(
                     (_, i) => ColumnBatch.Join([.. some.Select(batch => batch.Columns[i])])
                 ),
             ];
-            var asked = new FeatureRequestRows(
+            var requested = new FeatureRequestRows(
                 rows.Schema,
                 [.. columns],
                 count,
@@ -269,7 +269,7 @@ public sealed class TrainingSetWork(
             // Blocking is safe on this dedicated thread. Only model predictions are asynchronous.
             foreach (var view in views)
                 columns.AddRange(
-                    view.ReadAsync(asked, stop)
+                    view.ReadAsync(requested, stop)
                         .AsTask()
                         .GetAwaiter()
                         .GetResult()

@@ -36,7 +36,7 @@ public abstract class DocumentStep<TDocument> : StepKind
         Document.TryRead(
             text,
             new DocumentLimits(),
-            (TDocument read, DocumentReading _) => read,
+            (TDocument read, DocumentParseContext _) => read,
             out var document,
             out var errors
         )

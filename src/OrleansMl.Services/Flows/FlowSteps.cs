@@ -18,7 +18,7 @@ public sealed class FlowSteps(
     WorkKinds kinds,
     IGrainFactory grains,
     WorkResultCache earlier,
-    PromotionGatedModels judged,
+    PromotionGatedModels gatedModels,
     IProjects projects,
     TimeProvider time
 )
@@ -172,7 +172,7 @@ public sealed class FlowSteps(
             await GrainRetry.CallAsync(
                 async () =>
                 {
-                    await judged.KeepAsync(kind, call, stop);
+                    await gatedModels.KeepAsync(kind, call, stop);
                     return true;
                 },
                 time,

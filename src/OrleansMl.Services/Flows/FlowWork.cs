@@ -35,12 +35,12 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             throw DocumentError.ToException("flow", errors);
 
         var previous = work.Checkpoint ?? await LoadReusedStepsAsync(work.Document, plan, stop);
-        var course = new FlowRunScheduler(work.Document, work.Id, plan, previous, time);
+        var scheduler = new FlowRunScheduler(work.Document, work.Id, plan, previous, time);
         // Shared by all steps; each step sets its own id and document.
         var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
             IsFirst = work.Attempt == 1,
-            IsJudged = PromotionGatedModels.AreOf(plan),
+            IsJudged = PromotionGatedModels.HasPromotionStep(plan),
         };
 
         using var stepCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -52,10 +52,10 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         {
             while (true)
             {
-                foreach (var due in course.Next())
+                foreach (var due in scheduler.Next())
                 {
                     running++;
-                    course.Start(CreateRunningStep(work.Id, due, due.Tries));
+                    scheduler.Start(CreateRunningStep(work.Id, due, due.Tries));
                     var branch = Task.Run(
                         async () =>
                         {
@@ -86,19 +86,19 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     break;
 
                 var nextUpdate = updates.Reader.WaitToReadAsync(stop).AsTask();
-                var period = CheckpointPeriod * (1 + (course.Size / StepsPerPeriod));
+                var period = CheckpointPeriod * (1 + (scheduler.Size / StepsPerPeriod));
                 var remaining = period - time.GetElapsedTime(checkpointedAt);
                 if (
                     remaining <= TimeSpan.Zero
                     || !await TimedWait.ForAsync(nextUpdate, remaining, time, stop)
                 )
                 {
-                    await work.ReportAsync(GetProgress(course), course.Run);
+                    await work.ReportAsync(GetProgress(scheduler), scheduler.Run);
                     checkpointedAt = time.GetTimestamp();
                 }
 
                 await nextUpdate;
-                running -= ApplyUpdates(updates.Reader, course);
+                running -= ApplyUpdates(updates.Reader, scheduler);
                 stop.ThrowIfCancellationRequested();
             }
         }
@@ -112,14 +112,14 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
             {
                 await AwaitedWork.JoinAsync(branches);
-                ApplyUpdates(updates.Reader, course);
-                await CancelRunAsync(work, plan, course);
+                ApplyUpdates(updates.Reader, scheduler);
+                await CancelRunAsync(work, plan, scheduler);
             }
             throw;
         }
 
-        await work.ReportAsync(GetProgress(course), course.Run);
-        var failure = course.Failure;
+        await work.ReportAsync(GetProgress(scheduler), scheduler.Run);
+        var failure = scheduler.Failure;
         var flow = grains.GetGrain<IFlowGrain>(work.Document.Flow);
         await GrainRetry.CallAsync(
             async () =>
@@ -130,18 +130,18 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             time,
             stop
         );
-        return failure is null ? course.Run : throw new InvalidInputException(failure);
+        return failure is null ? scheduler.Run : throw new InvalidInputException(failure);
     }
 
     /// <summary>Cancels the running steps and reports the end of the run to its flow.</summary>
     private async Task CancelRunAsync(
         WorkContext<FlowRunDocument, FlowRun> work,
         FlowPlan plan,
-        FlowRunScheduler course
+        FlowRunScheduler scheduler
     )
     {
         await Task.WhenAll(
-            course
+            scheduler
                 .Run.Steps.Where(step => step.Phase is FlowStepPhase.Running)
                 .Select(step =>
                     steps.CancelAsync(
@@ -294,25 +294,25 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         };
 
     /// <summary>Applies the queued step updates and returns how many steps have ended.</summary>
-    private static int ApplyUpdates(ChannelReader<FlowStep> updates, FlowRunScheduler course)
+    private static int ApplyUpdates(ChannelReader<FlowStep> updates, FlowRunScheduler scheduler)
     {
         var ended = 0;
         while (updates.TryRead(out var step))
         {
             if (step.Phase is FlowStepPhase.Running)
-                course.Start(step);
+                scheduler.Start(step);
             else
             {
-                course.End(step);
+                scheduler.End(step);
                 ended++;
             }
         }
         return ended;
     }
 
-    private static WorkProgress GetProgress(FlowRunScheduler course)
+    private static WorkProgress GetProgress(FlowRunScheduler scheduler)
     {
-        var (ended, all) = course.Count;
+        var (ended, all) = scheduler.Count;
         return new WorkProgress
         {
             Done = ended,

@@ -11,11 +11,11 @@ namespace OrleansMl.Services.Flows;
 /// <summary>Sends a webhook, and retries while the receiver is unavailable. Every attempt carries the same id, so that the receiver can deduplicate.</summary>
 public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
 {
-    private const int MaxTries = 6;
+    private const int MaxAttempts = 6;
     private const int ExcerptBytes = 200;
     private static readonly TimeSpan ExcerptTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromSeconds(1);
     private readonly FlowOptions _options;
     private readonly IProjects _projects;
     private readonly TimeProvider _time;
@@ -70,7 +70,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
                 ?? JsonSerializer.SerializeToElement(new { id = call.Id })
         );
 
-        var pause = FirstPause;
+        var pause = InitialRetryDelay;
         for (var tries = 1; ; tries++)
         {
             var (status, detail, retryAfter) = await SendAsync(
@@ -86,7 +86,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
             var failure =
                 $"The webhook {url} {(status == 0 ? "did not respond" : $"returned status {status}")} in attempt {tries}";
             var isTemporary = status is 0 or 408 or 429 or >= 500;
-            if (!isTemporary || tries == MaxTries)
+            if (!isTemporary || tries == MaxAttempts)
                 throw new InvalidInputException($"{failure}: {detail}");
             if (retryAfter > MaxRetryAfter)
                 throw new InvalidInputException(

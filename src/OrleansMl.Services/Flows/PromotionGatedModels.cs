@@ -17,7 +17,7 @@ namespace OrleansMl.Services.Flows;
 public sealed class PromotionGatedModels(IGrainFactory grains)
 {
     /// <summary>Checks whether a flow has a promotion step.</summary>
-    public static bool AreOf(FlowPlan plan)
+    public static bool HasPromotionStep(FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return plan.Steps.Any(step => step.Document.Do == PromoteWork.Kind);
@@ -47,17 +47,17 @@ public sealed class PromotionGatedModels(IGrainFactory grains)
             || !Document.TryRead(
                 text,
                 new DocumentLimits(),
-                (SearchDocument read, DocumentReading _) => read,
-                out var ask,
+                (SearchDocument read, DocumentParseContext _) => read,
+                out var document,
                 out _
             )
         )
             return null;
-        var data = DatasetReference.Parse(SearchSubject.DatasetOf(ask));
+        var data = DatasetReference.Parse(SearchSubject.DatasetOf(document));
         return
             await grains.GetGrain<IDatasetGrain>(data.Name).GetVersionAsync(data.Version, stop)
                 is { } dataset
-            ? SearchSubject.ModelOf(ask, dataset)
+            ? SearchSubject.ModelOf(document, dataset)
             : null;
     }
 }

@@ -102,7 +102,7 @@ public sealed class ScoreStep(
 
     private static BatchAsk Parse(string document) =>
         ScoringDocument.TryParse(document, out var parsed, out var errors)
-            ? parsed.ToAsk()
+            ? parsed.ToRequest()
             : throw DocumentError.ToException("job", errors);
 
     private StepResult Describe(

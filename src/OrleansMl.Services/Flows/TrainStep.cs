@@ -59,7 +59,8 @@ public sealed class TrainStep(
         var run = await AwaitedWork.FinishAsync(grains, submitted, upgrade, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
-        var judged = run.Evaluations.FirstOrDefault(e => e.Split == "test") ?? run.Evaluations[^1];
+        var evaluation =
+            run.Evaluations.FirstOrDefault(e => e.Split == "test") ?? run.Evaluations[^1];
         return new StepResult(
             JsonSerializer.SerializeToElement(
                 new
@@ -69,7 +70,7 @@ public sealed class TrainStep(
                     version = run.Version,
                     dataset = run.Spec.Dataset,
                     promoted = run.Promotion?.Promoted ?? false,
-                    metrics = judged.Metrics,
+                    metrics = evaluation.Metrics,
                     warnings = CountWarnings(run.Warnings),
                 },
                 ContractsJson.Options

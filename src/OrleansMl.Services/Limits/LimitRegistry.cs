@@ -15,7 +15,7 @@ public sealed class LimitRegistry(
     TimeProvider time
 ) : IDisposable
 {
-    private const int Tries = 8;
+    private const int MaxAttempts = 8;
     private const int Parallel = 16;
     private readonly ConcurrentDictionary<string, LimitedSubject> _subjects = new(
         StringComparer.Ordinal
@@ -99,8 +99,15 @@ public sealed class LimitRegistry(
 
     /// <summary>Renews active leases and releases idle ones.</summary>
     /// <param name="failed">Called for each failed renewal.</param>
-    public Task TendAsync(Action<string, Exception> failed, CancellationToken cancellationToken) =>
-        ForEachAsync((subject, token) => subject.TendAsync(token), failed, cancellationToken);
+    public Task MaintainLeasesAsync(
+        Action<string, Exception> failed,
+        CancellationToken cancellationToken
+    ) =>
+        ForEachAsync(
+            (subject, token) => subject.MaintainLeaseAsync(token),
+            failed,
+            cancellationToken
+        );
 
     /// <summary>Releases all leases.</summary>
     /// <param name="failed">Called for each failed release.</param>
@@ -149,18 +156,18 @@ public sealed class LimitRegistry(
         CancellationToken cancellationToken
     )
     {
-        using var patience = new CancellationTokenSource(
+        using var timeout = new CancellationTokenSource(
             TimeSpan.FromSeconds(options.Value.WaitSeconds),
             time
         );
         using var both = CancellationTokenSource.CreateLinkedTokenSource(
             cancellationToken,
-            patience.Token
+            timeout.Token
         );
         Exception? why = null;
         try
         {
-            for (var i = 0; i < Tries; i++)
+            for (var i = 0; i < MaxAttempts; i++)
             {
                 await subject.RenewAsync(requests, rows, both.Token);
                 var verdict = decide();
@@ -175,7 +182,7 @@ public sealed class LimitRegistry(
                     );
             }
         }
-        catch (OperationCanceledException error) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException error) when (timeout.IsCancellationRequested)
         {
             why = error;
         }
@@ -184,7 +191,7 @@ public sealed class LimitRegistry(
             why = error;
         }
         cancellationToken.ThrowIfCancellationRequested();
-        subject.Refused();
+        subject.Rejected();
         throw new UnavailableException(
             $"This silo could not reach the rest of the cluster to check the usage limits of {subject.Name}. Try again, or use another silo.",
             why ?? new TimeoutException()

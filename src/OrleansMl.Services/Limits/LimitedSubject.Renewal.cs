@@ -52,7 +52,7 @@ public sealed partial class LimitedSubject
         Volatile.Read(ref _share) is not null
         || _pending is not null
         || _abandoned.Count > 0
-        || Volatile.Read(ref _requests) + Volatile.Read(ref _refused) > 0;
+        || Volatile.Read(ref _requests) + Volatile.Read(ref _rejected) > 0;
 
     /// <summary>Renews the lease with the cluster, after which admission can be retried.</summary>
     /// <param name="requests">Requests that a caller waits for.</param>
@@ -65,7 +65,7 @@ public sealed partial class LimitedSubject
             // The previous renewal may already have obtained enough.
             if ((requests > 0 || rows > 0) && IsEnough(requests, rows))
                 return;
-            await AskAsync(requests, rows, release: false, cancellationToken);
+            await RequestLeaseAsync(requests, rows, release: false, cancellationToken);
         }
         finally
         {
@@ -74,19 +74,19 @@ public sealed partial class LimitedSubject
     }
 
     /// <summary>Renews the lease if in use and releases it if idle. Called in the background.</summary>
-    internal async Task TendAsync(CancellationToken cancellationToken)
+    internal async Task MaintainLeaseAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
             var now = _time.GetTimestamp();
-            var count = Volatile.Read(ref _requests) + Volatile.Read(ref _refused);
+            var count = Volatile.Read(ref _requests) + Volatile.Read(ref _rejected);
             if (count != _seen)
                 (_seen, _usedAt) = (count, now);
             var isIdle =
                 InFlight == 0
                 && _time.GetElapsedTime(_usedAt, now).TotalSeconds >= _options.LeaseSeconds;
-            await AskAsync(0, 0, isIdle, cancellationToken);
+            await RequestLeaseAsync(0, 0, isIdle, cancellationToken);
         }
         finally
         {
@@ -100,7 +100,7 @@ public sealed partial class LimitedSubject
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            await AskAsync(0, 0, release: true, cancellationToken);
+            await RequestLeaseAsync(0, 0, release: true, cancellationToken);
         }
         finally
         {
@@ -125,21 +125,21 @@ public sealed partial class LimitedSubject
     }
 
     // The caller must hold _turn.
-    private async Task AskAsync(
+    private async Task RequestLeaseAsync(
         long requests,
         long rows,
         bool release,
         CancellationToken cancellationToken
     )
     {
-        var asked = _time.GetTimestamp();
-        Measure(asked);
+        var requestedAt = _time.GetTimestamp();
+        Measure(requestedAt);
         LimitRenewal renewal;
         lock (_gate)
         {
-            var held = _share is { } share && asked < share.Until ? share : null;
+            var held = _share is { } share && requestedAt < share.Until ? share : null;
             if (release)
-                Drop(asked);
+                Drop(requestedAt);
             renewal = new LimitRenewal
             {
                 Instance = _instance,
@@ -151,7 +151,7 @@ public sealed partial class LimitedSubject
                 Revision = _revision,
                 // Resend a possibly delivered report unchanged until it is acknowledged.
                 Report = _pending ??=
-                    MakeReport(requests, rows, release, held is null, asked),
+                    MakeReport(requests, rows, release, held is null, requestedAt),
             };
         }
         // Time out so that a hung call does not block other renewals. The same request is retried.
@@ -171,7 +171,7 @@ public sealed partial class LimitedSubject
                     lease.Number,
                     lease.Share,
                     // Measure the lease from the request's start, since the cluster measures from its arrival.
-                    asked + (long)(lease.Seconds * _time.TimestampFrequency)
+                    requestedAt + (long)(lease.Seconds * _time.TimestampFrequency)
                 ),
                 lease.IdleSeconds,
                 now
@@ -215,7 +215,7 @@ public sealed partial class LimitedSubject
             release || !isUsed || !limitsRows ? 0 : Wanted(_rowsPerSecond, block?.Rows);
         var isDue =
             _time.GetElapsedTime(_reportedAt, now).TotalSeconds >= _options.FlushSeconds
-            && Volatile.Read(ref _requests) + Volatile.Read(ref _refused) > 0;
+            && Volatile.Read(ref _requests) + Volatile.Read(ref _rejected) > 0;
         if (
             !(release || isFirst || isDue)
             && _abandoned.Count == 0
@@ -240,7 +240,7 @@ public sealed partial class LimitedSubject
             Requests = Interlocked.Exchange(ref _requests, 0),
             Rows = Interlocked.Exchange(ref _rows, 0),
             Bytes = Interlocked.Exchange(ref _bytes, 0),
-            Refused = Interlocked.Exchange(ref _refused, 0),
+            Refused = Interlocked.Exchange(ref _rejected, 0),
         };
         _seen = 0;
         // Usage reported since the last measurement still counts toward the next one.

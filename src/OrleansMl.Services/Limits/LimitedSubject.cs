@@ -20,7 +20,7 @@ public sealed partial class LimitedSubject : IDisposable
     private long _requests;
     private long _rows;
     private long _bytes;
-    private long _refused;
+    private long _rejected;
     private long _missedRequests;
     private long _missedRows;
     private long _missedBytes;
@@ -105,14 +105,14 @@ public sealed partial class LimitedSubject : IDisposable
         if (share is null || now >= share.Until || share.Part <= 0)
             return new(LimitCause.Share);
         if (bytes > 0 && share.Bytes is not null && bytes > ByteBurst)
-            return Miss(new(LimitCause.TooManyBytes), 0, 0, 0);
+            return RecordMiss(new(LimitCause.TooManyBytes), 0, 0, 0);
         if (share.Requests is { } requests)
         {
             var wait = requests.Take(1, now);
             if (wait < 0)
                 return null;
             if (wait > 0)
-                return Miss(new(LimitCause.Requests, Time(wait)), 1, 0, bytes);
+                return RecordMiss(new(LimitCause.Requests, Time(wait)), 1, 0, bytes);
         }
         if (bytes > 0 && share.Bytes is { } volume)
         {
@@ -120,7 +120,7 @@ public sealed partial class LimitedSubject : IDisposable
             if (wait != 0)
             {
                 share.Requests?.Return(1);
-                return wait < 0 ? null : Miss(new(LimitCause.Bytes, Time(wait)), 1, 0, bytes);
+                return wait < 0 ? null : RecordMiss(new(LimitCause.Bytes, Time(wait)), 1, 0, bytes);
             }
         }
         if (Policy.RequestsPerDay is not null || Policy.RequestsPerMonth is not null)
@@ -160,12 +160,12 @@ public sealed partial class LimitedSubject : IDisposable
         if (share.Rows is { } bucket)
         {
             if (rows > RowBurst)
-                return Miss(new(LimitCause.TooManyRows), 0, 0, 0);
+                return RecordMiss(new(LimitCause.TooManyRows), 0, 0, 0);
             var wait = bucket.Take(rows, now);
             if (wait < 0)
                 return null;
             if (wait > 0)
-                return Miss(new(LimitCause.Rows, Time(wait)), 0, rows, 0);
+                return RecordMiss(new(LimitCause.Rows, Time(wait)), 0, rows, 0);
         }
         if (Policy.RowsPerDay is not null || Policy.RowsPerMonth is not null)
         {
@@ -194,12 +194,12 @@ public sealed partial class LimitedSubject : IDisposable
     /// <summary>Acquires a concurrency slot; <see cref="Exit"/> releases it.</summary>
     public LimitVerdict TryEnter()
     {
-        var most = Volatile.Read(ref _share)?.Concurrent ?? 0;
+        var max = Volatile.Read(ref _share)?.Concurrent ?? 0;
         var count = Interlocked.Increment(ref _inFlight);
-        if (most == 0 || count <= most)
+        if (max == 0 || count <= max)
             return default;
         Interlocked.Decrement(ref _inFlight);
-        return Miss(new(LimitCause.Concurrent), 1, 0, 0);
+        return RecordMiss(new(LimitCause.Concurrent), 1, 0, 0);
     }
 
     /// <summary>Releases a concurrency slot.</summary>
@@ -224,7 +224,7 @@ public sealed partial class LimitedSubject : IDisposable
             : double.MaxValue;
 
     /// <summary>Returns the requests left in this silo's token bucket and the time until it is full.</summary>
-    public (long Requests, TimeSpan Full)? Left()
+    public (long Requests, TimeSpan Full)? GetRemaining()
     {
         if (Volatile.Read(ref _share)?.Requests is not { } bucket)
             return null;
@@ -236,7 +236,7 @@ public sealed partial class LimitedSubject : IDisposable
     }
 
     /// <summary>Counts a request that was rejected on an open verdict.</summary>
-    public void Refused() => Interlocked.Increment(ref _refused);
+    public void Rejected() => Interlocked.Increment(ref _rejected);
 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
@@ -245,7 +245,7 @@ public sealed partial class LimitedSubject : IDisposable
     {
         if (now >= Volatile.Read(ref _exhaustedUntil))
             return new(LimitCause.Quota);
-        Interlocked.Increment(ref _refused);
+        Interlocked.Increment(ref _rejected);
         return new(
             LimitCause.Exhausted,
             Time(Math.Max(_time.TimestampFrequency, Volatile.Read(ref _exhaustedEnds) - now)),
@@ -253,9 +253,9 @@ public sealed partial class LimitedSubject : IDisposable
         );
     }
 
-    private LimitVerdict Miss(LimitVerdict verdict, long requests, long rows, long bytes)
+    private LimitVerdict RecordMiss(LimitVerdict verdict, long requests, long rows, long bytes)
     {
-        Interlocked.Increment(ref _refused);
+        Interlocked.Increment(ref _rejected);
         if (requests > 0)
             Interlocked.Add(ref _missedRequests, requests);
         if (rows > 0)

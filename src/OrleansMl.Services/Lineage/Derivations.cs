@@ -68,9 +68,9 @@ public sealed class Derivations(ICatalog catalog)
 
     /// <summary>Lists the derivations that directly use a node, newest first.</summary>
     public async Task<IEnumerable<Derivation>> FindUsesAsync(
-        string thing,
+        string nodeId,
         CancellationToken cancellationToken
-    ) => (await ListAsync(thing, MaxSteps, cancellationToken)).Where(step => step.Made != thing);
+    ) => (await ListAsync(nodeId, MaxSteps, cancellationToken)).Where(step => step.Made != nodeId);
 
     /// <summary>Lists how an operation made the things whose names start with a prefix, such as all versions of a dataset.</summary>
     public IAsyncEnumerable<Derivation> ListMadeAsync(
@@ -118,28 +118,28 @@ public sealed class Derivations(ICatalog catalog)
 
     /// <summary>Traverses a node's lineage upstream or downstream.</summary>
     public Task<LineageSnapshot> FollowAsync(
-        string thing,
+        string nodeId,
         bool forwards,
         CancellationToken cancellationToken
-    ) => FollowAsync(thing, forwards, (_, _) => true, cancellationToken);
+    ) => FollowAsync(nodeId, forwards, (_, _) => true, cancellationToken);
 
     /// <summary>Follows a resource's lineage, but only through the steps whose product the caller may read.</summary>
     public async Task<LineageSnapshot> FollowAsync(
-        string thing,
+        string nodeId,
         bool forwards,
         Func<ResourceKind, string, bool> mayRead,
         CancellationToken cancellationToken
     )
     {
         List<Derivation> steps = [];
-        HashSet<string> told = [];
-        HashSet<string> seen = [thing];
-        Queue<string> next = new([thing]);
+        HashSet<string> reported = [];
+        HashSet<string> seen = [nodeId];
+        Queue<string> next = new([nodeId]);
         while (next.TryDequeue(out var current) && steps.Count <= MaxSteps)
         {
             foreach (var step in await ListAsync(current, MaxSteps, cancellationToken))
             {
-                if (step.Made == current == forwards || !told.Add(step.Made))
+                if (step.Made == current == forwards || !reported.Add(step.Made))
                     continue;
                 if (
                     LineageNodeIds.ResourceOf(step.Made) is var (kind, name)
@@ -157,20 +157,20 @@ public sealed class Derivations(ICatalog catalog)
         }
         return new LineageSnapshot
         {
-            Thing = thing,
+            Thing = nodeId,
             Steps = [.. steps.Take(MaxSteps)],
             More = steps.Count > MaxSteps,
         };
     }
 
     private async Task<IEnumerable<Derivation>> ListAsync(
-        string thing,
+        string nodeId,
         int limit,
         CancellationToken cancellationToken
     ) =>
         (
             await catalog.ListAsync(
-                new CatalogQuery(CatalogKinds.Derivation, [], $"{thing} ", Limit: limit),
+                new CatalogQuery(CatalogKinds.Derivation, [], $"{nodeId} ", Limit: limit),
                 cancellationToken
             )
         ).Select(row =>
@@ -182,5 +182,5 @@ public sealed class Derivations(ICatalog catalog)
             .Inputs.Append(derivation.Made)
             .Append(derivation.Hash)
             .Distinct()
-            .Select(thing => $"{thing} {derivation.Made}");
+            .Select(nodeId => $"{nodeId} {derivation.Made}");
 }

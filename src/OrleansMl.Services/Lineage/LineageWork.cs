@@ -9,14 +9,14 @@ namespace OrleansMl.Services.Lineage;
 
 /// <summary>Backfills lineage for versions created by releases that did not record it.</summary>
 public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivations derivations)
-    : IWork<LineageWork.Ask, LineageWork.Count>
+    : IWork<LineageWork.EmptyRequest, LineageWork.Count>
 {
     public const string Kind = "lineage";
 
     private const int Page = 500;
 
     /// <inheritdoc/>
-    public async Task<Count> RunAsync(WorkContext<Ask, Count> work, CancellationToken stop)
+    public async Task<Count> RunAsync(WorkContext<EmptyRequest, Count> work, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(work);
         var recorded = 0;
@@ -66,7 +66,7 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
     }
 
     /// <summary>The task has no parameters.</summary>
-    public sealed record Ask;
+    public sealed record EmptyRequest;
 
     /// <summary>How many versions were recorded.</summary>
     public sealed record Count(int Versions);

@@ -49,7 +49,7 @@ internal sealed partial class CallWatcher(
     /// <summary>The versions that this silo is monitoring.</summary>
     public IEnumerable<WatchedVersionCounts> Versions => _versions.Values;
 
-    public void Answered(
+    public void OnPrediction(
         in InferenceRoute route,
         InferenceRequest request,
         InferenceResponse response
@@ -79,13 +79,13 @@ internal sealed partial class CallWatcher(
             var isFull = _versions.Count >= _options.VersionLimit;
             foreach (var version in _versions.Values)
             {
-                Settle(version);
+                ApplyLoadedProfile(version);
                 if (isFull && version.IsIdle)
                     Forget(version.Version);
             }
             // Photos can arrive faster than they are described, and reports wait for this lock.
             for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var call); left--)
-                Look(call);
+                ProcessCall(call);
         }
     }
 
@@ -169,7 +169,7 @@ internal sealed partial class CallWatcher(
         return bytes;
     }
 
-    private void Look(QueuedCall call)
+    private void ProcessCall(QueuedCall call)
     {
         var id = call.Call.Version;
         if (!_versions.TryGetValue(id, out var version))
@@ -188,7 +188,7 @@ internal sealed partial class CallWatcher(
             var (current, serving) = (version.Counter, call.Serving);
             version.Loading = Task.Run(() => LoadAsync(id, serving, current));
         }
-        Settle(version);
+        ApplyLoadedProfile(version);
         if (version.Loading is null && version.Counter is not null)
             Count(call, version.Counter);
         else if (!version.TryHold(call))
@@ -219,7 +219,7 @@ internal sealed partial class CallWatcher(
     }
 
     /// <summary>Applies a profile that has finished loading.</summary>
-    private void Settle(WatchedVersionCounts version)
+    private void ApplyLoadedProfile(WatchedVersionCounts version)
     {
         if (version.Loading is not { IsCompleted: true } loading)
             return;

@@ -22,7 +22,7 @@ internal sealed class PayloadCommits(
     private const int MaxShards = 1_000;
 
     // Other silos append to the same dataset, so each attempt rereads it.
-    private const int Tries = 5;
+    private const int MaxAttempts = 5;
 
     public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
     {
@@ -47,7 +47,7 @@ internal sealed class PayloadCommits(
         {
             var there = await dataset.GetAsync(cancellationToken);
             if (there is not null)
-                await OutgrownVersions.DeleteAsync(
+                await DatasetVersionPruner.DeleteAsync(
                     dataset,
                     there,
                     part.Policy.KeptVersions,
@@ -58,7 +58,7 @@ internal sealed class PayloadCommits(
                 await dataset.CommitAsync(Commit(part, written, there?.Latest), cancellationToken);
                 return;
             }
-            catch (ConflictException) when (attempt < Tries)
+            catch (ConflictException) when (attempt < MaxAttempts)
             {
                 // Another silo committed first.
             }

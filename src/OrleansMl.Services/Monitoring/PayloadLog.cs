@@ -77,7 +77,7 @@ internal sealed partial class PayloadLog(
             catch (InvalidInputException error)
             {
                 // A retry would be rejected too. Drop the rows and log the reason.
-                LogRefused(error, part.Table.Rows, part.Dataset);
+                LogRejected(error, part.Table.Rows, part.Dataset);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
@@ -112,7 +112,7 @@ internal sealed partial class PayloadLog(
         LogLevel.Error,
         "{Rows} logged request rows were rejected by dataset {Dataset} and are lost."
     )]
-    private partial void LogRefused(Exception error, int rows, string dataset);
+    private partial void LogRejected(Exception error, int rows, string dataset);
 
     [LoggerMessage(
         LogLevel.Warning,

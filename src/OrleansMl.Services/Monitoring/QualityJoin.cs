@@ -16,7 +16,7 @@ internal sealed partial class QualityJoin(
 )
 {
     // After this long, a prediction has either been written or been lost.
-    private static readonly TimeSpan Young = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Joins outcomes with their predictions. Returns null if the model's quality is not monitored.</summary>
     public async Task<JoinResult?> JoinAsync(
@@ -37,7 +37,7 @@ internal sealed partial class QualityJoin(
             sampled,
             QualityClock.Begin(quality, now),
             quality.WindowSeconds,
-            now - Young,
+            now - WriteGracePeriod,
             cancellationToken
         );
         if (result.Joined > 0)
@@ -54,7 +54,7 @@ internal sealed partial class QualityJoin(
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             // The outcomes are durable. Their windows are evaluated on the next feedback or query.
-            LogNotTold(error, model);
+            LogNotifyFailed(error, model);
         }
     }
 
@@ -62,5 +62,5 @@ internal sealed partial class QualityJoin(
         LogLevel.Warning,
         "Outcomes of model {Model} were joined, but the model's monitor could not be notified; will retry with the next outcomes."
     )]
-    private partial void LogNotTold(Exception error, string model);
+    private partial void LogNotifyFailed(Exception error, string model);
 }

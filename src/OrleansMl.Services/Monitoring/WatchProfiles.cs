@@ -24,7 +24,7 @@ internal sealed class WatchProfiles(
 ) : IExplanationReferences
 {
     private static readonly WatchPolicy Unwatched = new();
-    private const int MaxRemembered = 1_024;
+    private const int MaxCached = 1_024;
     private readonly ConcurrentDictionary<
         (ModelVersionId Version, long Revision, bool IsRevoked),
         VersionProfile
@@ -73,7 +73,7 @@ internal sealed class WatchProfiles(
                         ),
                     policy
                 );
-        if (_profiles.Count >= MaxRemembered)
+        if (_profiles.Count >= MaxCached)
             _profiles.Clear();
         _profiles[key] = profile;
         return profile;

@@ -50,7 +50,7 @@ internal static class GrainTelemetry
         Meter.CreateCounter<long>("oml.models.registered", description: "Versions registered");
 
     /// <summary>Rejected grain calls from outside the silos.</summary>
-    public static Counter<long> GrainCallsRefused { get; } =
+    public static Counter<long> GrainCallsDenied { get; } =
         Meter.CreateCounter<long>(
             "oml.grain_calls.refused",
             description: "Grain calls from outside the silos without a token that permits them"

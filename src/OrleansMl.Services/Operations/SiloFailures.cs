@@ -7,15 +7,15 @@ internal static class SiloFailures
     public static bool IsSiloFailure(Exception error) => error is OrleansMessageRejectionException;
 
     /// <summary>Makes a call and retries once if the target silo went down. For idempotent calls only.</summary>
-    public static async Task<T> RetryAsync<T>(Func<Task<T>> ask)
+    public static async Task<T> RetryAsync<T>(Func<Task<T>> operation)
     {
         try
         {
-            return await ask();
+            return await operation();
         }
         catch (OrleansMessageRejectionException)
         {
-            return await ask();
+            return await operation();
         }
     }
 }

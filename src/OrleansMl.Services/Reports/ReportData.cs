@@ -18,5 +18,5 @@ internal sealed record ReportData(
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>The rows that were left out for their labels; null if there are none.</summary>
-    public StrayLabels? Stray { get; init; }
+    public UnexpectedLabels? Stray { get; init; }
 }

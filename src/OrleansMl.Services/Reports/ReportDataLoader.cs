@@ -86,7 +86,7 @@ internal sealed class ReportDataLoader(
             stop
         );
         var unlabeled = samples[0].RowNumbers.Count - rows[0].Count;
-        var stray = StrayLabels.Remove(reader, rows);
+        var unexpected = UnexpectedLabels.Remove(reader, rows);
         string?[] notes =
         [
             selection.Note,
@@ -115,7 +115,7 @@ internal sealed class ReportDataLoader(
         )
         {
             Notes = [.. notes.OfType<string>()],
-            Stray = stray,
+            Stray = unexpected,
         };
     }
 

@@ -53,8 +53,11 @@ internal sealed class ReportSample(
         [
             .. schema.Select((_, i) => ColumnBatch.Join(Parts.ConvertAll(part => part[i]))),
         ];
-        var truth = columns[schema.FindIndex(column => column.Name == target.Truth.Name)];
-        double[] targets = [.. RowNumbers.Select((_, row) => reader.ReadTruth(truth, row))];
+        var groundTruth = columns[schema.FindIndex(column => column.Name == target.Truth.Name)];
+        double[] targets =
+        [
+            .. RowNumbers.Select((_, row) => reader.ReadGroundTruth(groundTruth, row)),
+        ];
         var rows = new ReportRows
         {
             Schema = schema,

@@ -143,15 +143,15 @@ public sealed class DatasetScoring(
                     notes = RowNotes.Join(notes, new JobNotes { Features = features });
                 foreach (var part in parts)
                 {
-                    var answered = await calls.ScoreAsync(
+                    var predicted = await calls.ScoreAsync(
                         spec.Model,
                         await part,
                         hasScored || scored.Count > 0,
                         cancellationToken
                     );
-                    notes = RowNotes.Join(notes, PredictionNotes.Of(answered, before, batch));
-                    if (answered.Rows.Length > 0)
-                        scored.Add(new ScoredRows(batch, answered.Rows, answered.Outputs));
+                    notes = RowNotes.Join(notes, PredictionNotes.Of(predicted, before, batch));
+                    if (predicted.Rows.Length > 0)
+                        scored.Add(new ScoredRows(batch, predicted.Rows, predicted.Outputs));
                 }
                 before += batch.Rows;
             }

@@ -9,19 +9,19 @@ namespace OrleansMl.Services.Scoring;
 internal static class PredictionNotes
 {
     /// <summary>Returns a scored batch's notes, or null if there are none.</summary>
-    /// <param name="answered">The batch's predictions.</param>
+    /// <param name="predicted">The batch's predictions.</param>
     /// <param name="before">Rows of the dataset before the batch.</param>
     /// <param name="batch">The input batch, which may carry source line numbers.</param>
-    public static JobNotes? Of(PredictedBatch answered, long before, DatasetBatch batch)
+    public static JobNotes? Of(PredictedBatch predicted, long before, DatasetBatch batch)
     {
-        if (answered.Refused.Count + answered.Unseen.Count + answered.Imputed.Count == 0)
+        if (predicted.Refused.Count + predicted.Unseen.Count + predicted.Imputed.Count == 0)
             return null;
         return new JobNotes
         {
-            UnansweredRows = answered.Refused.Count,
+            UnansweredRows = predicted.Refused.Count,
             Unanswered =
             [
-                .. answered
+                .. predicted
                     .Refused.OrderBy(note => note.Row)
                     .Take(JobNotes.MaxNamed)
                     .Select(note => new UnansweredRow
@@ -33,11 +33,11 @@ internal static class PredictionNotes
                         Reason = note.Text,
                     }),
             ],
-            Imputed = Imputations.Add([], answered.Imputed),
-            UnseenValues = answered.Unseen.Count,
+            Imputed = Imputations.Add([], predicted.Imputed),
+            UnseenValues = predicted.Unseen.Count,
             Unseen =
             [
-                .. answered
+                .. predicted
                     .Unseen.GroupBy(note => (note.Column, note.Text))
                     .Take(JobNotes.MaxNamed)
                     .Select(group => new UnseenCategory

@@ -50,7 +50,7 @@ public sealed class RequestScoring(
             cancellationToken.ThrowIfCancellationRequested();
             var rows = (int)Math.Min(step, spec.Rows - row);
             var outputs = HasRows(signature)
-                ? await AnswerAsync(
+                ? await PredictAsync(
                     spec.Model,
                     inputs,
                     (int)row,
@@ -77,7 +77,7 @@ public sealed class RequestScoring(
         };
     }
 
-    private async Task<IReadOnlyList<InferenceTensor>> AnswerAsync(
+    private async Task<IReadOnlyList<InferenceTensor>> PredictAsync(
         ModelVersionId model,
         IReadOnlyList<InferenceTensor> inputs,
         int from,

@@ -11,11 +11,11 @@ namespace OrleansMl.Services.Scoring;
 /// <summary>Calls a job's model in batches, retrying while it is overloaded or unavailable.</summary>
 public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 {
-    private const int MaxTries = 8;
+    private const int MaxAttempts = 8;
 
     // Exceeds any model's number of priority levels and so maps to the lowest. Online requests go first.
-    private const int Lowest = 100;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
+    private const int LowestPriority = 100;
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(200);
 
     // All pauses together are much shorter, so a version that is unavailable for longer is not retried.
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(1);
@@ -72,7 +72,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         bool hasScored,
         CancellationToken cancellationToken
     ) =>
-        PredictedBatch.AskAsync(
+        PredictedBatch.ScoreAsync(
             rows,
             inputs =>
                 CallAsync(
@@ -96,7 +96,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         if (Model is not null)
             return await Model(inputs);
 
-        var pause = FirstPause;
+        var pause = InitialRetryDelay;
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -113,7 +113,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                         Inputs = inputs,
                         Parameters = new InferenceParameters
                         {
-                            Priority = Lowest,
+                            Priority = LowestPriority,
                             Explain = Explain,
                         },
                     },
@@ -121,7 +121,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                 );
                 return response.Outputs;
             }
-            catch (Exception error) when (IsTransient(error) && attempt < MaxTries)
+            catch (Exception error) when (IsTransient(error) && attempt < MaxAttempts)
             {
                 await Task.Delay(pause, time, cancellationToken);
                 pause *= 2;

@@ -24,30 +24,30 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
     /// <exception cref="InvalidInputException">The dataset is empty or incompatible with the model.</exception>
     public async Task<InferenceJobSpec> PlanAsync(
         IGrainFactory grains,
-        BatchAsk ask,
+        BatchAsk request,
         InferenceJobSnapshot? known,
         string by,
         CancellationToken cancellationToken
     )
     {
         ArgumentNullException.ThrowIfNull(grains);
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(request);
         // A resubmission keeps the originally resolved version.
         var number =
-            ask.DatasetVersion
+            request.DatasetVersion
             ?? (
-                known?.Spec.Dataset is { } dataset && dataset.Name == ask.Dataset
+                known?.Spec.Dataset is { } dataset && dataset.Name == request.Dataset
                     ? dataset.Version
                     : null
             );
         var manifest =
             await grains
-                .GetGrain<IDatasetGrain>(ask.Dataset)
+                .GetGrain<IDatasetGrain>(request.Dataset)
                 .GetVersionAsync(number, cancellationToken)
             ?? throw new NotFoundException(
-                $"Dataset {ask.Dataset}@{(ask.DatasetVersion is { } version ? version : "latest")} was not found. Import it first."
+                $"Dataset {request.Dataset}@{(request.DatasetVersion is { } version ? version : "latest")} was not found. Import it first."
             );
-        var model = await ResolveAsync(ask.Model, ask.Reference, known, cancellationToken);
+        var model = await ResolveAsync(request.Model, request.Reference, known, cancellationToken);
         using var inputs = await signatures.OfRowsAsync(
             model,
             RowSource.Of(manifest) with
@@ -56,17 +56,17 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
             },
             cancellationToken
         );
-        var keep = ScoringDestinations.KeepWithKey(ask.Keep, ask.WriteTo, manifest.Schema);
-        var plan = ScoringPlan.Of(inputs, keep, ask.Prefix);
-        if (ask.WriteTo is { } destination)
+        var keep = ScoringDestinations.KeepWithKey(request.Keep, request.WriteTo, manifest.Schema);
+        var plan = ScoringPlan.Of(inputs, keep, request.Prefix);
+        if (request.WriteTo is { } destination)
             _ = ScoringDestinations.SelectColumns(destination, plan.Schema);
 
-        var rows = ask.Split is null
+        var rows = request.Split is null
             ? manifest.Rows
-            : manifest.Statistics.FirstOrDefault(s => s.Split == ask.Split)?.Rows ?? 0;
+            : manifest.Statistics.FirstOrDefault(s => s.Split == request.Split)?.Rows ?? 0;
         if (rows == 0)
             throw new InvalidInputException(
-                $"Dataset {manifest.Id} has no rows{(ask.Split is null ? "" : $" in the split '{ask.Split}'")}."
+                $"Dataset {manifest.Id} has no rows{(request.Split is null ? "" : $" in the split '{request.Split}'")}."
             );
         var width = plan
             .Read.Concat(plan.Schema)
@@ -77,14 +77,15 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
             Model = model,
             Dataset = manifest.Id,
             FeatureSources = inputs.FeatureSources,
-            Split = ask.Split,
+            Split = request.Split,
             Keep = keep,
-            WriteTo = ask.WriteTo,
-            Prefix = ask.Prefix,
-            Output = ask.Output,
+            WriteTo = request.WriteTo,
+            Prefix = request.Prefix,
+            Output = request.Output,
             ChunkRows =
-                ask.ChunkRows ?? (int)Math.Clamp(manifest.Rows / AimedChunks, fitting, 1_000_000),
-            KeepFor = ask.KeepFor,
+                request.ChunkRows
+                ?? (int)Math.Clamp(manifest.Rows / AimedChunks, fitting, 1_000_000),
+            KeepFor = request.KeepFor,
             Rows = rows,
             SubmittedBy = by,
         };

@@ -41,7 +41,7 @@ public sealed class ScoringSubmission(
         require(document.Model.Model);
         var (grain, known) = await FindAsync(id, cancellationToken);
         return await grain.SubmitAsync(
-            await planner.PlanAsync(grains, document.ToAsk(), known, by, cancellationToken),
+            await planner.PlanAsync(grains, document.ToRequest(), known, by, cancellationToken),
             cancellationToken
         );
     }
@@ -50,7 +50,7 @@ public sealed class ScoringSubmission(
     /// <exception cref="InvalidInputException">The definition is invalid.</exception>
     public static IEnumerable<ResourceUse> GetUses(string text) =>
         ScoringDocument.TryParse(text, out var document, out var errors)
-            ? ResourceUses.Of(document.ToAsk())
+            ? ResourceUses.Of(document.ToRequest())
             : throw DocumentError.ToException("job", errors);
 
     /// <summary>Generates a job ID without a project's prefix.</summary>
@@ -72,7 +72,7 @@ public sealed class ScoringSubmission(
 
         var spec = await planner.PlanAsync(
             grains,
-            document.ToAsk(),
+            document.ToRequest(),
             known: null,
             by: "",
             cancellationToken

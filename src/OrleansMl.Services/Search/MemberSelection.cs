@@ -20,7 +20,7 @@ internal sealed class MemberSelection(
     /// <summary>The largest fraction of the budget that is reserved for the final model.</summary>
     private const double MaxReservedFraction = 0.45;
 
-    private const string Answers = "answers.";
+    private const string PredictionsPrefix = "answers.";
 
     private readonly int _maxMembers =
         FoundConfiguration.CanJoin(spaces) && search.Constraints.Count == 0 ? search.Ensemble : 1;
@@ -62,9 +62,9 @@ internal sealed class MemberSelection(
         CancellationToken cancellationToken
     )
     {
-        for (var most = _maxMembers; most > 1; most--)
+        for (var max = _maxMembers; max > 1; max--)
         {
-            var members = await SelectAsync(finalists, state, most, cancellationToken);
+            var members = await SelectAsync(finalists, state, max, cancellationToken);
             if (FinalSeconds(members.Select(member => member.Trial), folds: 1) <= seconds)
                 return members;
         }
@@ -82,7 +82,7 @@ internal sealed class MemberSelection(
     private async Task<List<(SearchTrial Trial, int Weight)>> SelectAsync(
         List<SearchTrial> finalists,
         SearchState state,
-        int most,
+        int max,
         CancellationToken cancellationToken
     )
     {
@@ -94,21 +94,21 @@ internal sealed class MemberSelection(
             .Distinct()
             .Where(trial => trial.HeldOut is not null)
             .ToList();
-        if (most == 1 || candidates.Count < 2 || finalists[0].HeldOut is null)
+        if (max == 1 || candidates.Count < 2 || finalists[0].HeldOut is null)
             return [(finalists[0], 1)];
 
         var numbers = candidates.ConvertAll(trial => trial.Number);
-        if (most == _maxMembers && numbers.SequenceEqual(_candidates))
+        if (max == _maxMembers && numbers.SequenceEqual(_candidates))
             return _members;
 
         var choice = await ReadPredictionsAsync(candidates, state, cancellationToken);
         List<(SearchTrial, int)> members =
         [
-            .. candidates.Zip(choice.Choose(most)).Where(pair => pair.Second > 0),
+            .. candidates.Zip(choice.Choose(max)).Where(pair => pair.Second > 0),
         ];
         if (members.Count == 0)
             members = [(finalists[0], 1)];
-        if (most == _maxMembers)
+        if (max == _maxMembers)
             (_candidates, _members) = (numbers, members);
         return members;
     }
@@ -122,7 +122,7 @@ internal sealed class MemberSelection(
         CancellationToken cancellationToken
     )
     {
-        var answers = new List<float[]>();
+        var predictions = new List<float[]>();
         float[] truths = [];
         foreach (var candidate in candidates)
         {
@@ -132,11 +132,13 @@ internal sealed class MemberSelection(
             );
             var file = SafetensorsFile.Read(lease.Path);
             var outputs = file
-                .Tensors.Where(tensor => tensor.Name.StartsWith(Answers, StringComparison.Ordinal))
-                .Select(tensor => tensor.Name[Answers.Length..])
+                .Tensors.Where(tensor =>
+                    tensor.Name.StartsWith(PredictionsPrefix, StringComparison.Ordinal)
+                )
+                .Select(tensor => tensor.Name[PredictionsPrefix.Length..])
                 .Select(name =>
                     (
-                        Answers: file.Get(Answers + name).AsSingles().ToArray(),
+                        Answers: file.Get(PredictionsPrefix + name).AsSingles().ToArray(),
                         Truths: file.Get($"truths.{name}").AsSingles().ToArray()
                     )
                 )
@@ -147,15 +149,15 @@ internal sealed class MemberSelection(
                 .ToList();
             if (counted.Count == 0)
                 counted = [outputs[0]];
-            answers.Add([.. counted.SelectMany(output => output.Answers)]);
+            predictions.Add([.. counted.SelectMany(output => output.Answers)]);
             truths = [.. counted.SelectMany(output => output.Truths)];
         }
-        return new EnsembleChoice(answers, truths, state.HasNumbers)
+        return new EnsembleChoice(predictions, truths, state.HasNumbers)
         {
             UsesAbsoluteError = state.Metrics is [MetricNames.MeanAbsoluteError],
         };
     }
 
-    private static bool IsFlags(float[] answers, float[] truths) =>
-        answers.Length == truths.Length && truths.All(truth => truth is 0 or 1);
+    private static bool IsFlags(float[] predictions, float[] truths) =>
+        predictions.Length == truths.Length && truths.All(truth => truth is 0 or 1);
 }

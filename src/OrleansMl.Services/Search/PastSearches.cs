@@ -23,13 +23,13 @@ public sealed partial class PastSearches(
 
     /// <summary>Seeds a new search with the best configurations from similar datasets.</summary>
     internal async Task<SearchState> BeginAsync(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         SearchState state,
         CancellationToken cancellationToken
     )
     {
-        if (ask.Training is not null || !ask.WarmStart)
+        if (document.Training is not null || !document.WarmStart)
             return state;
 
         // The search's model is in the search's project; its dataset may be shared from another.
@@ -44,7 +44,7 @@ public sealed partial class PastSearches(
                     JsonSerializer.Deserialize<PastSearch>(row.Summary, ContractsJson.Options)!
                 ),
             dataset.Id.Name,
-            SearchSubject.TraitsOf(ask, dataset, state)
+            SearchSubject.TraitsOf(document, dataset, state)
         );
         return nearest.Count == 0
             ? state
@@ -70,7 +70,7 @@ public sealed partial class PastSearches(
     /// <summary>Saves a search's results. A failure here does not fail the search, whose model already exists.</summary>
     internal async Task AddAsync(
         string search,
-        SearchDocument ask,
+        SearchDocument document,
         SearchState state,
         IEnumerable<SearchTrial> ranked,
         CancellationToken cancellationToken
@@ -78,7 +78,7 @@ public sealed partial class PastSearches(
     {
         try
         {
-            await KeepAsync(search, ask, state, ranked, cancellationToken);
+            await KeepAsync(search, document, state, ranked, cancellationToken);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -88,14 +88,14 @@ public sealed partial class PastSearches(
 
     private async Task KeepAsync(
         string search,
-        SearchDocument ask,
+        SearchDocument document,
         SearchState state,
         IEnumerable<SearchTrial> ranked,
         CancellationToken cancellationToken
     )
     {
         if (
-            ask.Training is not null
+            document.Training is not null
             || await SearchRows.FindAsync(grains, state, cancellationToken) is not { } dataset
         )
             return;
@@ -108,7 +108,7 @@ public sealed partial class PastSearches(
                 JsonSerializer.Serialize(
                     new PastSearch(
                         dataset.Id.Name,
-                        SearchSubject.TraitsOf(ask, dataset, state),
+                        SearchSubject.TraitsOf(document, dataset, state),
                         ranked
                             .GroupBy(trial => trial.Space)
                             .ToDictionary(space => space.Key, space => space.First().Values)

@@ -26,29 +26,29 @@ public sealed class SearchFinalizer(
 
     /// <summary>Starts the selection of a search's final model.</summary>
     internal MemberSelection CreateSelection(
-        SearchDocument ask,
+        SearchDocument document,
         IReadOnlyList<NamedSpace> spaces,
         SearchTrials trials
-    ) => new(artifacts, ask, spaces, trials);
+    ) => new(artifacts, document, spaces, trials);
 
     /// <summary>Chooses the trials that become the model, and writes its configuration.</summary>
     /// <exception cref="InvalidInputException">No trial succeeded.</exception>
     internal static async Task<SearchState> ChooseAsync(
         SearchState state,
-        SearchDocument ask,
+        SearchDocument document,
         IReadOnlyList<NamedSpace> spaces,
         MemberSelection selection,
         TimeSpan left,
         CancellationToken cancellationToken
     )
     {
-        var ranked = Finalists.Of(state, ask.Constraints.Count > 0);
+        var ranked = Finalists.Of(state, document.Constraints.Count > 0);
         if (ranked.Count == 0)
-            throw new InvalidInputException(ExplainNoFinalist(state, ask));
+            throw new InvalidInputException(ExplainNoFinalist(state, document));
 
         var seconds =
-            (left + (ask.Budget * Tolerance)).TotalSeconds
-            - FinalTrainingCost.OverheadSeconds(state, ask.Budget);
+            (left + (document.Budget * Tolerance)).TotalSeconds
+            - FinalTrainingCost.OverheadSeconds(state, document.Budget);
         var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
         if (chosen is [var (only, _)] && only != ranked[0])
         {
@@ -62,7 +62,7 @@ public sealed class SearchFinalizer(
             .ToList();
         var folds = FinalFolds(
             state,
-            ask,
+            document,
             spaces[0],
             seconds / selection.FinalSeconds(chosen.Select(choice => choice.Trial), state.Folds)
         );
@@ -131,7 +131,7 @@ public sealed class SearchFinalizer(
         };
     }
 
-    private static string ExplainNoFinalist(SearchState state, SearchDocument ask)
+    private static string ExplainNoFinalist(SearchState state, SearchDocument document)
     {
         var scored = state.Trials.FirstOrDefault(trial => trial is { Folds: > 0, Error: null });
         if (
@@ -142,17 +142,17 @@ public sealed class SearchFinalizer(
 
         return state.Trials.FirstOrDefault(trial => trial.Error is not null) is { } failed
             ? $"No trial produced a model. The first error was: {failed.Error}"
-            : $"No trial finished within {ask.Budget.TotalSeconds:0} s; give the search a larger budget.";
+            : $"No trial finished within {document.Budget.TotalSeconds:0} s; give the search a larger budget.";
     }
 
     /// <summary>Returns the final model's cross-validation as YAML; null if it is that of the trials.</summary>
     /// <param name="state">The search.</param>
-    /// <param name="ask">Its document.</param>
+    /// <param name="document">Its document.</param>
     /// <param name="space">Any of its spaces.</param>
     /// <param name="headroom">The remaining time, as a multiple of what the trials' folds and the final training take.</param>
     private static string? FinalFolds(
         SearchState state,
-        SearchDocument ask,
+        SearchDocument document,
         NamedSpace space,
         double headroom
     )
@@ -162,7 +162,7 @@ public sealed class SearchFinalizer(
             return headroom < 1 ? SearchFolds.Write(folds with { Tried = 1 }) : null;
 
         // Scores vary between periods, and the latest one chose the model. Earlier periods make the estimate steadier.
-        return state.IsValidatedByTime && ask.Training is null && headroom >= 2
+        return state.IsValidatedByTime && document.Training is null && headroom >= 2
             ? SearchFolds.Write(folds with { Tried = Math.Min(FinalPeriods, folds.Folds) })
             : null;
     }

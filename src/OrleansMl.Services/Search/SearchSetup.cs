@@ -33,12 +33,12 @@ public sealed class SearchSetup(
     /// <exception cref="InvalidInputException">The search document is invalid.</exception>
     /// <exception cref="NotFoundException">There is no such dataset.</exception>
     public async Task<SearchState> FindAsync(
-        SearchDocument ask,
+        SearchDocument document,
         IReadOnlyList<string> madeOf,
         CancellationToken cancellationToken
     )
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(madeOf);
         var pool = await grains
             .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
@@ -52,15 +52,15 @@ public sealed class SearchSetup(
             // Use the pinned version; a newer one may have appeared since submission.
             madeOf.Count > 0
                 ? madeOf[0]["data/".Length..]
-                : SearchSubject.DatasetOf(ask),
+                : SearchSubject.DatasetOf(document),
             cancellationToken
         );
-        var pinned = await PinEncodersAsync(ask, madeOf, cancellationToken);
-        ask = ask.WithEncoders(pinned);
-        var config = SearchSubject.ConfigOf(ask, source);
+        var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
+        document = document.WithEncoders(pinned);
+        var config = SearchSubject.ConfigOf(document, source);
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
-        var time = await detection.FindAsync(ask, dataset, cancellationToken);
+        var time = await detection.FindAsync(document, dataset, cancellationToken);
         var isAnytime = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         var begun = await encoders.UseAsync(
             pinned,
@@ -87,13 +87,13 @@ public sealed class SearchSetup(
                     $"The search's trials are cross-validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
                 ],
         };
-        return await past.BeginAsync(ask, dataset, state, cancellationToken);
+        return await past.BeginAsync(document, dataset, state, cancellationToken);
 
         SearchState Begin(ModelStart? from, IReadOnlyList<EncoderFile> files) =>
             SearchSubject.Begin(
-                ask with
+                document with
                 {
-                    Time = time?.Column ?? ask.Time,
+                    Time = time?.Column ?? document.Time,
                     EncoderFiles = files,
                 },
                 dataset,
@@ -104,7 +104,7 @@ public sealed class SearchSetup(
     }
 
     private async Task<IReadOnlyList<PinnedEncoder>> PinEncodersAsync(
-        SearchDocument ask,
+        SearchDocument document,
         IReadOnlyList<string> madeOf,
         CancellationToken cancellationToken
     )
@@ -114,7 +114,7 @@ public sealed class SearchSetup(
             .Where(node => node.StartsWith("model/", StringComparison.Ordinal))
             .Select(node => node["model/".Length..])
             .ToList();
-        var references = ask.ListEncoders().ToList();
+        var references = document.ListEncoders().ToList();
         var pinned = await encoders.PinAsync(
             submitted.Count < references.Count ? references : submitted.Take(references.Count),
             cancellationToken
@@ -162,13 +162,13 @@ public sealed class SearchSetup(
 
     /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables, its encoders, and its start version (last).</summary>
     internal async Task<IReadOnlyList<string>> FindSourcesAsync(
-        SearchDocument ask,
+        SearchDocument document,
         CancellationToken cancellationToken
     )
     {
-        var source = await FindDataAsync(SearchSubject.DatasetOf(ask), cancellationToken);
-        var pinned = await encoders.PinAsync(ask.ListEncoders(), cancellationToken);
-        var config = SearchSubject.ConfigOf(ask.WithEncoders(pinned), source);
+        var source = await FindDataAsync(SearchSubject.DatasetOf(document), cancellationToken);
+        var pinned = await encoders.PinAsync(document.ListEncoders(), cancellationToken);
+        var config = SearchSubject.ConfigOf(document.WithEncoders(pinned), source);
         List<string> sources =
         [
             .. await resolver.FindTrainingSourcesAsync(config, cancellationToken),
@@ -197,12 +197,12 @@ public sealed class SearchSetup(
 
     /// <summary>Lists the search spaces. Deterministic for a given search.</summary>
     public async Task<IReadOnlyList<NamedSpace>> ListSpacesAsync(
-        SearchDocument ask,
+        SearchDocument document,
         SearchState state,
         CancellationToken cancellationToken
     )
     {
-        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(state);
         var dataset =
             await SearchRows.FindAsync(grains, state, cancellationToken)
@@ -210,12 +210,12 @@ public sealed class SearchSetup(
                 $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
             );
         return SearchSubject.SpacesOf(
-            ask.WithEncoders(state.Encoders) with
+            document.WithEncoders(state.Encoders) with
             {
-                Time = state.DetectedTime ?? ask.Time,
+                Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start
-                    ? ask.Training!.WithStart(start)
-                    : ask.Training,
+                    ? document.Training!.WithStart(start)
+                    : document.Training,
             },
             dataset,
             state.Model,

@@ -13,7 +13,7 @@ namespace OrleansMl.Services.Search;
 internal sealed class SearchTrials(
     IGrainFactory grains,
     string search,
-    SearchDocument ask,
+    SearchDocument document,
     SearchState state,
     IReadOnlyList<NamedSpace> spaces,
     bool mayUseGpus,
@@ -24,9 +24,9 @@ internal sealed class SearchTrials(
     private const int FoldsVersion = 1;
 
     private readonly TrialTasks _tasks = new(grains, search, isUpgradeOpen, time);
-    private readonly SearchConstraints _constraints = SearchConstraints.Of(ask.Constraints);
+    private readonly SearchConstraints _constraints = SearchConstraints.Of(document.Constraints);
     private readonly bool _halves =
-        ask.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
+        document.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
 
     // Folds are scored at the default threshold, where a rare class has an F1 near zero however good the model is.
     private readonly bool _usesFoldScores = !SearchThreshold.TuningChanges(
@@ -57,7 +57,7 @@ internal sealed class SearchTrials(
                     FoldsVersion = isUpgradeOpen ? 0 : FoldsVersion,
                     Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
-                    Rival = ask.Halving is null && !_halves && !isUpgradeOpen ? rival : null,
+                    Rival = document.Halving is null && !_halves && !isUpgradeOpen ? rival : null,
                     Measures = _constraints.Any && until == state.Folds,
                 },
                 ContractsJson.Options
@@ -135,7 +135,7 @@ internal sealed class SearchTrials(
             BestIteration = result.Length,
             HeldOut = result.HeldOut,
             Checkpoint = result.Checkpoint,
-            Error = _constraints.Refuse(result),
+            Error = _constraints.FindViolation(result),
         };
     }
 

@@ -15,15 +15,19 @@ public sealed class TimeDetection(ILocalArtifacts artifacts, IDatasetReader read
 
     /// <summary>Returns the date column along which the target is autocorrelated; null if there is none or the search needs none.</summary>
     internal async Task<DependentColumn?> FindAsync(
-        SearchDocument ask,
+        SearchDocument document,
         DatasetManifest dataset,
         CancellationToken cancellationToken
     )
     {
-        if (ask.Training is not null || (ask.Time ?? dataset.Splits.Time) is not null)
+        if (document.Training is not null || (document.Time ?? dataset.Splits.Time) is not null)
             return null;
 
-        var check = new RowDependenceCheck(SearchSubject.PlanOf(ask, dataset).Model, dataset, Read);
+        var check = new RowDependenceCheck(
+            SearchSubject.PlanOf(document, dataset).Model,
+            dataset,
+            Read
+        );
         var found = await ScoringCalls.OffPoolAsync(check.FindTime, cancellationToken);
         return found is null || SearchFolds.CountValues(dataset, found.Column) < MinTimes
             ? null

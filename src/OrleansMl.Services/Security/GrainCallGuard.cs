@@ -48,22 +48,22 @@ internal sealed partial class GrainCallGuard(
     {
         try
         {
-            await JudgeAsync(context);
+            await AuthorizeAsync(context);
         }
-        catch (AccessRefusedException refusal)
+        catch (AccessRefusedException rejection)
         {
-            GrainTelemetry.GrainCallsRefused.Add(1);
-            LogRefused(
+            GrainTelemetry.GrainCallsDenied.Add(1);
+            LogRejected(
                 context.InterfaceName,
                 context.MethodName,
                 context.SourceId?.ToString(),
-                refusal.Message
+                rejection.Message
             );
             throw;
         }
     }
 
-    private async Task JudgeAsync(IIncomingGrainCallContext context)
+    private async Task AuthorizeAsync(IIncomingGrainCallContext context)
     {
         var target = context.Request.GetInterfaceType();
         if (target.FullName == Manifest)
@@ -80,13 +80,13 @@ internal sealed partial class GrainCallGuard(
             await context.Invoke();
             return;
         }
-        var asked = Asked(target, context.Request);
-        var (rule, access) = asked?.GetMethod() is { } method
+        var requested = Asked(target, context.Request);
+        var (rule, access) = requested?.GetMethod() is { } method
             ? _rules.GetOrAdd(method, GrainMethodRule.Of)
             : GrainMethodRule.Closed;
-        var refusal = Denial(token.Grant, rule, asked, context.TargetId);
-        if (refusal is null && !token.Grant.Models.All)
-            refusal = await scope.DenialAsync(
+        var rejection = Denial(token.Grant, rule, requested, context.TargetId);
+        if (rejection is null && !token.Grant.Models.All)
+            rejection = await scope.DenialAsync(
                 token.Grant,
                 rule,
                 $"{context.TargetId.Key}",
@@ -102,8 +102,8 @@ internal sealed partial class GrainCallGuard(
         var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)
         {
-            if (refusal is not null)
-                throw new AccessRefusedException(refusal);
+            if (rejection is not null)
+                throw new AccessRefusedException(rejection);
             await context.Invoke();
             return;
         }
@@ -114,12 +114,12 @@ internal sealed partial class GrainCallGuard(
                 action,
                 $"{access.Kind}/{context.TargetId.Key}",
                 AuditOutcome.Asked,
-                NameOf(asked),
+                NameOf(requested),
                 context.SourceId?.ToString() ?? "",
                 Guid.NewGuid().ToString("N")
             ),
             notes,
-            refusal
+            rejection
         );
     }
 
@@ -173,13 +173,13 @@ internal sealed partial class GrainCallGuard(
         IIncomingGrainCallContext context,
         AuditEntry entry,
         ChangeNotes notes,
-        string? refusal
+        string? rejection
     )
     {
-        if (refusal is not null)
+        if (rejection is not null)
         {
-            await FinishAsync(entry, AuditOutcome.Refused, refusal);
-            throw new AccessRefusedException(refusal);
+            await FinishAsync(entry, AuditOutcome.Refused, rejection);
+            throw new AccessRefusedException(rejection);
         }
         await audit.RecordAsync(entry, CancellationToken.None);
         try
@@ -188,7 +188,7 @@ internal sealed partial class GrainCallGuard(
         }
         catch (Exception error)
         {
-            var isRefusal =
+            var isRejection =
                 error
                 is InvalidInputException
                     or NotFoundException
@@ -196,7 +196,7 @@ internal sealed partial class GrainCallGuard(
                     or AccessRefusedException;
             await FinishAsync(
                 entry,
-                isRefusal ? AuditOutcome.Refused : AuditOutcome.Failed,
+                isRejection ? AuditOutcome.Refused : AuditOutcome.Failed,
                 $"{error.GetType().Name}: {error.Message}"
             );
             throw;
@@ -233,7 +233,7 @@ internal sealed partial class GrainCallGuard(
         LogLevel.Debug,
         "A call of {Interface}.{Method} (claimed sender: {Source}) was rejected: {Reason}"
     )]
-    private partial void LogRefused(
+    private partial void LogRejected(
         string @interface,
         string method,
         string? source,

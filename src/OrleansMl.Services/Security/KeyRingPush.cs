@@ -22,7 +22,7 @@ internal sealed partial class KeyRingPush(
         IReadOnlyList<string> Unconfirmed
     )> SendAsync(ApiKeyRing ring)
     {
-        using var patience = new CancellationTokenSource(
+        using var timeout = new CancellationTokenSource(
             TimeSpan.FromSeconds(options.Value.ConfirmSeconds),
             time
         );
@@ -35,12 +35,12 @@ internal sealed partial class KeyRingPush(
             .Distinct()
             .Order(StringComparer.Ordinal)
             .ToList();
-        var answers = await Task.WhenAll(
-            silos.Select(silo => SendAsync(silo, ring, patience.Token))
+        var responses = await Task.WhenAll(
+            silos.Select(silo => SendAsync(silo, ring, timeout.Token))
         );
         return (
-            [.. silos.Where((_, index) => answers[index])],
-            [.. silos.Where((_, index) => !answers[index])]
+            [.. silos.Where((_, index) => responses[index])],
+            [.. silos.Where((_, index) => !responses[index])]
         );
     }
 

@@ -17,7 +17,7 @@ public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
     /// <param name="detail">Before → after, and why.</param>
     /// <param name="change">The change's idempotency key.</param>
     /// <exception cref="UnavailableException">The entry could not be written, so the change must not be made.</exception>
-    public async Task<AuditEntry> AskAsync(
+    public async Task<AuditEntry> RecordRequestedAsync(
         string rule,
         string action,
         string subject,
@@ -41,18 +41,28 @@ public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
 
     /// <summary>Records that the change was made.</summary>
     /// <exception cref="UnavailableException">The entry could not be written and stays "asked".</exception>
-    public Task DoneAsync(AuditEntry asked, CancellationToken cancellationToken)
+    public Task RecordCompletedAsync(AuditEntry requestEntry, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(asked);
-        return log.RecordAsync(asked with { Outcome = AuditOutcome.Done }, cancellationToken);
+        ArgumentNullException.ThrowIfNull(requestEntry);
+        return log.RecordAsync(
+            requestEntry with
+            {
+                Outcome = AuditOutcome.Done,
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>Records that the change was rejected.</summary>
-    public Task RefusedAsync(AuditEntry asked, string why, CancellationToken cancellationToken)
+    public Task RecordRejectedAsync(
+        AuditEntry requestEntry,
+        string why,
+        CancellationToken cancellationToken
+    )
     {
-        ArgumentNullException.ThrowIfNull(asked);
+        ArgumentNullException.ThrowIfNull(requestEntry);
         return log.RecordAsync(
-            asked with
+            requestEntry with
             {
                 Outcome = AuditOutcome.Refused,
                 Detail = why,

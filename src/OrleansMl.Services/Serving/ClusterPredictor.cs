@@ -60,9 +60,9 @@ internal sealed class ClusterPredictor(ILocalPredictor local, ServingSilos silos
         silo.Begin();
         try
         {
-            var answer = await call(silos.At(silo));
-            silo.Answered(version);
-            return answer;
+            var response = await call(silos.At(silo));
+            silo.MarkLoaded(version);
+            return response;
         }
         finally
         {

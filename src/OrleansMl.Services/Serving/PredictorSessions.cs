@@ -216,7 +216,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
         catch (UnavailableException)
         {
-            _counters.Of(version).Failed(_time.GetTimestamp() - started);
+            _counters.Of(version).RecordFailure(_time.GetTimestamp() - started);
             throw;
         }
     }

@@ -114,7 +114,7 @@ internal static class ModelUpgradeGate
 
         await RequireAsync(upgrade, config, cancellationToken);
 
-        if (config is { Features.Count: > 0, Rows: LearntRows.New })
+        if (config is { Features.Count: > 0, Rows: TrainingRowScope.New })
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "Configurations with both 'features' and 'rows: new'",

@@ -419,7 +419,9 @@ public sealed class RunSubmission(
             return [];
 
         Dictionary<int, ModelSignature> signatures = [];
-        foreach (var version in ModelSuccession.Concerned(model, PromotionPolicy.ChampionAlias))
+        foreach (
+            var version in ModelSuccession.GetAffectedVersions(model, PromotionPolicy.ChampionAlias)
+        )
         {
             if (await grain.GetVersionAsync(version, cancellationToken) is not { } record)
                 return [];

@@ -14,26 +14,26 @@ public sealed class DataValidation(
 )
 {
     /// <summary>Maximum number of baseline rows. Larger baselines are sampled from across the dataset.</summary>
-    private const long MostBefore = 200_000;
+    private const long MaxBaselineRows = 200_000;
 
     private const long PartRows = 2_000;
 
     // Bounded because they are stored in the dataset's state and in manifests.
-    private const int MostKept = 50;
+    private const int MaxKept = 50;
 
     /// <summary>Validates incoming rows. Returns null if the dataset has no expectations.</summary>
     /// <param name="dataset">The dataset, or null if it is new.</param>
     /// <param name="schema">The rows' columns.</param>
     /// <param name="rows">The rows' shards.</param>
     /// <param name="areAppended">Whether the rows are appended, in which case they must not duplicate existing rows.</param>
-    public async Task<DatasetVerdict?> JudgeAsync(
+    public async Task<DatasetVerdict?> ValidateAsync(
         DatasetSnapshot? dataset,
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetShard> rows,
         bool areAppended,
         CancellationToken cancellationToken
     ) =>
-        Expected(dataset) is { } expected
+        ParseExpectations(dataset) is { } expected
             ? VerdictOf(
                 0,
                 await CheckAsync(
@@ -63,13 +63,13 @@ public sealed class DataValidation(
         {
             Version = version,
             IsBlocked = report.IsBlocked,
-            Anomalies = [.. report.Anomalies.Take(MostKept)],
+            Anomalies = [.. report.Anomalies.Take(MaxKept)],
             Note = report.Note,
         };
     }
 
     /// <summary>Parses a dataset's expectations, or returns null if it has none.</summary>
-    public static DataExpectations? Expected(DatasetSnapshot? dataset) =>
+    public static DataExpectations? ParseExpectations(DatasetSnapshot? dataset) =>
         dataset?.Expectations is { } text
         && DataExpectations.TryParse(text, out var expected, out _)
             ? expected
@@ -213,7 +213,7 @@ public sealed class DataValidation(
     )
     {
         var statistics = new DatasetStatistics(schema, new StatisticsLimits());
-        foreach (var batch in Read(files, schema, MostBefore, cancellationToken))
+        foreach (var batch in Read(files, schema, MaxBaselineRows, cancellationToken))
         {
             statistics.Add(batch with { Splits = new byte[batch.Rows] });
             orders?.Add(batch);
@@ -272,8 +272,8 @@ public sealed class DataValidation(
         CancellationToken cancellationToken
     )
     {
-        var counts = check.Count(schema, Parts(files, MostBefore).Sum(part => part.Take));
-        foreach (var batch in Read(files, schema, MostBefore, cancellationToken))
+        var counts = check.Count(schema, Parts(files, MaxBaselineRows).Sum(part => part.Take));
+        foreach (var batch in Read(files, schema, MaxBaselineRows, cancellationToken))
             counts.Add(batch);
         return counts;
     }
@@ -281,11 +281,11 @@ public sealed class DataValidation(
     private IEnumerable<DatasetBatch> Read(
         List<(string Path, long Rows)> files,
         IReadOnlyList<DatasetColumn> schema,
-        long most,
+        long max,
         CancellationToken cancellationToken
     )
     {
-        foreach (var (path, skip, take) in Parts(files, most))
+        foreach (var (path, skip, take) in Parts(files, max))
         {
             foreach (var batch in shards.ReadRows(path, schema, skip, take, withLines: true))
             {
@@ -295,17 +295,17 @@ public sealed class DataValidation(
         }
     }
 
-    /// <summary>Selects evenly spaced runs of about <paramref name="most"/> rows in total, or all rows if there are no more.</summary>
+    /// <summary>Selects evenly spaced runs of about <paramref name="max"/> rows in total, or all rows if there are no more.</summary>
     private static IEnumerable<(string Path, long Skip, long Take)> Parts(
         List<(string Path, long Rows)> files,
-        long most
+        long max
     )
     {
         var all = files.Sum(file => file.Rows);
-        if (all <= most)
+        if (all <= max)
             return files.Select(file => (file.Path, 0L, file.Rows));
 
-        var step = all / (most / PartRows);
+        var step = all / (max / PartRows);
         return files.SelectMany(file =>
             Enumerable
                 .Range(0, (int)((file.Rows + step - 1) / step))

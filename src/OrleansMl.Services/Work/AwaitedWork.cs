@@ -27,13 +27,13 @@ public static class AwaitedWork
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        var snapshot = await AskAsync(SubmitAsync);
+        var snapshot = await CallAsync(SubmitAsync);
         // A resumed parent finds its child cancelled, or about to be.
         if (
             (snapshot.CancelRequested || snapshot.Phase is WorkPhase.Cancelled)
             && await EndAsync() is { Phase: WorkPhase.Cancelled }
         )
-            snapshot = await AskAsync(async () =>
+            snapshot = await CallAsync(async () =>
                 await SubmitAsync() is { Phase: not WorkPhase.Cancelled } resumed
                     ? resumed
                     : await StartAsync(work.ResumeAsync, cancellationToken)
@@ -61,7 +61,7 @@ public static class AwaitedWork
         Task<WorkSnapshot> SubmitAsync() =>
             StartAsync(token => work.SubmitAsync(spec, token), cancellationToken);
 
-        Task<WorkSnapshot> AskAsync(Func<Task<WorkSnapshot>> call) =>
+        Task<WorkSnapshot> CallAsync(Func<Task<WorkSnapshot>> call) =>
             GrainRetry.CallAsync(call, time, cancellationToken);
     }
 

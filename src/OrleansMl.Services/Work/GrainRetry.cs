@@ -6,8 +6,8 @@ namespace OrleansMl.Services.Work;
 /// <summary>Retries calls while a grain moves between silos, so that a brief outage does not lose an attempt's work.</summary>
 public static class GrainRetry
 {
-    private const int MaxTries = 10;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
+    private const int MaxAttempts = 10;
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Retries a call for up to about 90 seconds.</summary>
     public static async Task<T> CallAsync<T>(
@@ -17,7 +17,7 @@ public static class GrainRetry
     )
     {
         ArgumentNullException.ThrowIfNull(call);
-        var pause = FirstPause;
+        var pause = InitialRetryDelay;
         for (var tries = 1; ; tries++)
         {
             try
@@ -25,7 +25,7 @@ public static class GrainRetry
                 return await call();
             }
             catch (Exception error)
-                when (tries < MaxTries
+                when (tries < MaxAttempts
                     && error
                         is UnavailableException
                             or TimeoutException

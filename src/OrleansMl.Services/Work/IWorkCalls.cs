@@ -16,5 +16,5 @@ internal interface IWorkCalls
     Task EndAttemptAsync(WorkKey work, AttemptEnd end, CancellationToken cancellationToken);
 
     /// <summary>Completes any interrupted transition and returns the task's status, or null if the task does not exist.</summary>
-    Task<WorkStanding?> RepairAsync(WorkKey work, CancellationToken cancellationToken);
+    Task<WorkStatus?> RepairAsync(WorkKey work, CancellationToken cancellationToken);
 }

@@ -33,5 +33,5 @@ internal interface IWorkItem : IGrainWithStringKey
 
     /// <summary>Finishes operations interrupted by a silo failure. Returns the task's status, or null if it does not exist.</summary>
     [Alias("Repair")]
-    Task<WorkStanding?> RepairAsync(CancellationToken cancellationToken);
+    Task<WorkStatus?> RepairAsync(CancellationToken cancellationToken);
 }

@@ -159,14 +159,14 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         return JsonSerializer.Serialize(result, ContractsJson.Options);
     }
 
-    private TDocument Read(string text, Action<DocumentReading>? inspect = null)
+    private TDocument Read(string text, Action<DocumentParseContext>? inspect = null)
     {
         if (!IsOpen)
             return JsonSerializer.Deserialize<TDocument>(text, ContractsJson.Options)!;
         return Document.TryRead(
             text,
             Limits,
-            (TDocument read, DocumentReading reading) =>
+            (TDocument read, DocumentParseContext reading) =>
             {
                 inspect?.Invoke(reading);
                 return read;

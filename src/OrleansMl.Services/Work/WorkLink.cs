@@ -11,7 +11,7 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
     : IWorkLink
 {
     /// <summary>Whether the task has ordered this attempt to stop.</summary>
-    public bool IsRefused { get; private set; }
+    public bool IsRejected { get; private set; }
 
     public Task ReportAsync(
         WorkProgress progress,
@@ -62,7 +62,9 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         );
 
     public async Task CompleteAsync(string result) =>
-        Obey(await CallAsync(token => item.CompleteAsync(attempt, result, token), default));
+        ApplyDirective(
+            await CallAsync(token => item.CompleteAsync(attempt, result, token), default)
+        );
 
     public Task EndAsync(AttemptEnd end) =>
         CallAsync(
@@ -75,13 +77,15 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         );
 
     private async Task SendReportAsync(WorkReport report, CancellationToken cancellationToken) =>
-        Obey(await CallAsync(token => item.ReportAsync(report, token), cancellationToken));
+        ApplyDirective(
+            await CallAsync(token => item.ReportAsync(report, token), cancellationToken)
+        );
 
-    private void Obey(AttemptDirective directive)
+    private void ApplyDirective(AttemptDirective directive)
     {
         if (directive is AttemptDirective.Continue)
             return;
-        IsRefused = true;
+        IsRejected = true;
         throw new OperationCanceledException(
             directive is AttemptDirective.Cancel
                 ? "The task was cancelled."

@@ -235,7 +235,7 @@ internal sealed partial class WorkRunner(
                 if (isAbsent)
                     await Task.Delay(PauseForAbsent, time, running.Stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                var isStopped = link.IsRefused || running.Stop.IsCancellationRequested;
+                var isStopped = link.IsRejected || running.Stop.IsCancellationRequested;
                 await link.EndAsync(
                     new AttemptEnd
                     {

@@ -9,9 +9,9 @@ namespace OrleansMl.Silo.Operations;
 internal static class FreePort
 {
     // Stay below the ephemeral range, where an outgoing connection could take the port before the silo binds it.
-    private const int Lowest = 10_240;
-    private const int Highest = 32_767;
-    private const int Tries = 100;
+    private const int MinPort = 10_240;
+    private const int MaxPort = 32_767;
+    private const int MaxAttempts = 100;
 
     private static readonly ConcurrentBag<Socket> Reservations = [];
 
@@ -20,12 +20,12 @@ internal static class FreePort
     {
         if (port != 0)
             return port;
-        for (var i = 0; i < Tries; i++)
+        for (var i = 0; i < MaxAttempts; i++)
         {
             try
             {
                 return Reserve(
-                    Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1))
+                    Listen(address, RandomNumberGenerator.GetInt32(MinPort, MaxPort + 1))
                 );
             }
             catch (SocketException e)

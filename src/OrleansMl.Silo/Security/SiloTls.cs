@@ -62,15 +62,15 @@ internal static partial class SiloTls
                 https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
                 https.ClientCertificateValidation = (certificate, chain, _) =>
                 {
-                    var refusal = clients.Refusal(
+                    var rejection = clients.Refusal(
                         certificate,
                         chain?.ChainPolicy.ExtraStore,
                         asServer: false,
                         []
                     );
-                    if (refusal is not null)
-                        LogClientRefused(notice.Logger, refusal);
-                    return refusal is null;
+                    if (rejection is not null)
+                        LogClientRejected(notice.Logger, rejection);
+                    return rejection is null;
                 };
             });
         });
@@ -141,7 +141,7 @@ internal static partial class SiloTls
     }
 
     [LoggerMessage(LogLevel.Warning, "A caller's certificate was rejected: {Reason}.")]
-    private static partial void LogClientRefused(ILogger logger, string reason);
+    private static partial void LogClientRejected(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "{Text}")]
     private static partial void LogNotice(ILogger logger, string text);

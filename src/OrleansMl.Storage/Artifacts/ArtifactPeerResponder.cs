@@ -10,7 +10,7 @@ namespace OrleansMl.Storage.Artifacts;
 internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifactOptions options)
     : IArtifactPeerResponder
 {
-    public async Task<ArtifactPeerAnswer> AnswerAsync(
+    public async Task<ArtifactPeerResponse> HandleAsync(
         string id,
         string? authorization,
         string? range,
@@ -18,13 +18,13 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
     )
     {
         if (!IsAllowed(authorization))
-            return new ArtifactPeerAnswer { Status = 401 };
+            return new ArtifactPeerResponse { Status = 401 };
         if (!ArtifactId.TryParse(id, null, out var artifact))
-            return new ArtifactPeerAnswer { Status = 400 };
+            return new ArtifactPeerResponse { Status = 400 };
         if (await local.FindAsync(artifact, cancellationToken) is not { } info)
-            return new ArtifactPeerAnswer { Status = 404 };
-        if (!TryReadRange(range, info.Bytes, out var asked))
-            return new ArtifactPeerAnswer
+            return new ArtifactPeerResponse { Status = 404 };
+        if (!TryReadRange(range, info.Bytes, out var requested))
+            return new ArtifactPeerResponse
             {
                 Status = 416,
                 Headers = new Dictionary<string, string>
@@ -34,15 +34,20 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
             };
         try
         {
-            return Give(artifact, info, asked, local.OpenRead(artifact, asked, null));
+            return CreateResponse(
+                artifact,
+                info,
+                requested,
+                local.OpenRead(artifact, requested, null)
+            );
         }
         catch (ArtifactNotFoundException)
         {
-            return new ArtifactPeerAnswer { Status = 404 };
+            return new ArtifactPeerResponse { Status = 404 };
         }
     }
 
-    private static ArtifactPeerAnswer Give(
+    private static ArtifactPeerResponse CreateResponse(
         ArtifactId id,
         ArtifactInfo info,
         ArtifactRange? range,
@@ -60,7 +65,7 @@ internal sealed class ArtifactPeerResponder(LocalArtifactStore local, PeerArtifa
         };
         if (range is not null)
             headers["Content-Range"] = $"bytes {offset}-{offset + length - 1}/{info.Bytes}";
-        return new ArtifactPeerAnswer
+        return new ArtifactPeerResponse
         {
             Status = range is null ? 200 : 206,
             Headers = headers,

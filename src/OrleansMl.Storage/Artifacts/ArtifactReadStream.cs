@@ -71,7 +71,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         if (Window(buffer.Length) is not (> 0 and var window))
             return End();
         var read = _inner.Read(buffer[..window]);
-        Took(buffer[..read]);
+        OnBytesRead(buffer[..read]);
         return read;
     }
 
@@ -83,7 +83,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         if (Window(buffer.Length) is not (> 0 and var window))
             return End();
         var read = await _inner.ReadAsync(buffer[..window], cancellationToken);
-        Took(buffer.Span[..read]);
+        OnBytesRead(buffer.Span[..read]);
         return read;
     }
 
@@ -98,7 +98,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         base.Dispose(disposing);
     }
 
-    private int Window(int asked) => (int)Math.Min(asked, _remaining);
+    private int Window(int requested) => (int)Math.Min(requested, _remaining);
 
     private int End()
     {
@@ -107,7 +107,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         return 0;
     }
 
-    private void Took(ReadOnlySpan<byte> bytes)
+    private void OnBytesRead(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
         {

@@ -8,7 +8,7 @@ public interface IArtifactPeerResponder
     /// <param name="authorization">The header <c>Authorization</c>, or null.</param>
     /// <param name="range">The header <c>Range</c>, or null.</param>
     /// <returns>The response, which the caller disposes after writing the body (omitted for HEAD).</returns>
-    Task<ArtifactPeerAnswer> AnswerAsync(
+    Task<ArtifactPeerResponse> HandleAsync(
         string id,
         string? authorization,
         string? range,

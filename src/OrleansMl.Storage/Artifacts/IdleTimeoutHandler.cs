@@ -51,9 +51,9 @@ internal sealed class IdleTimeoutHandler(
         CancellationToken cancellationToken
     )
     {
-        var answer = response.Content;
+        var responseContent = response.Content;
         Stream guarded = new IdleTimeoutStream(
-            await answer.ReadAsStreamAsync(cancellationToken),
+            await responseContent.ReadAsStreamAsync(cancellationToken),
             limit,
             time
         );
@@ -66,7 +66,7 @@ internal sealed class IdleTimeoutHandler(
             guarded = copy;
         }
         response.Content = new StreamContent(guarded);
-        foreach (var (name, values) in answer.Headers.NonValidated)
+        foreach (var (name, values) in responseContent.Headers.NonValidated)
             response.Content.Headers.TryAddWithoutValidation(name, values);
     }
 

@@ -266,7 +266,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         }
         catch (IOException e)
         {
-            throw Refused(e, written);
+            throw Rejected(e, written);
         }
     }
 
@@ -278,11 +278,11 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         }
         catch (IOException e)
         {
-            throw Refused(e, bytes);
+            throw Rejected(e, bytes);
         }
     }
 
-    private IOException Refused(IOException e, long written) =>
+    private IOException Rejected(IOException e, long written) =>
         new(
             $"The artifact store '{Root}' failed after writing {written} bytes of an artifact: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk.",
             e

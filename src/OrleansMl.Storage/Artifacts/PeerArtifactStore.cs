@@ -32,7 +32,7 @@ internal sealed partial class PeerArtifactStore(
     {
         if (await local.FindAsync(id, cancellationToken) is { } here)
             return here;
-        return await AskAsync(
+        return await QueryPeersAsync(
             id,
             HttpMethod.Head,
             null,
@@ -72,7 +72,7 @@ internal sealed partial class PeerArtifactStore(
         if (length == 0)
             return new ArtifactReadStream(Stream.Null, id, "another silo", 0, whole: false);
         // Buffer the entire range, so that the read can fail over to the next silo.
-        return await AskAsync(
+        return await QueryPeersAsync(
                 id,
                 HttpMethod.Get,
                 new RangeHeaderValue(offset, offset + length - 1),
@@ -153,7 +153,7 @@ internal sealed partial class PeerArtifactStore(
     {
         try
         {
-            var fetched = await AskAsync(
+            var fetched = await QueryPeersAsync(
                 id,
                 HttpMethod.Get,
                 null,
@@ -186,7 +186,7 @@ internal sealed partial class PeerArtifactStore(
 
     /// <summary>Queries silos in turn until one has the artifact. Returns null if all report that they lack it.</summary>
     /// <exception cref="UnavailableException">The artifact was not found and some silos did not respond.</exception>
-    private async Task<T?> AskAsync<T>(
+    private async Task<T?> QueryPeersAsync<T>(
         ArtifactId id,
         HttpMethod method,
         RangeHeaderValue? range,

@@ -12,7 +12,7 @@ internal sealed class ResumedStream(
 ) : ForwardStream
 {
     /// <summary>Maximum consecutive attempts without progress.</summary>
-    private const int Tries = 3;
+    private const int MaxAttempts = 3;
 
     private Stream? _current;
     private long _position;
@@ -53,7 +53,7 @@ internal sealed class ResumedStream(
             {
                 await _current.DisposeAsync();
                 _current = null;
-                if (++_failures == Tries)
+                if (++_failures == MaxAttempts)
                     throw failed(e);
             }
         }

@@ -21,7 +21,7 @@ internal sealed partial class S3ArtifactStore(
     ILogger<S3ArtifactStore> logger
 ) : IArtifactStore, IArtifactExpiry, IStagedArtifactStore, IDisposable
 {
-    private readonly ArtifactTurns _turns = new();
+    private readonly ArtifactLocks _turns = new();
 
     private long PartBytes => (long)options.PartMebibytes << 20;
 
@@ -40,8 +40,8 @@ internal sealed partial class S3ArtifactStore(
     )
     {
         // Serialize uploads of the same artifact, since running them concurrently gains nothing.
-        using var turn = await _turns.TakeAsync(staged.Id, cancellationToken);
-        await AskAsync(
+        using var turn = await _turns.AcquireAsync(staged.Id, cancellationToken);
+        await CallAsync(
             $"store artifact {staged.Id}",
             async () =>
             {
@@ -74,7 +74,7 @@ internal sealed partial class S3ArtifactStore(
     }
 
     public Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken) =>
-        AskAsync(
+        CallAsync(
             $"find artifact {id}",
             async () =>
             {
@@ -128,7 +128,7 @@ internal sealed partial class S3ArtifactStore(
         };
         while (true)
         {
-            var page = await AskAsync(
+            var page = await CallAsync(
                 "list artifacts",
                 () => s3.ListObjectsV2Async(request, cancellationToken)
             );
@@ -157,7 +157,7 @@ internal sealed partial class S3ArtifactStore(
         var info = await FindAsync(id, cancellationToken);
         if (info is null || info.StoredAt >= storedBefore)
             return false;
-        await AskAsync(
+        await CallAsync(
             $"delete artifact {id}",
             () =>
                 s3.DeleteObjectAsync(
@@ -177,7 +177,7 @@ internal sealed partial class S3ArtifactStore(
         long last,
         CancellationToken cancellationToken
     ) =>
-        AskAsync(
+        CallAsync(
             $"read artifact {id}",
             async () =>
             {
@@ -293,11 +293,11 @@ internal sealed partial class S3ArtifactStore(
     )]
     private partial void LogPartsLeft(string key, string place, Exception exception);
 
-    private async Task<T> AskAsync<T>(string what, Func<Task<T>> ask)
+    private async Task<T> CallAsync<T>(string what, Func<Task<T>> operation)
     {
         try
         {
-            return await ask();
+            return await operation();
         }
         catch (Exception e)
             when (e

@@ -56,7 +56,7 @@ internal sealed class SqlTrackedFiles(Database database) : ITrackedFiles
     )
     {
         // A subfolder's name keeps its slash.
-        var name = $"coalesce(nullif({database.Through("rest", '/')}, ''), rest)";
+        var name = $"coalesce(nullif({database.SubstringThrough("rest", '/')}, ''), rest)";
         var entries = await database.QueryAsync(
             "list files",
             $"""

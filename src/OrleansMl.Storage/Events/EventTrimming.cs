@@ -65,7 +65,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
                     ("topic", topic),
                     ("part", partition)
                 );
-                var most = Math.Min(
+                var max = Math.Min(
                     consumed is null ? next : Convert.ToInt64(consumed),
                     first + MaxDeletions
                 );
@@ -74,7 +74,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
                     topic,
                     spec,
                     partition,
-                    (first, most, bytes),
+                    (first, max, bytes),
                     token
                 );
                 return kept <= first

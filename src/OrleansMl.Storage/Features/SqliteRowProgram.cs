@@ -180,7 +180,7 @@ internal sealed class SqliteRowProgram : IRowProgram
     {
         // A blob is NaN. Datasets hold neither NaN nor infinity, so both are missing values.
         if (raw.sqlite3_column_type(_statement, column) is raw.SQLITE_NULL or raw.SQLITE_BLOB)
-            results.Miss(row);
+            results.SetMissing(row);
         else if (results.Texts is { } texts)
             texts[row] = raw.sqlite3_column_text(_statement, column).utf8_to_string();
         else if (results.Booleans is { } flags)

@@ -116,9 +116,9 @@ internal sealed class LedgerCommits<T> : IAsyncDisposable
     {
         try
         {
-            var answers = await _commit([.. batch.Select(write => write.Row)], _stop.Token);
+            var results = await _commit([.. batch.Select(write => write.Row)], _stop.Token);
             for (var i = 0; i < batch.Count; i++)
-                batch[i].Answer.TrySetResult(answers[i]);
+                batch[i].Answer.TrySetResult(results[i]);
         }
         catch (Exception e)
             when (batch.Count > 1 && e is not (UnavailableException or OperationCanceledException))

@@ -38,14 +38,14 @@ internal sealed partial class SqlDeviceRegistry
                         token
                     );
                     foreach (var report in batch.Where(report => report.Refusals > 0))
-                        await RefuseAsync(connection, report, token);
+                        await RejectAsync(connection, report, token);
                     return changed;
                 },
                 cancellationToken
             );
     }
 
-    private async Task RefuseAsync(
+    private async Task RejectAsync(
         DbConnection connection,
         DeviceReport report,
         CancellationToken token
@@ -82,6 +82,6 @@ internal sealed partial class SqlDeviceRegistry
     }
 
     /// <summary>Returns the current reputation, which recovers daily after the last rejection.</summary>
-    private double Since(double reputation, int refusedDay) =>
-        refusedDay == 0 ? 1 : Reputation.After(reputation, Math.Max(0, Today - refusedDay), 0);
+    private double Since(double reputation, int rejectedDay) =>
+        rejectedDay == 0 ? 1 : Reputation.After(reputation, Math.Max(0, Today - rejectedDay), 0);
 }

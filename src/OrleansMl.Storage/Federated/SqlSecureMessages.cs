@@ -94,7 +94,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
             "write device messages",
             async (connection, token) =>
             {
-                var answers = new LedgerResult[messages.Count];
+                var results = new LedgerResult[messages.Count];
                 var leaves = Enumerable
                     .Range(0, messages.Count)
                     .GroupBy(i => (messages[i].Job, messages[i].Round, messages[i].Leaf))
@@ -114,9 +114,9 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
                     );
                     var last = closed is null ? int.MaxValue : Convert.ToInt32(closed);
                     foreach (var i in leaf)
-                        answers[i] = await AddAsync(connection, messages[i], last, token);
+                        results[i] = await AddAsync(connection, messages[i], last, token);
                 }
-                return answers;
+                return results;
             },
             cancellationToken
         );

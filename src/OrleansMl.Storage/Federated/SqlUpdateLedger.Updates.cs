@@ -44,7 +44,7 @@ internal sealed partial class SqlUpdateLedger
                     Content = ArtifactId.Parse(row.GetString(2)),
                     Bytes = row.GetInt64(3),
                     Inline = withData ? row.GetFieldValue<byte[]>(5) : default,
-                    Facts = DatabaseText.Parse<UpdateFacts>(row.GetString(4)),
+                    Facts = DatabaseText.Parse<UpdateMetadata>(row.GetString(4)),
                 },
                 cancellationToken,
                 ("job", job),
@@ -77,8 +77,8 @@ internal sealed partial class SqlUpdateLedger
         CancellationToken token
     )
     {
-        var answers = new LedgerResult[updates.Count];
-        Array.Fill(answers, LedgerResult.Closed);
+        var results = new LedgerResult[updates.Count];
+        Array.Fill(results, LedgerResult.Closed);
         var open = await LockOpenAsync(connection, updates, token);
         // Write in a fixed order to avoid deadlocks.
         int[] candidates =
@@ -98,9 +98,9 @@ internal sealed partial class SqlUpdateLedger
         );
         for (var i = 0; i < candidates.Length; i++)
             if (inserted[i] > 0)
-                answers[candidates[i]] = LedgerResult.Added;
+                results[candidates[i]] = LedgerResult.Added;
         var stored = candidates
-            .Where(i => answers[i] == LedgerResult.Added && updates[i].Inline.IsEmpty)
+            .Where(i => results[i] == LedgerResult.Added && updates[i].Inline.IsEmpty)
             .Select(i => updates[i])
             .GroupBy(update => Owner(update.Job, update.Round))
             .OrderBy(owned => owned.Key, StringComparer.Ordinal);
@@ -111,8 +111,8 @@ internal sealed partial class SqlUpdateLedger
                 [.. owned.Select(update => update.Content)],
                 token
             );
-        await CompareAsync(connection, updates, answers, token);
-        return answers;
+        await CompareAsync(connection, updates, results, token);
+        return results;
     }
 
     /// <summary>Locks the updates' leaf rows until the transaction ends and returns the open leaves.</summary>
@@ -151,15 +151,15 @@ internal sealed partial class SqlUpdateLedger
     private static async Task CompareAsync(
         DbConnection connection,
         IReadOnlyList<UpdateEntry> updates,
-        LedgerResult[] answers,
+        LedgerResult[] results,
         CancellationToken token
     )
     {
-        var refused = Enumerable
+        var rejected = Enumerable
             .Range(0, updates.Count)
-            .Where(i => answers[i] != LedgerResult.Added)
+            .Where(i => results[i] != LedgerResult.Added)
             .GroupBy(i => (updates[i].Job, updates[i].BaseRound));
-        foreach (var same in refused)
+        foreach (var same in rejected)
         {
             var devices = string.Join(',', same.Select(i => updates[i].Device).Distinct());
             var known = (
@@ -173,7 +173,7 @@ internal sealed partial class SqlUpdateLedger
             ).ToDictionary(row => row.Device, row => row.Content);
             foreach (var i in same)
                 if (known.TryGetValue(updates[i].Device, out var content))
-                    answers[i] =
+                    results[i] =
                         content == updates[i].Content.Hex
                             ? LedgerResult.Repeated
                             : LedgerResult.OtherContent;

@@ -38,7 +38,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     public abstract string Position(string text, char character);
 
     /// <summary>An expression: a string up to and including the first occurrence of a character; empty if there is none.</summary>
-    public string Through(string text, char character) =>
+    public string SubstringThrough(string text, char character) =>
         $"substr({text}, 1, {Position(text, character)})";
 
     /// <summary>Builds a SELECT that returns the expression and the string, for each string in the parameter's JSON array.</summary>

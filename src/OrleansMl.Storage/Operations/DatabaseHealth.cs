@@ -20,7 +20,7 @@ internal sealed class DatabaseHealth(
         );
         try
         {
-            await AskAsync(either.Token);
+            await ProbeAsync(either.Token);
             return new DatabaseStatus(true, "");
         }
         catch (DbException e)
@@ -32,7 +32,7 @@ internal sealed class DatabaseHealth(
             return Away($"no response within {limit.TotalSeconds:0} s");
         }
 
-        async Task AskAsync(CancellationToken token)
+        async Task ProbeAsync(CancellationToken token)
         {
             try
             {

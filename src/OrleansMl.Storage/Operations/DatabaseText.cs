@@ -13,9 +13,9 @@ internal static class DatabaseText
         JsonSerializer.Deserialize<T>(json, ContractsJson.Options)!;
 
     /// <summary>Truncates a string and replaces NUL and unpaired surrogates, which PostgreSQL rejects, with U+FFFD.</summary>
-    public static string Fit(string text, int most)
+    public static string Fit(string text, int max)
     {
-        var cut = text.Length <= most ? text : text[..(most - 1)] + '…';
+        var cut = text.Length <= max ? text : text[..(max - 1)] + '…';
         // Encoding to UTF-8 replaces unpaired surrogates.
         return Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(cut)).Replace('\0', '\uFFFD');
     }

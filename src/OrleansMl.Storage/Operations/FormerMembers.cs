@@ -15,18 +15,18 @@ internal sealed partial class FormerMembers(
 ) : IFormerMembers
 {
     /// <summary>After a long database outage, silos of release 0.1.0 write heartbeats up to two minutes late.</summary>
-    private const int PatienceWith010 = 10;
+    private const int TimeoutFactorFor010 = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     public async Task<int> ForgetAsync(
         string cluster,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
         if (!await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken))
-            patience *= PatienceWith010;
+            timeout *= TimeoutFactorFor010;
         return await database.ExecuteAsync(
             "look for the cluster's silos",
             async (connection, token) =>
@@ -38,7 +38,7 @@ internal sealed partial class FormerMembers(
                 );
                 // Serialize silos, so that the next one finds the database already identified.
                 await database.LockMigrationsAsync(connection, token);
-                var forgotten = await ForgetAsync(connection, cluster, patience, token);
+                var forgotten = await ForgetAsync(connection, cluster, timeout, token);
                 await transaction.CommitAsync(token);
                 return forgotten;
             },
@@ -49,7 +49,7 @@ internal sealed partial class FormerMembers(
     private async Task<int> ForgetAsync(
         DbConnection connection,
         string cluster,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken token
     )
     {
@@ -65,7 +65,7 @@ internal sealed partial class FormerMembers(
         if (place.Equals(known))
             return 0;
         var forgotten = 0;
-        if (!await AnyLivesAsync(connection, cluster, patience, token))
+        if (!await AnyLivesAsync(connection, cluster, timeout, token))
         {
             forgotten = await DeleteAsync(connection, cluster, token);
             LogForgotten(database.Location, cluster, forgotten);
@@ -82,13 +82,13 @@ internal sealed partial class FormerMembers(
     private async Task<bool> AnyLivesAsync(
         DbConnection connection,
         string cluster,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken token
     )
     {
         var began = time.GetTimestamp();
         var before = await ReadMarksAsync(connection, cluster, token);
-        while (before.Count > 0 && time.GetElapsedTime(began) < patience)
+        while (before.Count > 0 && time.GetElapsedTime(began) < timeout)
         {
             await Task.Delay(Pause, time, token);
             if (!before.SequenceEqual(await ReadMarksAsync(connection, cluster, token)))

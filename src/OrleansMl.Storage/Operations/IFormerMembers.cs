@@ -8,8 +8,8 @@ public interface IFormerMembers
     /// writing heartbeats and nothing changes.
     /// </summary>
     /// <param name="cluster">The cluster's id.</param>
-    /// <param name="patience">How long heartbeats must be absent: several times <c>Membership:AliveMarkSeconds</c>.</param>
+    /// <param name="timeout">How long heartbeats must be absent: several times <c>Membership:AliveMarkSeconds</c>.</param>
     /// <returns>The number of silos removed.</returns>
     /// <exception cref="Contracts.UnavailableException">The database did not respond in time.</exception>
-    Task<int> ForgetAsync(string cluster, TimeSpan patience, CancellationToken cancellationToken);
+    Task<int> ForgetAsync(string cluster, TimeSpan timeout, CancellationToken cancellationToken);
 }

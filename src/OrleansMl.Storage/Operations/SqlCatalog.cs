@@ -132,11 +132,11 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         if (names is null)
             return;
 
-        var prefix = database.Through("key", '.');
+        var prefix = database.SubstringThrough("key", '.');
         sql.Append(" AND (")
             .Append(database.InJsonArray(prefix, "@own"))
             .Append(" OR ")
-            .Append(database.InJsonArray(database.Through("key || '@'", '@'), "@shared"));
+            .Append(database.InJsonArray(database.SubstringThrough("key || '@'", '@'), "@shared"));
         var own = names.Projects.Intersect(names.Prefixed);
         parameters.Add(("own", DatabaseText.Json(own.Select(project => $"{project}."))));
         parameters.Add(("shared", DatabaseText.Json(names.Shared.Select(name => $"{name}@"))));

@@ -90,7 +90,7 @@ internal sealed class SqlAuditLog(Database database, TimeProvider time) : IAudit
         if (query.Projects is { } projects)
         {
             var name = $"substr(subject, {database.Position("subject", '/')} + 1)";
-            var inProject = database.InJsonArray(database.Through(name, '.'), "@projects");
+            var inProject = database.InJsonArray(database.SubstringThrough(name, '.'), "@projects");
             sql.Append($" AND ({inProject} OR {database.InJsonArray("subject", "@subjects")})");
             parameters.Add(("projects", DatabaseText.Json(projects.Select(each => $"{each}."))));
             parameters.Add(("subjects", DatabaseText.Json(query.AlsoSubjects)));

@@ -44,7 +44,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
                         .GroupBy(outcome => (outcome.Experiment, outcome.Version))
                         .OrderBy(same => same.Key)
                 )
-                    await AddToTallyAsync(connection, model, [.. same], token);
+                    await AddToCountersAsync(connection, model, [.. same], token);
                 return added.Count;
             },
             cancellationToken
@@ -61,7 +61,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             {
                 var tallies = await connection.QueryAsync(
                     $"SELECT {TallyColumns} FROM oml_feedback_tally WHERE model = @model AND experiment = @experiment ORDER BY version",
-                    ReadTally,
+                    ReadCounters,
                     token,
                     ("model", model),
                     ("experiment", experiment)
@@ -94,7 +94,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
         );
 
     /// <summary>Adds outcomes of one version in one experiment.</summary>
-    private static async Task AddToTallyAsync(
+    private static async Task AddToCountersAsync(
         DbConnection connection,
         string model,
         List<FeedbackEntry> outcomes,
@@ -106,7 +106,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
         // Creates or locks the row, so that concurrent writers merge one after the other.
         var stored = await connection.QueryAsync(
             $"INSERT INTO oml_feedback_tally (model, experiment, version, count, sum, sum_of_squares) VALUES (@model, @experiment, @version, 0, 0, 0) ON CONFLICT (model, experiment, version) DO UPDATE SET count = oml_feedback_tally.count RETURNING {TallyColumns}",
-            ReadTally,
+            ReadCounters,
             cancellationToken,
             key
         );
@@ -134,15 +134,15 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
     private static async Task<SampleSummary?> RecountAsync(
         DbConnection connection,
         (string, object?)[] key,
-        OutcomeTally tally,
+        OutcomeTally counters,
         int added,
         CancellationToken cancellationToken
     )
     {
         const double Cancellation = 1e-9;
         if (
-            tally.SquaredDeviations is not null
-            || SampleSummary.Of(tally).SquaredDeviations >= tally.SumOfSquares * Cancellation
+            counters.SquaredDeviations is not null
+            || SampleSummary.Of(counters).SquaredDeviations >= counters.SumOfSquares * Cancellation
         )
             return null;
 
@@ -152,13 +152,13 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             cancellationToken,
             key
         );
-        return values.Count == tally.Count + added ? SampleSummary.Of(values) : null;
+        return values.Count == counters.Count + added ? SampleSummary.Of(values) : null;
     }
 
     private static (string, object?)[] KeyOf(string model, long experiment, int version) =>
         [("model", model), ("experiment", experiment), ("version", (long)version)];
 
-    private static OutcomeTally ReadTally(DbDataReader row) =>
+    private static OutcomeTally ReadCounters(DbDataReader row) =>
         new()
         {
             Version = (int)row.GetInt64(0),

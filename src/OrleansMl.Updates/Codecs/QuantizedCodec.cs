@@ -183,14 +183,14 @@ public sealed class QuantizedCodec : IUpdateCodec
         var largest = 0f;
         foreach (var value in values)
             largest = Math.Max(largest, Math.Abs(value));
-        var most = _zero - 1;
-        var scale = largest / most;
+        var max = _zero - 1;
+        var scale = largest / max;
         for (var i = 0; i < values.Length; i++)
         {
             // Tiny magnitudes underflow to a scale of 0, which encodes the block as zeros.
             var level =
                 scale > 0 ? Math.Floor((values[i] / (double)scale) + random.NextDouble()) : 0;
-            var code = (int)Math.Clamp(level, -most, most);
+            var code = (int)Math.Clamp(level, -max, max);
             values[i] -= code * scale;
             var bits = code + _zero;
             if (_perByte == 1)

@@ -32,12 +32,18 @@ public sealed class RandomMaskCodec : IUpdateCodec
 
     /// <inheritdoc/>
     public IReadOnlyList<EncodedTensor> Describe(UpdateLayout layout) =>
-        [new EncodedTensor("values", SafetensorsType.F32, [UpdateCodecs.Kept(layout, _share)])];
+        [
+            new EncodedTensor(
+                "values",
+                SafetensorsType.F32,
+                [UpdateCodecs.CountKept(layout, _share)]
+            ),
+        ];
 
     /// <summary>Returns the selected indices in the flat layout, ascending.</summary>
     public ReadOnlySpan<int> GetPlaces(UpdateLayout layout)
     {
-        var kept = UpdateCodecs.Kept(layout, _share);
+        var kept = UpdateCodecs.CountKept(layout, _share);
         // The race is benign: both threads draw the same indices.
         if (Volatile.Read(ref _places) is not { } places || places.Elements != layout.Elements)
             Volatile.Write(
@@ -92,11 +98,11 @@ public sealed class RandomMaskCodec : IUpdateCodec
         }
     }
 
-    private static int FindFirst(ReadOnlySpan<int> places, long least)
+    private static int FindFirst(ReadOnlySpan<int> places, long min)
     {
-        if (least > int.MaxValue)
+        if (min > int.MaxValue)
             return places.Length;
-        var found = places.BinarySearch((int)least);
+        var found = places.BinarySearch((int)min);
         return found < 0 ? ~found : found;
     }
 

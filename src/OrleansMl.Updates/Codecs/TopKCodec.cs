@@ -26,7 +26,7 @@ public sealed class TopKCodec : IUpdateCodec
     /// <inheritdoc/>
     public IReadOnlyList<EncodedTensor> Describe(UpdateLayout layout)
     {
-        var kept = UpdateCodecs.Kept(layout, _share);
+        var kept = UpdateCodecs.CountKept(layout, _share);
         return
         [
             new EncodedTensor("indices", SafetensorsType.I32, [kept]),
@@ -45,7 +45,7 @@ public sealed class TopKCodec : IUpdateCodec
     {
         UpdateCodecs.CheckLength(layout, delta.Length);
         ArgumentNullException.ThrowIfNull(into);
-        var kept = UpdateCodecs.Kept(layout, _share);
+        var kept = UpdateCodecs.CountKept(layout, _share);
         var indices = MemoryMarshal.Cast<byte, int>(
             into.Add("indices", SafetensorsType.I32, [kept])
         );
@@ -57,7 +57,7 @@ public sealed class TopKCodec : IUpdateCodec
         var all = delta.ToArray();
         for (var i = 0; i < residual.Length; i++)
             all[i] += residual[i];
-        var (least, ties) = FindLeast(all, kept);
+        var (least, ties) = FindThreshold(all, kept);
         var place = 0;
         for (var i = 0; i < all.Length; i++)
         {
@@ -80,7 +80,7 @@ public sealed class TopKCodec : IUpdateCodec
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, file.Layout.Elements - into.Length);
         into.Clear();
-        var kept = UpdateCodecs.Kept(file.Layout, _share);
+        var kept = UpdateCodecs.CountKept(file.Layout, _share);
         Span<int> places = stackalloc int[Chunk];
         Span<float> values = stackalloc float[Chunk];
         if (offset == 0)
@@ -102,7 +102,7 @@ public sealed class TopKCodec : IUpdateCodec
             {
                 var place = found[i] - offset;
                 if (place < 0 || place >= into.Length)
-                    throw Disorder();
+                    throw UnsortedIndicesError();
                 into[(int)place] = values[i];
             }
             if (within < found.Length)
@@ -120,12 +120,12 @@ public sealed class TopKCodec : IUpdateCodec
             foreach (var place in found)
             {
                 if (place <= last)
-                    throw Disorder();
+                    throw UnsortedIndicesError();
                 last = place;
             }
         }
         if (last >= file.Layout.Elements)
-            throw Disorder();
+            throw UnsortedIndicesError();
     }
 
     /// <summary>Finds the first kept value whose index is at least the offset.</summary>
@@ -145,18 +145,18 @@ public sealed class TopKCodec : IUpdateCodec
         return from;
     }
 
-    private static InvalidDataException Disorder() =>
+    private static InvalidDataException UnsortedIndicesError() =>
         new(
             "The update's 'indices' are not increasing, or an index is out of range for the model."
         );
 
     /// <summary>Finds the k-th largest magnitude and the number of ties to keep, by two 16-bit radix passes instead of a sort.</summary>
-    private static (int Least, int Ties) FindLeast(float[] values, int kept)
+    private static (int Least, int Ties) FindThreshold(float[] values, int kept)
     {
         var counts = new int[1 << 16];
         foreach (var value in values)
             counts[Magnitude(value) >> 16]++;
-        var (high, left) = Descend(counts, kept);
+        var (high, left) = FindBucket(counts, kept);
         Array.Clear(counts);
         foreach (var value in values)
         {
@@ -164,12 +164,12 @@ public sealed class TopKCodec : IUpdateCodec
             if (magnitude >> 16 == high)
                 counts[magnitude & 0xFFFF]++;
         }
-        var (low, ties) = Descend(counts, left);
+        var (low, ties) = FindBucket(counts, left);
         return ((high << 16) | low, ties);
     }
 
     /// <summary>Finds the bucket of the k-th largest value, and its rank within that bucket.</summary>
-    private static (int Bucket, int Left) Descend(int[] counts, int kept)
+    private static (int Bucket, int Left) FindBucket(int[] counts, int kept)
     {
         var bucket = counts.Length - 1;
         for (; counts[bucket] < kept; bucket--)

@@ -26,7 +26,7 @@ public static class UpdateCodecs
     }
 
     /// <summary>Returns the number of values to send: the given fraction, rounded up.</summary>
-    internal static int Kept(UpdateLayout layout, double share)
+    internal static int CountKept(UpdateLayout layout, double share)
     {
         ArgumentNullException.ThrowIfNull(layout);
         if (layout.Elements > Array.MaxLength)

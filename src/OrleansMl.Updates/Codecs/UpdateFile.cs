@@ -60,7 +60,7 @@ public sealed class UpdateFile : IDisposable
     public static long MostBytes(UpdateLayout layout, IUpdateCodec codec, int sets = 1)
     {
         var arrays = Describe(layout, codec, sets);
-        return 8 + MostHeaderBytes(arrays) + arrays.Sum(static a => a.Bytes);
+        return 8 + MaxHeaderBytes(arrays) + arrays.Sum(static a => a.Bytes);
     }
 
     /// <summary>Opens an update in memory. The content must not change while it is in use.</summary>
@@ -78,7 +78,7 @@ public sealed class UpdateFile : IDisposable
     {
         var arrays = Describe(layout, codec, sets);
         return Open(
-            SafetensorsSource.Of(content, MostHeaderBytes(arrays)),
+            SafetensorsSource.Of(content, MaxHeaderBytes(arrays)),
             layout,
             codec,
             arrays,
@@ -100,7 +100,7 @@ public sealed class UpdateFile : IDisposable
         {
             var arrays = Describe(layout, codec, sets);
             return Open(
-                SafetensorsSource.Of(file, MostHeaderBytes(arrays)),
+                SafetensorsSource.Of(file, MaxHeaderBytes(arrays)),
                 layout,
                 codec,
                 arrays,
@@ -197,7 +197,7 @@ public sealed class UpdateFile : IDisposable
     }
 
     /// <summary>Allows for each array's entry with an escaped name, plus typical metadata.</summary>
-    private static long MostHeaderBytes(EncodedTensor[] arrays) =>
+    private static long MaxHeaderBytes(EncodedTensor[] arrays) =>
         65_536 + arrays.Sum(static a => 256L + (6 * a.Name.Length) + (20 * a.Shape.Count));
 
     private static string Text(SafetensorsType type, IReadOnlyList<long> shape) =>

@@ -23,7 +23,7 @@ public static class WeightsDelta
     private const int LengthBytes = sizeof(long);
 
     /// <summary>The safetensors header size limit.</summary>
-    private const long MostHeaderBytes = 100_000_000;
+    private const long MaxHeaderBytes = 100_000_000;
 
     private static ReadOnlySpan<byte> Magic => "DELTA1\0\0"u8;
 
@@ -100,7 +100,7 @@ public static class WeightsDelta
         {
             using var packed = new ZLibStream(delta, CompressionMode.Decompress, leaveOpen: true);
             var bytes = CopyHeader(old, Stream.Null, before.Length);
-            CopyHeader(packed, next, LengthBytes + MostHeaderBytes);
+            CopyHeader(packed, next, LengthBytes + MaxHeaderBytes);
             var (a, b) = (new byte[BlockBytes], new byte[BlockBytes]);
             for (; bytes > 0; bytes -= a.Length)
             {

@@ -10,7 +10,7 @@ namespace OrleansMl.Updates.Noise;
 public sealed class DiscreteGaussian
 {
     // |noise| stays below 2^62 except with probability e^-2000.
-    private const double MostDeviation = 1L << 56;
+    private const double MaxDeviation = 1L << 56;
 
     private readonly IRandomBytes _random;
     private readonly double? _doubt;
@@ -35,30 +35,30 @@ public sealed class DiscreteGaussian
     /// <param name="deviation">σ: above 0, at most 2^56.</param>
     public void Add(Span<long> sums, double deviation)
     {
-        if (!(deviation is > 0 and <= MostDeviation))
+        if (!(deviation is > 0 and <= MaxDeviation))
             throw new ArgumentOutOfRangeException(
                 nameof(deviation),
                 deviation,
                 "expected a value above 0 and at most 2^56"
             );
         var words = new RandomWords(_random);
-        var chance = _doubt is { } doubt
+        var probability = _doubt is { } doubt
             ? new ExactBernoulli(words, doubt)
             : new ExactBernoulli(words);
         var shape = new Shape(deviation, (ulong)deviation + 1);
         foreach (ref var sum in sums)
-            sum += Draw(words, chance, shape);
+            sum += Draw(words, probability, shape);
     }
 
-    private static long Draw(RandomWords words, ExactBernoulli chance, Shape shape)
+    private static long Draw(RandomWords words, ExactBernoulli probability, Shape shape)
     {
         while (true)
         {
-            var laplace = DrawLaplace(words, chance, shape.Scale);
+            var laplace = DrawLaplace(words, probability, shape.Scale);
             var magnitude = Math.Abs(laplace);
             var distance = (magnitude - shape.Variance / shape.Scale) / shape.Deviation;
             if (
-                chance.Decide(
+                probability.Decide(
                     distance * distance / 2,
                     (magnitude, shape),
                     static of => of.shape.Numerator(of.magnitude),
@@ -70,13 +70,13 @@ public sealed class DiscreteGaussian
     }
 
     /// <summary>Samples the discrete Laplace distribution, proportional to e^(−|n|/scale) (algorithm 2).</summary>
-    private static long DrawLaplace(RandomWords words, ExactBernoulli chance, ulong scale)
+    private static long DrawLaplace(RandomWords words, ExactBernoulli probability, ulong scale)
     {
         while (true)
         {
             var rest = words.NextBelow(scale);
             if (
-                !chance.Decide(
+                !probability.Decide(
                     (double)rest / scale,
                     (rest, scale),
                     static of => of.rest,
@@ -85,7 +85,7 @@ public sealed class DiscreteGaussian
             )
                 continue;
             long whole = 0;
-            while (chance.Decide(1, 0, static _ => BigInteger.One, static _ => BigInteger.One))
+            while (probability.Decide(1, 0, static _ => BigInteger.One, static _ => BigInteger.One))
                 whole++;
             var magnitude = (long)rest + whole * (long)scale;
             var negative = (words.Next() & 1) != 0;

@@ -26,10 +26,10 @@ internal sealed class ExactBernoulli(RandomWords words, double doubt = 1.0 / (1L
     {
         var word = words.Next();
         var place = word / WordSize;
-        var chance = Math.Exp(-estimate);
-        if (place < chance * (1 - doubt) - 1 / WordSize)
+        var probability = Math.Exp(-estimate);
+        if (place < probability * (1 - doubt) - 1 / WordSize)
             return true;
-        if (place > chance * (1 + doubt) + 1 / WordSize)
+        if (place > probability * (1 + doubt) + 1 / WordSize)
             return false;
         return DecideExactly(word, numerator(state), denominator(state));
     }

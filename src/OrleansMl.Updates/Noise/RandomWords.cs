@@ -25,8 +25,8 @@ internal sealed class RandomWords(IRandomBytes source)
         var high = Math.BigMul(Next(), bound, out var low);
         if (low < bound)
         {
-            var least = (0 - bound) % bound;
-            while (low < least)
+            var min = (0 - bound) % bound;
+            while (low < min)
                 high = Math.BigMul(Next(), bound, out low);
         }
         return high;

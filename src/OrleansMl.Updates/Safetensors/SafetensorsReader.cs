@@ -32,15 +32,15 @@ internal static class SafetensorsReader
     }
 
     /// <summary>Reads the header length from the first eight bytes and checks it against the file length.</summary>
-    public static int HeaderBytes(ReadOnlySpan<byte> first, long fileBytes, long most)
+    public static int HeaderBytes(ReadOnlySpan<byte> first, long fileBytes, long max)
     {
         if (first.Length < 8)
             throw new InvalidDataException($"it has {fileBytes} bytes, expected at least 8.");
         var bytes = BinaryPrimitives.ReadInt64LittleEndian(first);
-        most = Math.Min(most, MaxHeaderBytes);
-        if (bytes < 2 || bytes > most || bytes > fileBytes - 8)
+        max = Math.Min(max, MaxHeaderBytes);
+        if (bytes < 2 || bytes > max || bytes > fileBytes - 8)
             throw new InvalidDataException(
-                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must be 2 to {most} bytes long and must fit in the file."
+                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must be 2 to {max} bytes long and must fit in the file."
             );
         return (int)bytes;
     }

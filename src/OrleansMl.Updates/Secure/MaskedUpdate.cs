@@ -16,7 +16,7 @@ public sealed class MaskedUpdate : IDisposable
     private const string StepsKey = "steps";
 
     // Enough for one array entry and one number.
-    private const long MostHeaderBytes = 4_096;
+    private const long MaxHeaderBytes = 4_096;
 
     private readonly SafetensorsSource _source;
     private readonly SafetensorsEntry _ring;
@@ -85,7 +85,7 @@ public sealed class MaskedUpdate : IDisposable
     /// <param name="ringBits">32 or 64.</param>
     /// <exception cref="InvalidDataException">The format is wrong; the message gives the expected and actual values.</exception>
     public static MaskedUpdate Open(ReadOnlyMemory<byte> content, long elements, int ringBits) =>
-        new(SafetensorsSource.Of(content, MostHeaderBytes), elements, ringBits);
+        new(SafetensorsSource.Of(content, MaxHeaderBytes), elements, ringBits);
 
     /// <summary>Opens a masked update on disk. Takes ownership of the handle, and closes it if validation fails.</summary>
     /// <inheritdoc cref="Open(ReadOnlyMemory{byte}, long, int)"/>
@@ -94,7 +94,7 @@ public sealed class MaskedUpdate : IDisposable
         ArgumentNullException.ThrowIfNull(file);
         try
         {
-            return new(SafetensorsSource.Of(file, MostHeaderBytes), elements, ringBits);
+            return new(SafetensorsSource.Of(file, MaxHeaderBytes), elements, ringBits);
         }
         catch
         {

@@ -46,7 +46,7 @@ public sealed partial class SecureClient
                 $"A different update was already masked for {_group.Name}. Masking a second update would reveal the difference between the two updates. Resend the original update."
             );
         _masked = hash;
-        _answers[(int)SecureStep.Update] = answer.ToArray();
+        _responses[(int)SecureStep.Update] = answer.ToArray();
         return ring;
 
         void Fill<T>(Span<T> elements, ReadOnlySpan<float> values)
@@ -69,7 +69,7 @@ public sealed partial class SecureClient
         };
         foreach (var device in devices)
         {
-            var agreed = _maskKey.Agree(neighbours.MaskKey(neighbours.PlaceOf(device)));
+            var agreed = _maskKey.Agree(neighbours.MaskKey(neighbours.IndexOf(device)));
             masks.Add(
                 new(
                     SecureSecrets.PairMask(agreed, _context, _device, device),

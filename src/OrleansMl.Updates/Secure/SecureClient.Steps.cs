@@ -43,7 +43,7 @@ public sealed partial class SecureClient
                 rows.AsSpan(i * SealedShares.Bytes, SealedShares.Bytes)
             );
         }
-        _answers[(int)SecureStep.Shares] = answer.ToArray();
+        _responses[(int)SecureStep.Shares] = answer.ToArray();
         return SecurePacket.Write(
             SecurePacket.Rows("nonce", nonce.Length, nonce),
             SecurePacket.Rows("shares", SealedShares.Bytes, rows)
@@ -67,7 +67,7 @@ public sealed partial class SecureClient
             throw new SecureFailedException(
                 $"The server sent an invalid list of the devices that remain in {_group.Name}. The list has {survivors.Length} entries. It must have more than {threshold} entries, including one for this device. Every listed device must also have sent its keys."
             );
-        _answers[(int)SecureStep.Consistency] = answer.ToArray();
+        _responses[(int)SecureStep.Consistency] = answer.ToArray();
         return SecurePacket.Write(Prove(SecureStatements.Survivors(_context, survivors)));
     }
 }

@@ -34,11 +34,11 @@ public sealed partial class SecureClient
         for (var i = 0; i < known.Length; i++)
         {
             var device = known[i];
-            var came = Array.BinarySearch(survivors, device) >= 0;
-            if (!came && Array.BinarySearch(gone, device) < 0)
+            var survived = Array.BinarySearch(survivors, device) >= 0;
+            if (!survived && Array.BinarySearch(gone, device) < 0)
                 continue;
             var row = rows.Slice(i * width, width);
-            var key = SealKey(neighbours.SealKey(neighbours.PlaceOf(device)), device, _device);
+            var key = SealKey(neighbours.SealKey(neighbours.IndexOf(device)), device, _device);
             // Skip a share that fails to decrypt. The other holders' shares suffice.
             if (
                 !SealedShares.TryOpen(
@@ -50,9 +50,9 @@ public sealed partial class SecureClient
             )
                 continue;
             devices.Add(device);
-            shares.AddRange(came ? open[..ShamirShares.Bytes] : open[ShamirShares.Bytes..]);
+            shares.AddRange(survived ? open[..ShamirShares.Bytes] : open[ShamirShares.Bytes..]);
         }
-        _answers[(int)SecureStep.Unmask] = answer.ToArray();
+        _responses[(int)SecureStep.Unmask] = answer.ToArray();
         return SecurePacket.Write(
             SecurePacket.Numbers("devices", [.. devices]),
             SecurePacket.Rows("shares", ShamirShares.Bytes, shares.ToArray())
@@ -103,15 +103,15 @@ public sealed partial class SecureClient
     private void Check(Neighbours neighbours, SecurePacket packet)
     {
         var count = neighbours.Devices.Length;
-        var least = _group.Active ? _group.Limits(count + 1).Threshold : 1;
+        var min = _group.Active ? _group.Limits(count + 1).Threshold : 1;
         if (
             count < SecureGroup.Least - 1
-            || neighbours.Threshold < least
+            || neighbours.Threshold < min
             || neighbours.Threshold > count
             || Array.BinarySearch(neighbours.Devices, _device) >= 0
         )
             throw new SecureFailedException(
-                $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours. The threshold must be between {least} and the number of neighbours."
+                $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours. The threshold must be between {min} and the number of neighbours."
             );
         if (!_group.Active)
             return;
@@ -150,7 +150,7 @@ public sealed partial class SecureClient
 
         /// <summary>Returns a device's index among the neighbours.</summary>
         /// <exception cref="InvalidDataException">The device is not a neighbour.</exception>
-        public int PlaceOf(long device) =>
+        public int IndexOf(long device) =>
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place
                 : throw new InvalidDataException(

@@ -29,7 +29,7 @@ public sealed partial class SecureClient : IDisposable
     private byte[]? _masked;
 
     /// <summary>The server's response for each step. A different second response is rejected.</summary>
-    private readonly byte[]?[] _answers = new byte[Enum.GetValues<SecureStep>().Length][];
+    private readonly byte[]?[] _responses = new byte[Enum.GetValues<SecureStep>().Length][];
 
     /// <summary>Creates a client with new random secrets.</summary>
     /// <param name="group">The group parameters from the plan.</param>
@@ -85,8 +85,8 @@ public sealed partial class SecureClient : IDisposable
         var client = new SecureClient(group, device, root, identity, agreement);
         client._masked = packet.Find("masked")?.ToArray();
         foreach (var step in Enum.GetValues<SecureStep>())
-            if (packet.Find(step.ToString()) is { } answer)
-                client._answers[(int)step] = answer.ToArray();
+            if (packet.Find(step.ToString()) is { } response)
+                client._responses[(int)step] = response.ToArray();
         return client;
     }
 
@@ -98,8 +98,8 @@ public sealed partial class SecureClient : IDisposable
                 ? []
                 : new[] { SecurePacket.Rows("masked", _masked.Length, _masked) },
             .. Enum.GetValues<SecureStep>()
-                .Where(step => _answers[(int)step] is not null)
-                .Select(step => SecurePacket.Rows(step.ToString(), 1, _answers[(int)step])),
+                .Where(step => _responses[(int)step] is not null)
+                .Select(step => SecurePacket.Rows(step.ToString(), 1, _responses[(int)step])),
         ]);
 
     /// <summary>Builds the first step's message.</summary>
@@ -138,18 +138,18 @@ public sealed partial class SecureClient : IDisposable
         SecurePacket.Rows("proof", _group.ProofBytes, _identity!.Sign(statement));
 
     /// <summary>Records a step's response, which must match any earlier one.</summary>
-    private SecurePacket Take(SecureStep step, ReadOnlyMemory<byte> answer)
+    private SecurePacket Take(SecureStep step, ReadOnlyMemory<byte> response)
     {
-        if (_answers[(int)step] is { } before && !answer.Span.SequenceEqual(before))
+        if (_responses[(int)step] is { } before && !response.Span.SequenceEqual(before))
             throw new SecureFailedException(
                 $"The server sent two different responses for step {step} of {_group.Name}. The responses must be identical, so this device is aborting secure aggregation."
             );
-        return SecurePacket.Read(answer);
+        return SecurePacket.Read(response);
     }
 
     private SecurePacket Earlier(SecureStep step) =>
         SecurePacket.Read(
-            _answers[(int)step]
+            _responses[(int)step]
                 ?? throw new InvalidOperationException(
                     $"The step {step} has not been performed yet."
                 )

@@ -32,7 +32,7 @@ internal sealed class SecureRoster
     public NeighbourLimits Limits { get; }
 
     /// <summary>Returns a device's index in <see cref="Devices"/>, or a negative value if its keys did not arrive.</summary>
-    public int PlaceOf(long device) => Array.BinarySearch(Devices, device);
+    public int IndexOf(long device) => Array.BinarySearch(Devices, device);
 
     public IReadOnlyList<int> Neighbours(int place) => _graph.Neighbours(place);
 

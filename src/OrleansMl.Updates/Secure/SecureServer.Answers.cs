@@ -17,11 +17,11 @@ public sealed partial class SecureServer
             throw new SecureFailedException(failure);
         if (place > _closed.Count)
             return null;
-        if (!Took(_steps[place - 1], device))
+        if (!HasMessage(_steps[place - 1], device))
             throw new SecureFailedException(
                 $"Device {device} is excluded from {_group.Name} because it missed the protocol step '{_steps[place - 1]}'."
             );
-        var own = _roster!.PlaceOf(device);
+        var own = _roster!.IndexOf(device);
         return step switch
         {
             SecureStep.Shares => NeighboursOf(own),
@@ -36,7 +36,8 @@ public sealed partial class SecureServer
         };
     }
 
-    private bool Took(SecureStep step, long device) => _messages[(int)step].ContainsKey(device);
+    private bool HasMessage(SecureStep step, long device) =>
+        _messages[(int)step].ContainsKey(device);
 
     private byte[] NeighboursOf(int own)
     {
@@ -61,7 +62,7 @@ public sealed partial class SecureServer
     {
         var places = _roster!
             .Neighbours(own)
-            .Where(place => Took(SecureStep.Shares, _roster.Devices[place]))
+            .Where(place => HasMessage(SecureStep.Shares, _roster.Devices[place]))
             .ToArray();
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = Join(
@@ -91,8 +92,8 @@ public sealed partial class SecureServer
         var masked = _roster!
             .Neighbours(own)
             .Select(place => _roster.Devices[place])
-            .Where(device => Took(SecureStep.Shares, device))
-            .ToLookup(device => Took(SecureStep.Update, device));
+            .Where(device => HasMessage(SecureStep.Shares, device))
+            .ToLookup(device => HasMessage(SecureStep.Update, device));
         return SecurePacket.Write(
             SecurePacket.Numbers("survivors", [.. masked[true]]),
             SecurePacket.Numbers("gone", [.. masked[false]])

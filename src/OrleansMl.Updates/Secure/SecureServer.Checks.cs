@@ -23,11 +23,15 @@ public sealed partial class SecureServer
             case SecureStep.Unmask:
                 var devices = packet.Devices("devices");
                 packet.Rows("shares", devices.Length, ShamirShares.Bytes);
-                var own = _roster!.PlaceOf(device);
+                var own = _roster!.IndexOf(device);
                 foreach (var of in devices)
                 {
-                    var place = _roster.PlaceOf(of);
-                    if (place < 0 || _roster.Holder(own, place) < 0 || !Took(SecureStep.Shares, of))
+                    var place = _roster.IndexOf(of);
+                    if (
+                        place < 0
+                        || _roster.Holder(own, place) < 0
+                        || !HasMessage(SecureStep.Shares, of)
+                    )
                         throw new InvalidDataException(
                             $"Device {device} claims to hold a secret share from device {of}, but it never received one."
                         );

@@ -26,7 +26,7 @@ public sealed partial class SecureServer
             var device = _roster!.Devices[place];
             if (shares[place] is not { } held)
                 continue;
-            if (Took(SecureStep.Update, device))
+            if (HasMessage(SecureStep.Update, device))
             {
                 survivors.Add(device);
                 var commitment = _roster.Commitment(place);
@@ -67,7 +67,7 @@ public sealed partial class SecureServer
             foreach (var place in _roster.Neighbours(gone))
             {
                 var neighbour = _roster.Devices[place];
-                if (!Took(SecureStep.Update, neighbour))
+                if (!HasMessage(SecureStep.Update, neighbour))
                     continue;
                 var agreed = key!.Agree(_roster.MaskKey(place).Span);
                 // The neighbour added the mask when its number is the lower one.
@@ -91,13 +91,13 @@ public sealed partial class SecureServer
     /// </summary>
     private byte[] Recover(long device, HeldShares held, Func<byte[], bool> isRight)
     {
-        const int mostTries = 64;
+        const int maxAttempts = 64;
         var threshold = _roster!.Limits.Threshold;
         var count = held.Holders.Count;
         var secret = new byte[ShamirShares.Bytes];
         var holders = new int[threshold];
         var shares = new byte[threshold * ShamirShares.Bytes];
-        var tries = count == threshold ? 1 : Math.Min(count, mostTries);
+        var tries = count == threshold ? 1 : Math.Min(count, maxAttempts);
         for (var first = 0; first < tries; first++)
         {
             for (var i = 0; i < threshold; i++)
@@ -120,16 +120,16 @@ public sealed partial class SecureServer
     {
         var shares = new HeldShares?[_roster!.Devices.Length];
         foreach (var device in _messages[(int)SecureStep.Shares].Keys)
-            shares[_roster.PlaceOf(device)] = new([], []);
+            shares[_roster.IndexOf(device)] = new([], []);
         // Order by device, so that a restored server combines the same shares.
         foreach (var (sender, message) in _messages[(int)SecureStep.Unmask].OrderBy(m => m.Key))
         {
-            var own = _roster.PlaceOf(sender);
+            var own = _roster.IndexOf(sender);
             var devices = message.Packet!.Devices("devices");
             var rows = message.Packet.Rows("shares", devices.Length, ShamirShares.Bytes);
             for (var i = 0; i < devices.Length; i++)
             {
-                var place = _roster.PlaceOf(devices[i]);
+                var place = _roster.IndexOf(devices[i]);
                 var held = shares[place]!;
                 held.Holders.Add(_roster.Holder(own, place));
                 held.Shares.Add(rows.Slice(i * ShamirShares.Bytes, ShamirShares.Bytes));

@@ -98,13 +98,13 @@ public sealed partial class SecureServer : IDisposable
     /// <param name="content">The message as sent. Empty for <see cref="SecureStep.Update"/>, whose content is in the ledger.</param>
     /// <exception cref="InvalidDataException">The content isn't what the step expects; the message says why.</exception>
     public StepOutcome Judge(SecureStep step, long device, ReadOnlyMemory<byte> content) =>
-        Judge(step, device, content, out _);
+        CheckMessage(step, device, content, out _);
 
     /// <summary>Applies a message if <see cref="Judge(SecureStep, long, ReadOnlyMemory{byte})"/> accepts it.</summary>
     /// <exception cref="InvalidDataException">The content is invalid for the step.</exception>
     public StepOutcome Apply(SecureStep step, long device, ReadOnlyMemory<byte> content)
     {
-        var outcome = Judge(step, device, content, out var packet);
+        var outcome = CheckMessage(step, device, content, out var packet);
         if (outcome is StepOutcome.Accepted)
             _messages[(int)step][device] = new(content, packet);
         return outcome;
@@ -135,7 +135,7 @@ public sealed partial class SecureServer : IDisposable
                 $"Cannot close step '{step}' of secure aggregation, because that step is not in progress (current step: {Open?.ToString() ?? Failure ?? "nothing"})."
             );
         long[] devices = [.. _messages[(int)step].Keys.Order()];
-        var closed = new ClosedStep(step, devices, WhyNot(step, devices));
+        var closed = new ClosedStep(step, devices, FindFailureReason(step, devices));
         if (step is SecureStep.Keys && closed.Failure is null)
             _roster = new SecureRoster(_group, Packets(step), devices);
         _closed.Add(closed);
@@ -145,7 +145,7 @@ public sealed partial class SecureServer : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _probe.Dispose();
 
-    private StepOutcome Judge(
+    private StepOutcome CheckMessage(
         SecureStep step,
         long device,
         ReadOnlyMemory<byte> content,
@@ -169,19 +169,19 @@ public sealed partial class SecureServer : IDisposable
         return StepOutcome.Accepted;
     }
 
-    private string? WhyNot(SecureStep step, long[] devices)
+    private string? FindFailureReason(SecureStep step, long[] devices)
     {
         if (step is SecureStep.Unmask)
             return Shortage();
-        var least = step switch
+        var min = step switch
         {
             SecureStep.Keys => SecureGroup.Least,
             SecureStep.Consistency => _roster!.Limits.Threshold + 1,
             _ => _group.Survivors(_roster!.Devices.Length),
         };
-        return devices.Length >= least
+        return devices.Length >= min
             ? null
-            : $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {least} are required. No updates were revealed.";
+            : $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {min} are required. No updates were revealed.";
     }
 
     private Dictionary<long, SecurePacket> Packets(SecureStep step) =>

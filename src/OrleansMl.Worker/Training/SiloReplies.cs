@@ -7,7 +7,7 @@ namespace OrleansMl.Worker.Training;
 internal sealed class SiloReplies(WorkerObserver observer) : IDisposable
 {
     // Signal activity at this interval, or the silo treats the worker as hung.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private readonly BlockingCollection<WorkerMessage> _heard = [];
 
     public void Add(WorkerMessage message) => _heard.Add(message, CancellationToken.None);
@@ -18,7 +18,7 @@ internal sealed class SiloReplies(WorkerObserver observer) : IDisposable
     {
         while (true)
         {
-            _heard.TryTake(out var message, (int)Patience.TotalMilliseconds, stop);
+            _heard.TryTake(out var message, (int)ReplyTimeout.TotalMilliseconds, stop);
             observer.Wait();
             if (message is T wanted)
                 return wanted;

@@ -5,19 +5,19 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>Fetches online training events from the silo, one batch at a time.</summary>
-internal sealed class WorkerEvents(WorkerChannel channel, SiloReplies answers) : ITrainingEvents
+internal sealed class WorkerEvents(WorkerChannel channel, SiloReplies replies) : ITrainingEvents
 {
     /// <inheritdoc/>
-    public TrainingEventBatch Next(string position, int most, CancellationToken stop)
+    public TrainingEventBatch Next(string position, int max, CancellationToken stop)
     {
-        channel.Send(new EventsRequested { Position = position, Most = most });
-        return answers.Take<EventsDelivered>(stop).Events;
+        channel.Send(new EventsRequested { Position = position, Most = max });
+        return replies.Take<EventsDelivered>(stop).Events;
     }
 
     /// <inheritdoc/>
     public void Publish(TrainingOutcome outcome, CancellationToken stop)
     {
         channel.Send(new VersionExported { Outcome = outcome });
-        answers.Take<VersionRegistered>(stop);
+        replies.Take<VersionRegistered>(stop);
     }
 }

@@ -52,25 +52,25 @@ internal sealed class WorkerHost(
                 }
             );
             if (channel.Receive() is not SiloHello hello)
-                return Refuse("expected the silo's hello as the first message");
+                return Reject("expected the silo's hello as the first message");
             if (hello.Version != WorkerProtocol.Version)
-                return Refuse(
+                return Reject(
                     $"this worker uses protocol version {WorkerProtocol.Version}, but its silo uses version {hello.Version}; install both from the same release"
                 );
             handshake.Change(HandshakeTimeout, Timeout.InfiniteTimeSpan);
             if (channel.Receive() is not StartTraining start)
-                return Refuse("expected a job after the silo's hello");
+                return Reject("expected a job after the silo's hello");
             handshake.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             using var observer = new WorkerObserver(channel);
-            using var answers = new SiloReplies(observer);
-            Watch(channel, observer, answers, hello);
-            Deliver(channel, observer, answers, start.Job);
+            using var replies = new SiloReplies(observer);
+            Watch(channel, observer, replies, hello);
+            Deliver(channel, observer, replies, start.Job);
             Finish();
             return start.Reconnects ? null : WorkerProtocol.ExitDone;
         }
         catch (WorkerProtocolException e)
         {
-            return Refuse(e.Message);
+            return Reject(e.Message);
         }
         catch (Exception e) when (IsDisconnect(e))
         {
@@ -83,7 +83,7 @@ internal sealed class WorkerHost(
     private static bool IsDisconnect(Exception error) =>
         error is IOException or ObjectDisposedException or OperationCanceledException;
 
-    private static int Refuse(string reason)
+    private static int Reject(string reason)
     {
         System.Console.Error.WriteLine($"Protocol error: {reason}.");
         return WorkerProtocol.ExitProtocol;
@@ -92,7 +92,7 @@ internal sealed class WorkerHost(
     private void Deliver(
         WorkerChannel channel,
         WorkerObserver observer,
-        SiloReplies answers,
+        SiloReplies replies,
         AttemptInput job
     )
     {
@@ -105,8 +105,8 @@ internal sealed class WorkerHost(
                     .Train(
                         job,
                         observer,
-                        new WorkerRounds(channel, answers),
-                        new WorkerEvents(channel, answers)
+                        new WorkerRounds(channel, replies),
+                        new WorkerEvents(channel, replies)
                     ),
             };
         }
@@ -150,12 +150,12 @@ internal sealed class WorkerHost(
     private void Watch(
         WorkerChannel channel,
         WorkerObserver observer,
-        SiloReplies answers,
+        SiloReplies replies,
         SiloHello hello
     )
     {
         Volatile.Write(ref _lastPing, time.GetTimestamp());
-        StartThread("silo", () => Hear(channel, observer, answers));
+        StartThread("silo", () => ReceiveLoop(channel, observer, replies));
         StartThread("watchdog", () => WatchPings(hello));
         StartThread("heartbeat", () => Beat(channel, observer, hello));
     }
@@ -163,7 +163,7 @@ internal sealed class WorkerHost(
     private static void StartThread(string name, Action body) =>
         new Thread(() => body()) { IsBackground = true, Name = name }.Start();
 
-    private void Hear(WorkerChannel channel, WorkerObserver observer, SiloReplies answers)
+    private void ReceiveLoop(WorkerChannel channel, WorkerObserver observer, SiloReplies replies)
     {
         try
         {
@@ -181,7 +181,7 @@ internal sealed class WorkerHost(
                         observer.RequestHandOver();
                         break;
                     case EventsDelivered or VersionRegistered or RoundChanges or RoundStarted:
-                        answers.Add(message);
+                        replies.Add(message);
                         break;
                     default:
                         End(WorkerProtocol.ExitProtocol);

@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Workers;
 namespace OrleansMl.Worker.Training;
 
 /// <summary>Exchanges distributed training rounds through the silo.</summary>
-internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies answers) : ITrainingRounds
+internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies replies) : ITrainingRounds
 {
     /// <inheritdoc/>
     public void Open(RoundStart round) => channel.Send(new RoundOpened { Round = round });
@@ -14,7 +14,7 @@ internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies answers) :
     {
         channel.Send(new RoundClosing { Round = round });
         RoundChanges changes;
-        do changes = answers.Take<RoundChanges>(stop);
+        do changes = replies.Take<RoundChanges>(stop);
         while (changes.Round != round);
         return changes.Paths;
     }
@@ -23,7 +23,7 @@ internal sealed class WorkerRounds(WorkerChannel channel, SiloReplies answers) :
     public RoundStart? Next(int after, CancellationToken stop)
     {
         RoundStarted begun;
-        do begun = answers.Take<RoundStarted>(stop);
+        do begun = replies.Take<RoundStarted>(stop);
         while (begun.Round?.Round <= after);
         return begun.Round;
     }

@@ -129,13 +129,13 @@ public sealed partial class DocumentationTests
         foreach (var (line, whole) in Commands(text))
         {
             var words = Words(line);
-            var error = whole ? Refusal(words) : Unknown(words);
+            var error = whole ? Rejection(words) : Unknown(words);
             if (error is not null)
                 yield return $"{page}: oml {line}: {error}";
         }
     }
 
-    private static string? Refusal(IReadOnlyList<string> words) =>
+    private static string? Rejection(IReadOnlyList<string> words) =>
         Oml.Parse(words).Errors is [var first, ..] ? first.Message : null;
 
     // A command in a sentence may lack its arguments, but not exist it must.

@@ -154,7 +154,7 @@ public sealed class OptionsPageTests
     )]
     [InlineData("--Storag:Database:Provider", "Storag: unknown key; did you mean Storage?")]
     [InlineData("--Data:MaxFile", "Data:MaxFile: unknown key; did you mean MaxFiles?")]
-    public void A_section_or_key_that_nobody_reads_is_refused(string argument, string expected)
+    public void A_section_or_key_that_nobody_reads_is_rejected(string argument, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() =>
             SiloConfiguration.Load(

@@ -12,6 +12,7 @@ public sealed partial class VocabularyTests
     private static readonly string[] ReleasedNames =
     [
         "AccessRefusedException",
+        "Refuse",
         "Refused",
         "RefusedAttacks",
     ];

@@ -62,7 +62,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_that_lacks_what_its_database_refers_to_is_refused_naming_the_artifact()
+    public async Task A_backup_that_lacks_what_its_database_refers_to_is_rejected_naming_the_artifact()
     {
         ArtifactId lost;
         await using (var services = await OpenAsync(Data))

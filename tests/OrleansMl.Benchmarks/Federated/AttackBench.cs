@@ -28,7 +28,7 @@ internal static class AttackBench
 
     private static readonly (string Name, IRobustRule Rule)[] Rules =
     [
-        ("Multi-Krum", Krum.Several(Byzantine, Cohort - Byzantine)),
+        ("Multi-Krum", Krum.CreateMultiKrum(Byzantine, Cohort - Byzantine)),
         ("trimmed mean", new TrimmedMean(0.4)),
         ("geometric median", new GeometricMedian()),
     ];

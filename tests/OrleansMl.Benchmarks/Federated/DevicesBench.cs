@@ -181,7 +181,7 @@ internal static class DevicesBench
             Content = ArtifactId.Of(data),
             Bytes = data.Length,
             Inline = data,
-            Facts = new UpdateFacts { Examples = 600 },
+            Facts = new UpdateMetadata { Examples = 600 },
         };
         var started = Stopwatch.GetTimestamp();
         await Task.WhenAll(

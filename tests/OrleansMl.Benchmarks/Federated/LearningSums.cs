@@ -38,7 +38,7 @@ internal sealed class LearningSums : IDisposable
     {
         using var file = UpdateFile.Open(update, _layout, Float32Codec.Instance, _strategy.Sums);
         var weight = _strategy.Weigh(
-            new UpdateFacts
+            new UpdateMetadata
             {
                 Examples = long.Parse(file.Metadata["examples"], CultureInfo.InvariantCulture),
                 Steps = int.Parse(file.Metadata["steps"], CultureInfo.InvariantCulture),

@@ -182,10 +182,10 @@ internal sealed class LearningWorld : IDisposable
             .BeginAsync(answer, plan, _bases[version], _memories[device], device, stop)
             .GetAwaiter()
             .GetResult();
-        var learnt = new ManagedTraining(_examples[device]).Train(round.Task, stop);
+        var trained = new ManagedTraining(_examples[device]).Train(round.Task, stop);
         if (device < Devices * _case.Attack.Share)
-            _case.Attack.Spoil(_seed, round.Task.Base.Span, round.Task.Weights.Values);
-        var update = round.Finish(answer, learnt);
+            _case.Attack.Poison(_seed, round.Task.Base.Span, round.Task.Weights.Values);
+        var update = round.Finish(answer, trained);
         foreach (var (name, content) in update.State)
             _memories[device]
                 .WriteFileAsync(name, answer.Job, content, stop)

@@ -28,7 +28,7 @@ internal static class LearningOnBench
     private static IEnumerable<BenchRow> LearnTasks(string data)
     {
         var tasks = GrowingFashion.ByClasses(data);
-        using var replayed = new LearntVersions(tasks);
+        using var replayed = new TrainedVersions(tasks);
         var apart = 0.0;
         for (var task = 1; task <= Tasks; task++)
         {
@@ -55,7 +55,7 @@ internal static class LearningOnBench
             "0",
             difference => difference < 1e-9
         );
-        using var held = new LearntVersions(tasks);
+        using var held = new TrainedVersions(tasks);
         for (var task = 1; task <= Tasks; task++)
             held.Train(
                 "mlp",
@@ -78,9 +78,9 @@ internal static class LearningOnBench
     private static IEnumerable<BenchRow> LearnDays(string data, int count, string trainer)
     {
         var days = GrowingFashion.ByDays(data, count);
-        using var whole = new LearntVersions(days);
+        using var whole = new TrainedVersions(days);
         var best = whole.Train("small_cnn", count, trainer).Evaluations[^1].Metrics["accuracy"];
-        using var daily = new LearntVersions(days);
+        using var daily = new TrainedVersions(days);
         for (var day = 1; day <= count; day++)
             daily.Train("small_cnn", day, trainer);
         yield return Row(

@@ -131,7 +131,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_event_too_large_for_the_broker_or_its_stream_is_refused_and_the_next_one_goes_out()
+    public async Task An_event_too_large_for_the_broker_or_its_stream_is_rejected_and_the_next_one_goes_out()
     {
         await _link.JetStream.UpdateStreamAsync(
             new StreamConfig("THINGS", ["things.>"]) { MaxMsgSize = 10_000 },
@@ -259,7 +259,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Messages_whose_commit_was_refused_are_not_overtaken_and_lost()
+    public async Task Messages_whose_commit_was_rejected_are_not_overtaken_and_lost()
     {
         // They are pending still when the receiver fetches again.
         _options.AckWaitSeconds = 8;
@@ -268,7 +268,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         var publisher = new FullAtFirst(Log);
 
         var running = Receiver("one", publisher).RunAsync(stop.Token);
-        await publisher.Refused.Task.WaitAsync(Token);
+        await publisher.Rejected.Task.WaitAsync(Token);
         await SendAsync(2, 3);
         await UntilAsync(async () => (await ReadAsync()).Any(e => e.Message.Id == "m-2"));
         await stop.CancelAsync();
@@ -448,7 +448,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
 
     private sealed class FullAtFirst(IEventPublisher inner) : IEventPublisher
     {
-        public TaskCompletionSource Refused { get; } =
+        public TaskCompletionSource Rejected { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Task EnsureTopicAsync(
@@ -456,7 +456,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
             TopicSpec spec,
             CancellationToken cancellationToken
         ) =>
-            Refused.TrySetResult()
+            Rejected.TrySetResult()
                 ? throw new OverloadedException("full")
                 : inner.EnsureTopicAsync(topic, spec, cancellationToken);
 

@@ -82,7 +82,7 @@ public sealed class OtherFormatsTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Long_whole_numbers_keep_every_digit_where_they_are_shown()
+    public async Task Long_integers_keep_every_digit_where_they_are_shown()
     {
         (
             await silo.Oml(

@@ -174,11 +174,11 @@ public sealed class TextTableTests(CasesSilo silo)
     public async Task An_unclear_decimal_mark_is_asked_for_and_either_answer_can_be_given()
     {
         var path = CasesSilo.File("data/semicolon-dot-unclear.csv");
-        var refused = (await silo.Oml("dataset", "import", "tanks", path)).Ended(2);
-        Assert.Contains("'litres'", refused.Error);
+        var rejected = (await silo.Oml("dataset", "import", "tanks", path)).Ended(2);
+        Assert.Contains("'litres'", rejected.Error);
         Assert.Contains(
             "Set 'decimal-mark=.' if it means 1.25, or 'decimal-mark=,' if it means 1250",
-            refused.Error
+            rejected.Error
         );
 
         var point = (
@@ -212,8 +212,8 @@ public sealed class TextTableTests(CasesSilo silo)
     public async Task A_word_among_numbers_is_asked_about_and_can_be_taken_as_missing()
     {
         var path = CasesSilo.File("data/word-among-numbers.csv");
-        var refused = (await silo.Oml("dataset", "import", "rooms", path)).Ended(2);
-        Assert.Contains("line 4, column 'width': found 'about 4' among 7 numbers", refused.Error);
+        var rejected = (await silo.Oml("dataset", "import", "rooms", path)).Ended(2);
+        Assert.Contains("line 4, column 'width': found 'about 4' among 7 numbers", rejected.Error);
 
         var taken = (
             await silo.Oml("dataset", "import", "rooms", path, "--missing", "about 4", "--json")
@@ -222,7 +222,7 @@ public sealed class TextTableTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Appended_decimals_widen_a_column_of_whole_numbers()
+    public async Task Appended_decimals_widen_a_column_of_integers()
     {
         (await silo.Oml("dataset", "import", "sites", CasesSilo.File("data/append-1.csv"))).Done();
         var appended = (

@@ -26,9 +26,9 @@ public sealed class MisspeltDocumentsTests(CasesSilo silo)
             TestContext.Current.CancellationToken
         );
 
-        var refused = await silo.Oml([.. command.Split(' '), path]);
+        var rejected = await silo.Oml([.. command.Split(' '), path]);
 
-        AssertNamed(key, refused.Ended(2).Error);
+        AssertNamed(key, rejected.Ended(2).Error);
     }
 
     [Fact]

@@ -228,8 +228,8 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
         );
 
         // What callers need stays.
-        var refused = (await Silo.Oml("feature", "rm", "scores")).Ended(4);
-        Assert.Contains("cannot be deleted because it is used by model buyers@1", refused.Error);
+        var rejected = (await Silo.Oml("feature", "rm", "scores")).Ended(4);
+        Assert.Contains("cannot be deleted because it is used by model buyers@1", rejected.Error);
     }
 
     [Fact]
@@ -274,7 +274,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task What_cant_be_is_refused_at_once_and_named()
+    public async Task What_cant_be_is_rejected_at_once_and_named()
     {
         await ImportAsync(
             "marks",
@@ -311,14 +311,14 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
             }
         )
         {
-            var refused = await Silo.Oml(
+            var rejected = await Silo.Oml(
                 "feature",
                 "save",
                 "wrong",
                 await WriteAsync("wrong.yaml", view)
             );
-            Assert.NotEqual(0, refused.Code);
-            Assert.Contains(expected, refused.Error);
+            Assert.NotEqual(0, rejected.Code);
+            Assert.Contains(expected, rejected.Error);
         }
         Assert.Equal(
             HttpStatusCode.NotFound,

@@ -64,7 +64,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
             await DoAsync("flow", "run", "flow")
         );
 
-        await A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew();
+        await A_cancelled_promotion_ends_its_canary_and_the_next_begins_again();
         await Rows_between_two_runs_are_checked_and_a_person_has_the_last_word();
         await A_resumed_run_does_the_work_again_that_failed();
         await The_flow_of_a_run_lets_no_worse_version_answer();
@@ -72,7 +72,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         await The_check_warns_about_unknown_results_and_trigger_sources();
     }
 
-    private async Task A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew()
+    private async Task A_cancelled_promotion_ends_its_canary_and_the_next_begins_again()
     {
         var ask = Write("back.yaml", "{ model: parcels-late@1, if: any, canary: { hold: 1h } }");
         using var http = new HttpClient { BaseAddress = new Uri(_url!) };

@@ -67,9 +67,9 @@ public sealed class ForeignModelTests(CasesSilo silo)
 
         (await ImportAsync("strict", "rows-alone.onnx")).Done();
         var request = ModelAnswers.Read("rows-alone.null.request.json")[0];
-        var refusal = await ModelAnswers.WrongAsync(silo, "strict", request, default);
-        Assert.Contains("'x'", refusal, StringComparison.Ordinal);
-        Assert.Contains("null at element 1", refusal, StringComparison.Ordinal);
+        var rejection = await ModelAnswers.WrongAsync(silo, "strict", request, default);
+        Assert.Contains("'x'", rejection, StringComparison.Ordinal);
+        Assert.Contains("null at element 1", rejection, StringComparison.Ordinal);
 
         var lenient = await ImportAsync("lenient", "rows-alone.onnx", "--missing", "x", "--json");
         Assert.True(

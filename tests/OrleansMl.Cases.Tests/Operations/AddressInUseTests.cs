@@ -8,7 +8,7 @@ public sealed class AddressInUseTests(CasesSilo silo)
     [InlineData("--grpc-url")]
     public async Task The_address_is_named(string option)
     {
-        var refused = await CasesSilo.OmlAt(
+        var rejected = await CasesSilo.OmlAt(
             "http://127.0.0.1:0",
             "up",
             "--detach",
@@ -20,7 +20,7 @@ public sealed class AddressInUseTests(CasesSilo silo)
 
         Assert.Contains(
             $"{silo.Address.Authority} is in use",
-            refused.Ended(2).Error,
+            rejected.Ended(2).Error,
             StringComparison.Ordinal
         );
     }

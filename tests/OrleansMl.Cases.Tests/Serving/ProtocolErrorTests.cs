@@ -33,7 +33,7 @@ public sealed class ProtocolErrorTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Texts_that_are_no_utf8_are_refused_in_json_and_given_in_binary()
+    public async Task Texts_that_are_no_utf8_are_rejected_in_json_and_given_in_binary()
     {
         (await silo.Oml("model", "import", "latin-1", CasesSilo.File("onnx/latin-1.onnx"))).Done();
         var request = JsonNode.Parse(

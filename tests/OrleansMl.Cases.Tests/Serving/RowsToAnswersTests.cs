@@ -186,18 +186,18 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
 
         // The same over HTTP. A file that lacks an input is rejected entirely.
         using var content = new StringContent("weight\n5\n");
-        var refused = await silo.Http.PostAsync(
+        var rejected = await silo.Http.PostAsync(
             "api/v1/models/file-codes/predict/file",
             content,
             Cancel
         );
-        Assert.Equal(400, (int)refused.StatusCode);
-        var error = await refused.Content.ReadFromJsonAsync<JsonElement>(Cancel);
+        Assert.Equal(400, (int)rejected.StatusCode);
+        var error = await rejected.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Contains("'code'", error.GetProperty("error").GetString());
     }
 
     [Fact]
-    public async Task Whole_numbers_as_data_frames_write_them_are_the_categories_they_were()
+    public async Task Integers_as_data_frames_write_them_are_the_categories_they_were()
     {
         (await silo.Oml("dataset", "import", "store", CasesSilo.File("more/store.csv"))).Done();
         (await silo.Oml("train", CasesSilo.File("more/store.yaml"), "--follow")).Done();

@@ -14,15 +14,15 @@ public sealed class ServingPolicyFileTests(CasesSilo silo)
         ).Done();
         var before = (await silo.Oml("model", "serving", "misspelt")).Done().Out;
 
-        var refused = await silo.Oml(
+        var rejected = await silo.Oml(
             "model",
             "serving",
             "misspelt",
             CasesSilo.File("more/misspelt.json")
         );
 
-        Assert.Contains("'bacthing'", refused.Ended(2).Error, StringComparison.Ordinal);
-        Assert.Contains("'batching'", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("'bacthing'", rejected.Ended(2).Error, StringComparison.Ordinal);
+        Assert.Contains("'batching'", rejected.Error, StringComparison.Ordinal);
         Assert.Contains("requestsPerSecond", before, StringComparison.Ordinal);
         Assert.Equal(before, (await silo.Oml("model", "serving", "misspelt")).Done().Out);
     }

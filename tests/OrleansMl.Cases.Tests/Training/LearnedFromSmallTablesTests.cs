@@ -13,7 +13,7 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task What_never_varied_has_no_say_and_an_unseen_plan_is_neither_good_nor_bad()
+    public async Task What_never_varied_has_no_effect_and_an_unseen_plan_is_neither_good_nor_bad()
     {
         (await silo.Oml("dataset", "import", "year", CasesSilo.File("more/year.csv"))).Done();
         var unseen = new List<double>();

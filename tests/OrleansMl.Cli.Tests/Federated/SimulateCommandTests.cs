@@ -50,7 +50,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task An_attacker_sends_the_opposite_of_what_it_learnt()
+    public async Task An_attacker_sends_the_opposite_of_what_it_learned()
     {
         await using var honest = await FakeFederation.StartAsync();
         await using var attacked = await FakeFederation.StartAsync();
@@ -63,10 +63,10 @@ public sealed class SimulateCommandTests : IDisposable
 
         Assert.Contains("updates from attackers: 9 accepted, 0 rejected", run.Out);
         Assert.Equal(honest.Updates.Keys, attacked.Updates.Keys);
-        foreach (var (learnt, sent) in honest.Updates.Values.Zip(attacked.Updates.Values))
+        foreach (var (trained, sent) in honest.Updates.Values.Zip(attacked.Updates.Values))
         {
-            Assert.Contains(learnt, value => Math.Abs(value) > 0.001);
-            Assert.Equal(learnt.Select(value => -2 * value), sent);
+            Assert.Contains(trained, value => Math.Abs(value) > 0.001);
+            Assert.Equal(trained.Select(value => -2 * value), sent);
         }
     }
 

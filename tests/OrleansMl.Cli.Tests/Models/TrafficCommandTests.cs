@@ -367,7 +367,7 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Versions_are_listed_loaded_let_go_and_measured()
+    public async Task Versions_are_listed_loaded_released_and_measured()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var duration = new { count = 4, ns = 8_000_000 };

@@ -89,7 +89,7 @@ public sealed class UpCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_left_of_a_silo_that_refuses_to_start()
+    public async Task Nothing_is_left_of_a_silo_that_rejects_to_start()
     {
         var data = Path.Combine(_folder, "data");
         var error = new StringWriter();

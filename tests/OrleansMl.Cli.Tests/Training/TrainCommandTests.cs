@@ -203,7 +203,7 @@ public sealed class TrainCommandTests
     }
 
     [Fact]
-    public async Task An_interrupted_watch_says_that_the_run_goes_on()
+    public async Task An_interrupted_watch_says_that_the_run_continues()
     {
         await using var gateway = await FakeGateway.StartAsync();
         using var interrupt = new CancellationTokenSource();

@@ -58,7 +58,7 @@ public sealed class DatasetsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_import_begins_anew_as_the_same_command()
+    public async Task A_torn_import_begins_again_as_the_same_command()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(

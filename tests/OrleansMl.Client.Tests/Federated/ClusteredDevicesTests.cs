@@ -151,7 +151,7 @@ public sealed class ClusteredDevicesTests : IDisposable
                         Totals = new RoundTotals(round, Devices, Devices, A: Devices, B: 0),
                         Folder = folder,
                     },
-                    new FedAvg(1, mostExamples: 1),
+                    new FedAvg(1, maxExamples: 1),
                     rule: null,
                     noise: null,
                     InlineWorkers.Instance,

@@ -115,7 +115,7 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void It_learns_what_can_be_learnt()
+    public void It_learns_what_can_be_learned()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 2, 16, 8, 2);
         var random = new Random(3);
@@ -168,14 +168,14 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void Examples_that_dont_fit_the_model_are_refused_with_what_was_expected()
+    public void Examples_that_dont_fit_the_model_are_rejected_with_what_was_expected()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 4, 3, 2, 2);
         var weights = Weights(network);
 
-        var width = Refused(new ExampleSet(new float[5], 5, new[] { 0 }));
-        var unknown = Refused(new ExampleSet(new float[4], 4, new[] { 2 }));
-        var numbers = Refused(new ExampleSet(new float[4], 4, new float[2], 2));
+        var width = Rejected(new ExampleSet(new float[5], 5, new[] { 0 }));
+        var unknown = Rejected(new ExampleSet(new float[4], 4, new[] { 2 }));
+        var numbers = Rejected(new ExampleSet(new float[4], 4, new float[2], 2));
         var foreign = Assert.Throws<NotSupportedException>(() =>
             new ManagedTraining(new ExampleSet(new float[4], 4, new[] { 0 })).Train(
                 SmallModel.Task(null, new float[3], SmallModel.OneStep(1)),
@@ -194,7 +194,7 @@ public sealed class DenseTrainerTests
         );
         Assert.Contains("has layers other than dense ones", foreign.Message);
 
-        ArgumentException Refused(ExampleSet examples) =>
+        ArgumentException Rejected(ExampleSet examples) =>
             Assert.Throws<ArgumentException>(() =>
                 Step(network, examples, weights, SmallModel.OneStep(1))
             );

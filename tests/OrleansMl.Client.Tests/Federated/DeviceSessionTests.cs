@@ -73,9 +73,9 @@ public sealed class DeviceSessionTests
         await session.TakePartAsync(FakeRounds.Adds(Change), Token);
         using var first = rounds.LastUpdate();
         // A round that doesn't take the update takes nothing from what is left.
-        rounds.Refusal = (409, UpdateRefusals.RoundClosed);
+        rounds.Rejection = (409, UpdateRefusals.RoundClosed);
         await session.TakePartAsync(FakeRounds.Adds(), Token);
-        rounds.Refusal = null;
+        rounds.Rejection = null;
         await session.TakePartAsync(FakeRounds.Adds(), Token);
         using var second = rounds.LastUpdate();
 
@@ -234,9 +234,9 @@ public sealed class DeviceSessionTests
         await session.TakePartAsync(training, Token);
         using var update = rounds.LastUpdate();
         // A round that didn't count changes nothing here either.
-        rounds.Refusal = (409, UpdateRefusals.RoundClosed);
+        rounds.Rejection = (409, UpdateRefusals.RoundClosed);
         await session.TakePartAsync(training, Token);
-        rounds.Refusal = null;
+        rounds.Rejection = null;
         await session.TakePartAsync(training, Token);
 
         Assert.Equal(Change, FakeRounds.Read(update));
@@ -254,10 +254,10 @@ public sealed class DeviceSessionTests
     [InlineData(409, "round_closed")]
     [InlineData(422, "norm")]
     [InlineData(403, "not_selected")]
-    public async Task A_refused_update_is_an_outcome_and_no_error(int status, string reason)
+    public async Task A_rejected_update_is_an_outcome_and_no_error(int status, string reason)
     {
         await using var rounds = await FakeRounds.StartAsync();
-        rounds.Refusal = (status, reason);
+        rounds.Rejection = (status, reason);
         using var client = Client(rounds);
         var session = await client.Federated.OpenDeviceAsync(cancellationToken: Token);
 
@@ -327,7 +327,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task Weights_that_are_not_the_announced_ones_are_refused()
+    public async Task Weights_that_are_not_the_announced_ones_are_rejected()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Gateway.On(

@@ -67,7 +67,7 @@ internal sealed class FakeRounds : IAsyncDisposable
     public float[]? Other { get; set; }
 
     /// <summary>The rejection to return for subsequent updates, or null to accept them.</summary>
-    public (int Status, string Reason)? Refusal { get; set; }
+    public (int Status, string Reason)? Rejection { get; set; }
 
     public static async Task<FakeRounds> StartAsync()
     {
@@ -179,7 +179,7 @@ internal sealed class FakeRounds : IAsyncDisposable
     }
 
     private Task TakeAsync(HttpContext context) =>
-        Refusal is var (status, reason)
+        Rejection is var (status, reason)
             ? FakeGateway.Json(
                 context,
                 new

@@ -60,7 +60,7 @@ public sealed class FileDeviceStoreTests : IDisposable
     [InlineData("../secret")]
     [InlineData(".hidden")]
     [InlineData("a/b")]
-    public async Task A_name_that_is_a_path_is_refused(string name)
+    public async Task A_name_that_is_a_path_is_rejected(string name)
     {
         var store = new FileDeviceStore(Folder);
 

@@ -61,7 +61,7 @@ public sealed class ModelsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_download_begins_anew()
+    public async Task A_torn_download_begins_again()
     {
         var content = new byte[100_000];
         new Random(5).NextBytes(content);

@@ -10,11 +10,11 @@ namespace OrleansMl.Client.Tests.Serving;
 public sealed class GrainRefusalTests
 {
     [Fact]
-    public async Task A_refused_token_is_told_as_forbidden_and_not_asked_again()
+    public async Task A_rejected_token_is_told_as_forbidden_and_not_asked_again()
     {
-        var grain = new RefusingGrain(new AccessRefusedException("may not"));
+        var grain = new RejectingGrain(new AccessRefusedException("may not"));
 
-        var error = await RefusedAsync(grain);
+        var error = await RejectedAsync(grain);
 
         Assert.Equal((HttpStatusCode.Forbidden, "forbidden"), (error.Status, error.Code));
         Assert.Equal("may not", error.Message);
@@ -24,16 +24,16 @@ public sealed class GrainRefusalTests
     [Fact]
     public async Task A_gateway_that_gave_no_token_is_told_as_it_answered_not_as_a_defect()
     {
-        var refusal = new OrleansMlException(
+        var rejection = new OrleansMlException(
             HttpStatusCode.Unauthorized,
             "unauthorized",
             "The key is not known here."
         );
 
-        Assert.Same(refusal, await RefusedAsync(new RefusingGrain(refusal)));
+        Assert.Same(rejection, await RejectedAsync(new RejectingGrain(rejection)));
     }
 
-    private static async Task<OrleansMlException> RefusedAsync(RefusingGrain grain)
+    private static async Task<OrleansMlException> RejectedAsync(RejectingGrain grain)
     {
         var factory = DispatchProxy.Create<IGrainFactory, OneGrainFactory>();
         ((OneGrainFactory)factory).Grain = grain;
@@ -47,7 +47,7 @@ public sealed class GrainRefusalTests
         );
     }
 
-    private sealed class RefusingGrain(Exception refusal) : IModelInferenceGrain
+    private sealed class RejectingGrain(Exception rejection) : IModelInferenceGrain
     {
         public int Calls { get; private set; }
 
@@ -59,12 +59,12 @@ public sealed class GrainRefusalTests
         )
         {
             Calls++;
-            throw refusal;
+            throw rejection;
         }
 
         public Task<ModelDescription> DescribeAsync(
             string reference,
             CancellationToken cancellationToken
-        ) => throw refusal;
+        ) => throw rejection;
     }
 }

@@ -54,11 +54,11 @@ public sealed class HedgingTests
     public void The_percentile_is_the_nearest_rank_of_the_last_calls()
     {
         var window = new LatencyWindow(0.95);
-        for (var i = 1; i < LatencyWindow.Least; i++)
+        for (var i = 1; i < LatencyWindow.MinSamples; i++)
             window.Add(TimeSpan.FromMilliseconds(i));
         Assert.Null(window.Percentile);
 
-        window.Add(TimeSpan.FromMilliseconds(LatencyWindow.Least));
+        window.Add(TimeSpan.FromMilliseconds(LatencyWindow.MinSamples));
         Assert.Equal(TimeSpan.FromMilliseconds(19), window.Percentile);
 
         // The old ones are forgotten.

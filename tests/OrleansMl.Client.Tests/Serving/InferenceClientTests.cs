@@ -102,7 +102,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_wait_longer_than_the_call_has_is_refused_at_once_with_the_servers_words()
+    public async Task A_wait_longer_than_the_call_has_is_rejected_at_once_with_the_servers_words()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -125,7 +125,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_refusal_is_not_repeated()
+    public async Task A_rejection_is_not_repeated()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -374,7 +374,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task An_answer_larger_than_the_limit_is_refused_by_its_name()
+    public async Task An_answer_larger_than_the_limit_is_rejected_by_its_name()
     {
         await using var gateway = await InferenceProtocol.ScoringAsync(1);
         using var client = Client(
@@ -389,7 +389,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task Names_that_would_lead_to_another_route_are_refused()
+    public async Task Names_that_would_lead_to_another_route_are_rejected()
     {
         using var client = Client(new ManualClock(), ClosedPort());
 
@@ -409,7 +409,7 @@ public sealed class InferenceClientTests
     [InlineData("Hedging.Percentile")]
     [InlineData("Breaker.MinRequests")]
     [InlineData("Breaker.Pause")]
-    public void A_wrong_option_is_refused_by_name(string option)
+    public void A_wrong_option_is_rejected_by_name(string option)
     {
         var options = new OrleansMlClientOptions { Hedging = new HedgingOptions() };
         _ = option switch

@@ -67,7 +67,7 @@ public sealed class ModelClientTests
     }
 
     [Fact]
-    public async Task Images_of_a_wrong_size_are_refused_before_they_are_sent()
+    public async Task Images_of_a_wrong_size_are_rejected_before_they_are_sent()
     {
         await using var gateway = await FakeGateway.StartAsync();
         Registry(gateway, 1, Images(["a", "b"]));
@@ -227,7 +227,7 @@ public sealed class ModelClientTests
     }
 
     [Fact]
-    public async Task An_output_with_other_elements_than_its_shape_is_refused()
+    public async Task An_output_with_other_elements_than_its_shape_is_rejected()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

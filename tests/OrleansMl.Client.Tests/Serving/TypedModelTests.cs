@@ -141,24 +141,26 @@ public sealed class TypedModelTests
     [Fact]
     public async Task What_does_not_fit_is_named_with_what_was_expected_and_found()
     {
-        await RefusedAsync<Wrong, Anything>(
+        await RejectedAsync<Wrong, Anything>(
             "Wrong.Age has the type Single (FP32)",
             "tensor is Int64",
             "age INT64[-1,1]"
         );
-        await RefusedAsync<Unknown, Anything>(
+        await RejectedAsync<Unknown, Anything>(
             "Unknown.Member",
             "no input 'Member'",
             "is-member BOOL[-1,1]"
         );
-        await RefusedAsync<Fewer, Anything>("Fewer has no property for the input is-member");
-        await RefusedAsync<Odd, Anything>("Odd.Age is DateTime, which can't be mapped to a tensor");
-        await RefusedAsync<Nothing, Anything>("Nothing has no public property");
-        await RefusedAsync<Passenger, Elsewhere>(
+        await RejectedAsync<Fewer, Anything>("Fewer has no property for the input is-member");
+        await RejectedAsync<Odd, Anything>(
+            "Odd.Age is DateTime, which can't be mapped to a tensor"
+        );
+        await RejectedAsync<Nothing, Anything>("Nothing has no public property");
+        await RejectedAsync<Passenger, Elsewhere>(
             "Elsewhere.Score has the type Int64 (INT64)",
             "tensor is Single"
         );
-        await RefusedAsync<Passenger, NoOutput>(
+        await RejectedAsync<Passenger, NoOutput>(
             "NoOutput.Probability",
             "no output 'Probability'",
             "score FP32[-1,1]"
@@ -304,7 +306,7 @@ public sealed class TypedModelTests
         Assert.Empty(client.Requests);
     }
 
-    private static async Task RefusedAsync<TIn, TOut>(params string[] texts)
+    private static async Task RejectedAsync<TIn, TOut>(params string[] texts)
     {
         var client = new ScriptedClient(PassengerInputs, [Tensor("score", "FP32", -1, 1)]);
 

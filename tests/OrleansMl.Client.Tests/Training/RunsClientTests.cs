@@ -34,7 +34,7 @@ public sealed class RunsClientTests
     }
 
     [Fact]
-    public async Task A_watch_goes_on_after_a_broken_connection_from_the_last_event()
+    public async Task A_watch_continues_after_a_broken_connection_from_the_last_event()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var second = new TaskCompletionSource();
@@ -81,7 +81,7 @@ public sealed class RunsClientTests
     }
 
     [Fact]
-    public async Task A_silent_stream_is_opened_anew()
+    public async Task A_silent_stream_is_opened_again()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -119,7 +119,7 @@ public sealed class RunsClientTests
     }
 
     [Fact]
-    public async Task A_stream_that_breaks_again_and_again_without_news_is_given_up()
+    public async Task A_stream_that_breaks_repeatedly_without_news_is_given_up()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(

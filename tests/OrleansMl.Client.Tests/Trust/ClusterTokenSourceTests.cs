@@ -72,7 +72,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_gateway_that_is_away_is_an_error_only_when_the_token_is_old()
+    public async Task A_gateway_that_is_unavailable_is_an_error_only_when_the_token_is_old()
     {
         var first = GetAsync().AsTask();
         _asked[0].SetResult(Answer("a"));

@@ -35,7 +35,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Data_that_comes_while_silos_die_is_learnt_once()
+    public async Task Data_that_comes_while_silos_die_is_learned_once()
     {
         var client = cluster.Client;
         await ImportAsync("orders-trial", 0, isBroken: false, append: false);
@@ -90,14 +90,14 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         );
         var begin = flow.Next[0];
         var end = begin.AddMinutes(minutes);
-        var (kills, refused, let) = (0, 0, 0);
+        var (kills, rejected, let) = (0, 0, 0);
         for (var minute = 1; TimeProvider.System.GetUtcNow() < end; minute++)
         {
             var isBroken = minute % 5 == 0;
             var made = await ImportAsync("orders", minute, isBroken, append: true);
             if (made.Anomalies.Any(anomaly => anomaly.Blocks))
             {
-                refused++;
+                rejected++;
                 Assert.True(isBroken, made.Anomalies[0].Text);
                 Assert.Contains(made.Anomalies, anomaly => anomaly.Column == "weight");
             }
@@ -130,7 +130,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         var history = await client.Models.GetAsync("orders", Token);
         output.WriteLine(
             $"{minutes} minutes, {kills} silos killed: {due.Count} runs, {failed.Count} failed, begun {seconds.Average():0} s after their time on average, {seconds.Max():0} s at most; "
-                + $"{let} parts of data let in, {refused} refused; {history.LatestVersion} versions, champion moved {history.History.Count} times, to {string.Join(", ", history.History.Select(change => change.To))}"
+                + $"{let} parts of data let in, {rejected} refused; {history.LatestVersion} versions, champion moved {history.History.Count} times, to {string.Join(", ", history.History.Select(change => change.To))}"
         );
         Assert.Equal(expected, due.Select(firing => firing.Due).Order());
         Assert.All(due, firing => Assert.Equal(FiringOutcome.Started, firing.Outcome));
@@ -152,10 +152,10 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
             Assert.DoesNotContain(decided.Comparison.Slices, slice => slice.IsWorse);
         }
         // No step ran twice: each version was trained on different data.
-        HashSet<DatasetVersionId?> learnt = [];
+        HashSet<DatasetVersionId?> trained = [];
         for (var version = 1; version <= history.LatestVersion; version++)
             Assert.True(
-                learnt.Add(
+                trained.Add(
                     (await client.Models.GetVersionAsync("orders", $"{version}", Token))
                         .Lineage
                         .Dataset

@@ -9,7 +9,7 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_database_that_is_away_for_a_minute_costs_nothing_that_was_acknowledged()
+    public async Task A_database_that_is_unavailable_for_a_minute_costs_nothing_that_was_acknowledged()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         string[] silos = ["silo-1", "silo-2", "silo-3"];
@@ -40,14 +40,14 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
                 MaxRetries = 0,
             }
         );
-        var refused = await Assert.ThrowsAsync<OrleansMlException>(() =>
+        var rejected = await Assert.ThrowsAsync<OrleansMlException>(() =>
             impatient.Runs.SubmitAsync(
                 ClusterFixture.Config,
                 new TrainingRunId("never-acknowledged"),
                 cancellationToken
             )
         );
-        output.WriteLine($"while it was away: {refused.Message}");
+        output.WriteLine($"while it was away: {rejected.Message}");
         var unknown = await Assert.ThrowsAsync<OrleansMlException>(() =>
             impatient.StatusAsync(cancellationToken)
         );

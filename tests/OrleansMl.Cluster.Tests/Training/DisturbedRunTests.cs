@@ -32,7 +32,7 @@ public sealed class DisturbedRunTests(ClusterFixture cluster, ITestOutputHelper 
             string.Join(", ", outcomes.Values)
         );
         await AssertMetricsAreAlikeAsync(run, undisturbed.Id);
-        await zombie.RefuseWritesAsync(run, lost);
+        await zombie.AssertWritesRejectedAsync(run, lost);
     }
 
     private async Task AssertMetricsAreAlikeAsync(TrainingRunId run, TrainingRunId undisturbed)

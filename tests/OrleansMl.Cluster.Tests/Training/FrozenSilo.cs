@@ -44,13 +44,13 @@ internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper outpu
         // The zombie and its worker find out that their time is over, each by itself.
         await Processes.EndedAsync(worker, cancellationToken);
         await Processes.EndedAsync(process, cancellationToken);
-        await RefuseWritesAsync(run, before.Attempt);
+        await AssertWritesRejectedAsync(run, before.Attempt);
         await cluster.Script.RunAsync("scale", "3");
         return before.Attempt;
     }
 
     /// <summary>Sends what a worker of the older attempt had on its way: a metric, a checkpoint, a model.</summary>
-    public async Task RefuseWritesAsync(TrainingRunId run, int attempt)
+    public async Task AssertWritesRejectedAsync(TrainingRunId run, int attempt)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         using var host = await cluster.ConnectAsync();

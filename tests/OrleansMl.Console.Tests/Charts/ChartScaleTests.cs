@@ -15,8 +15,8 @@ public sealed class ChartScaleTests
         var scale = new ChartScale([low, high], 0, 100, 3);
 
         Assert.Equal(marks, string.Join(' ', scale.Marks.Select(scale.Label)));
-        Assert.InRange(scale.Place(low), 0, 100);
-        Assert.InRange(scale.Place(high), 0, 100);
+        Assert.InRange(scale.ToCoordinate(low), 0, 100);
+        Assert.InRange(scale.ToCoordinate(high), 0, 100);
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class ChartScaleTests
     {
         var scale = new ChartScale([double.NaN, double.PositiveInfinity, 1, 2], 0, 100, 3);
 
-        Assert.InRange(scale.Place(1), 0, 100);
+        Assert.InRange(scale.ToCoordinate(1), 0, 100);
         Assert.True(scale.Marks.All(double.IsFinite));
         Assert.NotEmpty(new ChartScale([], 0, 100, 3).Marks);
     }

@@ -59,11 +59,11 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
             foreach (var tab in tabs)
                 await tab.DisposeAsync();
         }
-        await AssertLearntAsync(job, clusters);
+        await AssertTrainedAsync(job, clusters);
     }
 
     /// <summary>Every round had all its devices, and the model knows their examples better than after the first.</summary>
-    private async Task AssertLearntAsync(string job, int clusters)
+    private async Task AssertTrainedAsync(string job, int clusters)
     {
         var ended = await FederatedJobs.EndAsync(world, job);
         Assert.True(ended.Phase == FederatedJobPhase.Succeeded, ended.Error);

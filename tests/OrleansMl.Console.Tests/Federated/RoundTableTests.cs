@@ -43,7 +43,7 @@ public sealed class RoundTableTests
 
         Assert.Contains("5 not finite, 1 norm", html, StringComparison.Ordinal);
         Assert.Contains(Round.Error!, html, StringComparison.Ordinal);
-        Assert.Equal(3, JobStatistics.Silent(Round));
+        Assert.Equal(3, JobStatistics.CountUnresponsive(Round));
     }
 
     [Theory]
@@ -84,5 +84,5 @@ public sealed class RoundTableTests
 
     [Fact]
     public void A_round_of_which_a_silo_s_counts_are_missing_has_no_fewer_than_no_drop_outs() =>
-        Assert.Equal(0, JobStatistics.Silent(Round with { Selected = 2 }));
+        Assert.Equal(0, JobStatistics.CountUnresponsive(Round with { Selected = 2 }));
 }

@@ -26,12 +26,12 @@ public sealed class SessionKeyTests
     {
         await using var one = await StartAsync(new Keys(First));
         await using var two = await StartAsync(new Keys(First));
-        await using var stranger = await StartAsync(new Keys(Second));
+        await using var anonymous = await StartAsync(new Keys(Second));
 
         var text = Protector(one).Protect([1, 2, 3]);
 
         Assert.Equal([1, 2, 3], Protector(two).Unprotect(text));
-        Assert.Throws<CryptographicException>(() => Protector(stranger).Unprotect(text));
+        Assert.Throws<CryptographicException>(() => Protector(anonymous).Unprotect(text));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ namespace OrleansMl.Console.Tests.Security;
 public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
 {
     [Fact]
-    public async Task A_stranger_signs_in_gets_where_he_wanted_and_signs_out()
+    public async Task An_unauthenticated_caller_signs_in_gets_where_he_wanted_and_signs_out()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync("wrong", "/console/models");

@@ -53,9 +53,9 @@ public sealed class BrowserPageTests(ConsoleWorld world, Browser browser) : IDis
             await tab.Page.EvaluateAsync<string>(Ask, ConsoleWorld.Key),
             new[] { "upper", "lower" }
         );
-        var refused = await Assert.ThrowsAsync<PlaywrightException>(() =>
+        var rejected = await Assert.ThrowsAsync<PlaywrightException>(() =>
             tab.Page.EvaluateAsync<string>(Ask, "another")
         );
-        Assert.Contains("unauthorized: ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("unauthorized: ", rejected.Message, StringComparison.Ordinal);
     }
 }

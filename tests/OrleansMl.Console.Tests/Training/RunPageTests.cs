@@ -52,7 +52,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_page_that_is_left_while_its_run_trains_lets_go_of_the_silo()
+    public async Task A_page_that_is_left_while_its_run_trains_releases_the_silo()
     {
         var views = world.Silo.Services.GetRequiredService<LiveViewSlots>();
         var run = await world.SubmitEndlessAsync("left");

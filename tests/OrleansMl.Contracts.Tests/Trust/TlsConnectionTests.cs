@@ -45,7 +45,7 @@ public sealed class TlsConnectionTests : IDisposable
     [InlineData("authority", "PartialChain")]
     [InlineData("expired", "NotTimeValid")]
     [InlineData("use", "NotValidForUsage")]
-    public async Task A_wrong_certificate_is_refused_and_the_log_names_why(
+    public async Task A_wrong_certificate_is_rejected_and_the_log_names_why(
         string wrong,
         string expected
     )
@@ -74,7 +74,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silo_opens_no_connection_to_a_stranger()
+    public async Task A_silo_opens_no_connection_to_an_unauthenticated_caller()
     {
         var (server, client) = await TalkAsync(
             _other.Issue("silo", "a"),
@@ -94,7 +94,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_plain_connection_is_refused()
+    public async Task A_plain_connection_is_rejected()
     {
         var (ours, theirs) = Pair();
         var serving = Middleware(
@@ -131,7 +131,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public void Files_that_are_no_certificates_are_refused_by_name()
+    public void Files_that_are_no_certificates_are_rejected_by_name()
     {
         var file = Path.GetTempFileName();
         try

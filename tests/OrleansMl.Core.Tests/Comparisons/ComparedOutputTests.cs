@@ -29,9 +29,9 @@ public sealed class ComparedOutputTests
         };
         var truths = new ColumnBatch { Booleans = [true, false] };
 
-        var right = output.Judge(Predict(yes, no), truths, 0)!.Value;
-        var wrong = output.Judge(Predict(yes, no), truths, 1)!.Value;
-        var labelOnly = output.Judge(new PredictedValue { Label = yes }, truths, 0)!.Value;
+        var right = output.Score(Predict(yes, no), truths, 0)!.Value;
+        var wrong = output.Score(Predict(yes, no), truths, 1)!.Value;
+        var labelOnly = output.Score(new PredictedValue { Label = yes }, truths, 0)!.Value;
 
         Assert.Equal(1, right.Tally.Correct);
         Assert.Equal(right.Outcome!.Positive, right.Outcome.Target);
@@ -46,8 +46,8 @@ public sealed class ComparedOutputTests
         output = output with { Signature = output.Signature with { ClassValues = ["0", "1"] } };
         var truths = new ColumnBatch { Numbers = [1, double.NaN] };
 
-        Assert.Equal(1, output.Judge(Predict("late", "early"), truths, 0)!.Value.Tally.Correct);
-        Assert.Null(output.Judge(Predict("late", "early"), truths, 1));
+        Assert.Equal(1, output.Score(Predict("late", "early"), truths, 0)!.Value.Tally.Correct);
+        Assert.Null(output.Score(Predict("late", "early"), truths, 1));
     }
 
     [Fact]
@@ -59,8 +59,8 @@ public sealed class ComparedOutputTests
 
         for (var row = 0; row < 5; row++)
         {
-            var label = output.Judge(Predict("Left", "Stayed"), truths, row)!.Value.UnknownLabel;
-            var labelOnly = output.Judge(new PredictedValue { Label = "Left" }, truths, row)!.Value;
+            var label = output.Score(Predict("Left", "Stayed"), truths, row)!.Value.UnknownLabel;
+            var labelOnly = output.Score(new PredictedValue { Label = "Left" }, truths, row)!.Value;
             Assert.Equal(label, labelOnly.UnknownLabel);
             if (label is not null)
                 unknown.Add(label);
@@ -83,7 +83,7 @@ public sealed class ComparedOutputTests
         var slice = new SliceComparisonAccumulator("all");
 
         for (var row = 0; row < 2; row++)
-            slice.Add(output.Judge(Predict("Left", "Stayed"), truths, row)!.Value, null);
+            slice.Add(output.Score(Predict("Left", "Stayed"), truths, row)!.Value, null);
 
         Assert.Equal(expected, slice.ToScore().PositiveClass);
     }

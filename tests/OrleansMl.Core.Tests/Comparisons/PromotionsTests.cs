@@ -92,13 +92,13 @@ public sealed class PromotionsTests
             Score("south", 0.05, 0.1)
         );
 
-        var refused = Promotions.Decide(Of(better, worse), PromotionRequirement.NotWorse);
+        var rejected = Promotions.Decide(Of(better, worse), PromotionRequirement.NotWorse);
         var allowed = Promotions.Decide(Of(better, same), PromotionRequirement.NotWorse);
         var strict = Promotions.Decide(Of(better, same), PromotionRequirement.Better);
 
-        Assert.False(refused.Deserves);
-        Assert.Contains("north (10 rows)", refused.Reason, StringComparison.Ordinal);
-        Assert.DoesNotContain("all (10 rows)", refused.Reason, StringComparison.Ordinal);
+        Assert.False(rejected.Deserves);
+        Assert.Contains("north (10 rows)", rejected.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("all (10 rows)", rejected.Reason, StringComparison.Ordinal);
         Assert.True(allowed.Deserves);
         Assert.False(strict.Deserves);
         Assert.True(

@@ -133,7 +133,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void Long_whole_numbers_keep_every_digit_of_their_ends_and_their_deviation()
+    public void Long_integers_keep_every_digit_of_their_ends_and_their_deviation()
     {
         var ids = Enumerable.Range(0, 1000).Select(i => 9_007_199_254_740_993 + i).ToArray();
         var column = Sum([
@@ -149,7 +149,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void Whole_numbers_that_go_on_as_numbers_have_no_counted_values()
+    public void Integers_that_continue_as_numbers_have_no_counted_values()
     {
         var columns = Sum([new Row(0, 0.5, 3, null, null, [0, 0], [0, 0, 0])])[0].Columns;
         SplitStatistics Of(ColumnStatistics column) =>

@@ -175,7 +175,7 @@ public sealed class QuantileSketchTests
     }
 
     [Fact]
-    public void A_data_set_of_many_columns_keeps_fewer_points_or_none()
+    public void A_dataset_of_many_columns_keeps_fewer_points_or_none()
     {
         var limits = new StatisticsLimits();
 

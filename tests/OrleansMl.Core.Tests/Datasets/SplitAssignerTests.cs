@@ -146,7 +146,7 @@ public sealed class SplitAssignerTests
     }
 
     [Fact]
-    public void A_random_sequence_goes_on_where_the_parent_ended()
+    public void A_random_sequence_continues_where_the_parent_ended()
     {
         var policy = new SplitPolicy { Kind = SplitKind.Random };
         var whole = new SplitAssigner(policy);
@@ -172,23 +172,23 @@ public sealed class SplitAssignerTests
         0.5,
         "splits: the validation fraction 0.5 and test fraction 0.5 leave no training rows. Their sum must be less than 1."
     )]
-    public void Impossible_shares_are_refused(double validation, double test, string expected) =>
-        Assert.Equal(expected, Refusal(new SplitPolicy { Validation = validation, Test = test }));
+    public void Impossible_shares_are_rejected(double validation, double test, string expected) =>
+        Assert.Equal(expected, Rejection(new SplitPolicy { Validation = validation, Test = test }));
 
     [Fact]
-    public void Keys_that_contradict_the_kind_are_refused()
+    public void Keys_that_contradict_the_kind_are_rejected()
     {
         Assert.Contains(
             "To use column 's', set 'kind' to 'given'",
-            Refusal(new SplitPolicy { Column = "s" })
+            Rejection(new SplitPolicy { Column = "s" })
         );
         Assert.StartsWith(
             "splits: stratifyBy 's' cannot be combined with kind 'given'",
-            Refusal(new SplitPolicy { Kind = SplitKind.Given, StratifyBy = "s" })
+            Rejection(new SplitPolicy { Kind = SplitKind.Given, StratifyBy = "s" })
         );
         Assert.StartsWith(
             "splits: expected kind",
-            Refusal(new SplitPolicy { Kind = (SplitKind)9 })
+            Rejection(new SplitPolicy { Kind = (SplitKind)9 })
         );
     }
 
@@ -203,7 +203,7 @@ public sealed class SplitAssignerTests
     public void A_file_name_tells_its_split_by_a_whole_word(string name, byte? split) =>
         Assert.Equal(split, DatasetSplits.OfFileName(name));
 
-    private static string Refusal(SplitPolicy policy) =>
+    private static string Rejection(SplitPolicy policy) =>
         Assert.Throws<InvalidInputException>(() => new SplitAssigner(policy)).Message;
 
     private static SplitPolicy Stratified((double Validation, double Test) shares, long seed) =>

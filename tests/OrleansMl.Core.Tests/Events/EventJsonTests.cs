@@ -72,11 +72,18 @@ public sealed class EventJsonTests
     {
         var group = Group(epoch: 5);
 
-        Assert.Equal("s.5:e-1", EventJson.AnswerId(group, "e-1"));
-        Assert.NotEqual("s.5:e-1", EventJson.AnswerId(Group(epoch: 6), "e-1"));
+        Assert.Equal("s.5:e-1", EventJson.GetPredictionId(group, "e-1"));
+        Assert.NotEqual("s.5:e-1", EventJson.GetPredictionId(Group(epoch: 6), "e-1"));
         var longId = new string('x', EventMessage.MaxTextLength);
-        Assert.Equal(EventJson.AnswerId(group, longId), EventJson.AnswerId(group, longId));
-        Assert.InRange(EventJson.AnswerId(group, longId).Length, 1, EventMessage.MaxTextLength);
+        Assert.Equal(
+            EventJson.GetPredictionId(group, longId),
+            EventJson.GetPredictionId(group, longId)
+        );
+        Assert.InRange(
+            EventJson.GetPredictionId(group, longId).Length,
+            1,
+            EventMessage.MaxTextLength
+        );
     }
 
     [Fact]
@@ -100,7 +107,7 @@ public sealed class EventJsonTests
     [InlineData("input: {path: }", "input.path: expected a string, got null")]
     [InlineData("input: {fields: }", "input.fields: expected an object, got null")]
     [InlineData("input: {fields: {age: }}", "input.fields.age: expected a string, got null")]
-    public void A_key_without_a_value_is_refused_by_its_name(string yaml, string named)
+    public void A_key_without_a_value_is_rejected_by_its_name(string yaml, string named)
     {
         var json = YamlJson.Convert($"model: churn\noutput: scores\n{yaml}\n");
         var spec = JsonSerializer.Deserialize<SubscriptionSpec>(json, ContractsJson.Options)!;
@@ -123,7 +130,7 @@ public sealed class EventJsonTests
     [InlineData("a: [", "line")]
     [InlineData("a: 1\n---\nb: 2", "one YAML document")]
     [InlineData("", "one YAML document")]
-    public void A_wrong_document_is_refused(string yaml, string named) =>
+    public void A_wrong_document_is_rejected(string yaml, string named) =>
         Assert.Contains(
             named,
             Assert.Throws<InvalidInputException>(() => YamlJson.Convert(yaml)).Message,
@@ -131,7 +138,7 @@ public sealed class EventJsonTests
         );
 
     [Fact]
-    public void Aliases_that_stand_for_billions_are_refused()
+    public void Aliases_that_stand_for_billions_are_rejected()
     {
         var bomb = new StringBuilder("a0: &a0 [1,1,1,1,1,1,1,1,1,1]\n");
         for (var i = 1; i < 10; i++)

@@ -16,12 +16,12 @@ public sealed class DeviceNumbersTests
     [InlineData(new long[] { 0 })]
     [InlineData(new long[] { 2, 2 })]
     [InlineData(new long[] { 3, 2 })]
-    public void Numbers_that_do_not_rise_are_refused(long[] numbers) =>
+    public void Numbers_that_do_not_rise_are_rejected(long[] numbers) =>
         Assert.Throws<ArgumentException>(() => DeviceNumbers.Pack(numbers));
 
     [Theory]
     [InlineData(new byte[] { 0x80 })]
     [InlineData(new byte[] { 1, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1 })]
-    public void Bytes_that_are_no_numbers_are_refused(byte[] packed) =>
+    public void Bytes_that_are_no_numbers_are_rejected(byte[] packed) =>
         Assert.Throws<InvalidDataException>(() => DeviceNumbers.Unpack(packed));
 }

@@ -18,7 +18,7 @@ public sealed class DeviceOptionsTests
     [InlineData("https://app.example.org/app")]
     [InlineData("ftp://app.example.org")]
     [InlineData("https://*.example.org")]
-    public void What_no_browser_would_send_is_refused_by_name(string origin) =>
+    public void What_no_browser_would_send_is_rejected_by_name(string origin) =>
         Assert.Contains(
             $"'{origin}'",
             Assert.Single(new DeviceOptions { Origins = [origin] }.Problems()),

@@ -243,17 +243,17 @@ public sealed class DeviceSelectorTests
     [Fact]
     public void A_task_stands_as_the_book_says()
     {
-        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("a", 1)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.GetTaskStatus(Task("a", 1)));
         Open(Offer("a", round: 5), Offer("buffered", round: 5, oldest: 3));
 
-        Assert.Equal(DeviceTaskStatus.Closed, _selector.Judge(Task("a", 4)));
-        Assert.Equal(DeviceTaskStatus.Open, _selector.Judge(Task("a", 5)));
-        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("a", 6)));
-        Assert.Equal(DeviceTaskStatus.Outdated, _selector.Judge(Task("buffered", 2)));
-        Assert.Equal(DeviceTaskStatus.Open, _selector.Judge(Task("buffered", 3)));
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.GetTaskStatus(Task("a", 4)));
+        Assert.Equal(DeviceTaskStatus.Open, _selector.GetTaskStatus(Task("a", 5)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.GetTaskStatus(Task("a", 6)));
+        Assert.Equal(DeviceTaskStatus.Outdated, _selector.GetTaskStatus(Task("buffered", 2)));
+        Assert.Equal(DeviceTaskStatus.Open, _selector.GetTaskStatus(Task("buffered", 3)));
         Open();
-        Assert.Equal(DeviceTaskStatus.Closed, _selector.Judge(Task("a", 5)));
-        Assert.Equal(DeviceTaskStatus.Unknown, _selector.Judge(Task("buffered", 5)));
+        Assert.Equal(DeviceTaskStatus.Closed, _selector.GetTaskStatus(Task("a", 5)));
+        Assert.Equal(DeviceTaskStatus.Unknown, _selector.GetTaskStatus(Task("buffered", 5)));
     }
 
     [Fact]
@@ -321,7 +321,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void A_device_of_a_round_that_waited_for_it_has_time_and_comes_back_soon_when_refused()
+    public void A_device_of_a_round_that_waited_for_it_has_time_and_comes_back_soon_when_rejected()
     {
         var first = Offer("a", share: 20);
         Open(first);

@@ -56,7 +56,7 @@ public sealed class FederatedRecordTests
                 Content = Some,
                 Bytes = 4,
                 Inline = new byte[] { 0, 1, 0xFE, 0xFF },
-                Facts = new UpdateFacts
+                Facts = new UpdateMetadata
                 {
                     Examples = 600,
                     Norm = 0.1 + 0.2,

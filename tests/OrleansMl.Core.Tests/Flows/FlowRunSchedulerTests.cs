@@ -42,7 +42,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void What_follows_from_a_refusal_is_skipped_but_for_what_is_done_in_that_case()
+    public void What_follows_from_a_rejection_is_skipped_but_for_what_is_done_in_that_case()
     {
         var course = Course(Diamond);
         _ = Names(course);
@@ -88,7 +88,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void Whoever_goes_on_does_again_what_failed_and_nothing_else()
+    public void Whoever_continues_does_again_what_failed_and_nothing_else()
     {
         var course = Course(Diamond);
         _ = Names(course);
@@ -124,7 +124,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void Whoever_goes_on_has_the_results_of_a_list()
+    public void Whoever_continues_has_the_results_of_a_list()
     {
         const string Flow =
             "steps: { each: { do: x, for_each: [a] }, all: { do: x, with: { of: '${each}' } } }";
@@ -144,7 +144,7 @@ public sealed class FlowRunSchedulerTests
               first: { do: x }
               each: { do: x, for_each: [{{string.Join(
                 ',',
-                Enumerable.Range(0, FlowPlan.MostSteps - 3)
+                Enumerable.Range(0, FlowPlan.MaxSteps - 3)
             )}}] }
               last: { do: x, with: { of: '${first.long_text}' } }
             """;

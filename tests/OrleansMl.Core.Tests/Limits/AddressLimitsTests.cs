@@ -69,7 +69,7 @@ public sealed class AddressLimitsTests
     }
 
     [Fact]
-    public void Options_and_policies_that_make_no_sense_are_refused_by_key()
+    public void Options_and_policies_that_make_no_sense_are_rejected_by_key()
     {
         Assert.Empty(new LimitOptions().Problems());
         Assert.Null(new LimitOptions().DefaultPolicy());

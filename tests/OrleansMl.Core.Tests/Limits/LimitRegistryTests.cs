@@ -121,7 +121,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task Without_the_cluster_a_silo_goes_on_by_its_share_until_the_lease_ends_and_then_refuses()
+    public async Task Without_the_cluster_a_silo_continues_by_its_share_until_the_lease_ends_and_then_rejects()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -189,9 +189,9 @@ public sealed class LimitRegistryTests
         await silo.AdmitAsync(limits, 0, Cancel);
 
         Assert.True(limits.TryRows(30).IsAdmitted);
-        var refused = limits.TryRows(5);
-        Assert.Equal(LimitCause.Rows, refused.Cause);
-        Assert.Equal(0.5, refused.RetryAfter.TotalSeconds, 3);
+        var rejected = limits.TryRows(5);
+        Assert.Equal(LimitCause.Rows, rejected.Cause);
+        Assert.Equal(0.5, rejected.RetryAfter.TotalSeconds, 3);
         Assert.Equal(LimitCause.TooManyRows, limits.TryRows(31).Cause);
     }
 
@@ -230,10 +230,10 @@ public sealed class LimitRegistryTests
             count += await CallAsync(a, policy) ? 1 : 0;
 
         Assert.InRange(count, 60, 100);
-        var refused = await a.AdmitAsync(a.OfKey("k", policy, 1)!, 0, Cancel);
-        Assert.Equal(LimitCause.Exhausted, refused.Cause);
-        Assert.Equal("requestsPerDay", refused.Quota);
-        Assert.Equal(12 * 3600, refused.RetryAfter.TotalSeconds, 60.0);
+        var rejected = await a.AdmitAsync(a.OfKey("k", policy, 1)!, 0, Cancel);
+        Assert.Equal(LimitCause.Exhausted, rejected.Cause);
+        Assert.Equal("requestsPerDay", rejected.Quota);
+        Assert.Equal(12 * 3600, rejected.RetryAfter.TotalSeconds, 60.0);
         // A flood of rejected requests queries the cluster at most once a second.
         var asked = world.Asked;
         for (var i = 0; i < 100; i++)

@@ -117,7 +117,7 @@ internal sealed class LimitWorld : ILimitSource, IDisposable
     public async Task TendAsync()
     {
         foreach (var silo in _silos)
-            await silo.TendAsync((_, _) => { }, CancellationToken.None);
+            await silo.MaintainLeasesAsync((_, _) => { }, CancellationToken.None);
     }
 
     /// <summary>Gives each of the silos its share: what the first holds whole at the beginning it gives up in some renewals.</summary>

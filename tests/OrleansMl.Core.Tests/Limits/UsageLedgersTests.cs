@@ -182,7 +182,7 @@ public sealed class UsageLedgersTests
 
         Assert.Equal(30, ledger.Today.LostRequests);
         Assert.Equal("b", Assert.Single(ledger.Holdings).Instance);
-        Assert.Equal(69, UsageLedgers.Rest(ledger, policy).RequestsToday);
+        Assert.Equal(69, UsageLedgers.GetRemainingQuota(ledger, policy).RequestsToday);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class ModelSuccessionTests
     }
 
     [Fact]
-    public void A_name_that_was_only_held_goes_on_to_the_next_version_that_its_callers_can_take()
+    public void A_name_that_was_only_held_continues_to_the_next_version_that_its_callers_can_take()
     {
         // Widening an integer input to floating point still accepts existing requests.
         var fits = Signature(Input("age", "FP64"), Input("city", "BYTES"));

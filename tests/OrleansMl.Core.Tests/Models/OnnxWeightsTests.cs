@@ -52,7 +52,7 @@ public sealed class OnnxWeightsTests : IDisposable
     }
 
     [Fact]
-    public void A_transposed_constant_is_refused()
+    public void A_transposed_constant_is_rejected()
     {
         File.WriteAllBytes(
             Model,
@@ -67,7 +67,7 @@ public sealed class OnnxWeightsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_cut_anywhere_is_refused_not_misread()
+    public void A_file_cut_anywhere_is_rejected_not_misread()
     {
         var bytes = Onnx(
             Tensor("layer.weight", [2, 3], new float[6], 9, false),

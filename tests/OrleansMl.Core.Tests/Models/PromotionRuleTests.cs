@@ -143,7 +143,7 @@ public sealed class PromotionRuleTests
     }
 
     [Fact]
-    public void A_rule_nested_too_deep_or_too_long_is_refused()
+    public void A_rule_nested_too_deep_or_too_long_is_rejected()
     {
         var deep = new string('(', 10_000 / 10) + "accuracy > 1";
         Assert.False(PromotionRule.TryParse(deep, out _, out var nested));

@@ -32,7 +32,7 @@ public sealed class AlertEvaluationTests
     }
 
     [Fact]
-    public void A_window_within_the_bound_begins_the_count_anew()
+    public void A_window_within_the_bound_begins_the_count_again()
     {
         var run = new Run(Rule with { ForWindows = 2 });
 

@@ -73,7 +73,7 @@ public sealed class PayloadTableTests
     }
 
     [Fact]
-    public void Images_vectors_and_whole_numbers_keep_their_form_and_what_has_none_is_left_out()
+    public void Images_vectors_and_integers_keep_their_form_and_what_has_none_is_left_out()
     {
         var call = WatchWorld.Call(1) with
         {

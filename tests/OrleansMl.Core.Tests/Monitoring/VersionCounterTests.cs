@@ -176,7 +176,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void Pixels_are_counted_on_the_scale_of_the_data_sets_statistics()
+    public void Pixels_are_counted_on_the_scale_of_the_datasets_statistics()
     {
         var version = WatchWorld.Version with
         {

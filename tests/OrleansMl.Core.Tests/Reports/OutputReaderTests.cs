@@ -18,7 +18,10 @@ public sealed class OutputReaderTests
         var reader = Reader(ColumnKind.Text, ["cat", "dog"], width: 2);
         var labels = new ColumnBatch { Texts = ["dog", "bird", null] };
 
-        double[] truths = [.. Enumerable.Range(0, 3).Select(row => reader.ReadTruth(labels, row))];
+        double[] truths =
+        [
+            .. Enumerable.Range(0, 3).Select(row => reader.ReadGroundTruth(labels, row)),
+        ];
         var predictions = reader.Read([Scores(2, 0, MathF.Log(3), 5, 5)]);
 
         Assert.Equal([1, 2, double.NaN], truths);
@@ -37,7 +40,10 @@ public sealed class OutputReaderTests
 
         var predictions = reader.Read([Scores(1, 0.75f, 0.25f)]);
 
-        Assert.Equal((1, 0), (reader.ReadTruth(labels, 0), reader.ReadTruth(labels, 1)));
+        Assert.Equal(
+            (1, 0),
+            (reader.ReadGroundTruth(labels, 0), reader.ReadGroundTruth(labels, 1))
+        );
         Assert.Equal([1, 0], predictions.Values);
         Assert.Equal([0.25, 0.75, 0.75, 0.25], predictions.Probabilities!);
     }
@@ -48,7 +54,10 @@ public sealed class OutputReaderTests
         var reader = Reader(ColumnKind.Boolean, ["Ja", "Nein"], width: 2);
         var labels = new ColumnBatch { Booleans = [true, false] };
 
-        Assert.Equal((0, 1), (reader.ReadTruth(labels, 0), reader.ReadTruth(labels, 1)));
+        Assert.Equal(
+            (0, 1),
+            (reader.ReadGroundTruth(labels, 0), reader.ReadGroundTruth(labels, 1))
+        );
     }
 
     [Theory]
@@ -67,12 +76,12 @@ public sealed class OutputReaderTests
         [
             ReportRows.Empty with
             {
-                Targets = [.. all.Select(row => reader.ReadTruth(labels, row))],
+                Targets = [.. all.Select(row => reader.ReadGroundTruth(labels, row))],
                 RowNumbers = [.. all.Select(row => (long)row)],
             },
         ];
 
-        var stray = StrayLabels.Remove(reader, samples);
+        var stray = UnexpectedLabels.Remove(reader, samples);
 
         Assert.Equal(kept, samples[0].Count);
         Assert.Equal(40 - kept, stray?.Rows ?? 0);

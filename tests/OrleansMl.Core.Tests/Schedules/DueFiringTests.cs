@@ -79,7 +79,7 @@ public sealed class DueFiringTests
 
         IEnumerable<double> Minutes(DateTimeOffset now, Timetable? other = null) =>
             DueFiring
-                .Coming(
+                .Upcoming(
                     Times(other ?? spec),
                     (other ?? spec) with
                     {
@@ -106,7 +106,7 @@ public sealed class DueFiringTests
                 var spec = Spec(cron, "Europe/Berlin") with { Misfire = policy };
                 var (times, begin) = (Times(spec), At(change));
                 var said = DueFiring
-                    .Coming(times, spec, begin, begin)
+                    .Upcoming(times, spec, begin, begin)
                     .TakeWhile(time => time <= begin.AddDays(2))
                     .ToList();
                 List<DateTimeOffset> ran = [];

@@ -77,11 +77,11 @@ public sealed class ScheduleTimesTests
     [InlineData("0 0 30 2 *", "matches no future time")]
     [InlineData("* * * * *", "at least 00:05:00 apart, got 00:01:00")]
     [InlineData("0,3 4 * * *", "at least 00:05:00 apart, got 00:03:00")]
-    public void Times_that_may_not_be_are_refused(string cron, string expected) =>
+    public void Times_that_may_not_be_are_rejected(string cron, string expected) =>
         Assert.Contains(expected, string.Join(' ', Problems(Spec(cron))), StringComparison.Ordinal);
 
     [Fact]
-    public void Bounds_and_spans_out_of_range_are_refused_all_at_once()
+    public void Bounds_and_spans_out_of_range_are_rejected_all_at_once()
     {
         var spec = Spec("0 * * * *") with
         {

@@ -40,7 +40,7 @@ public sealed class ScoringDocumentTests
     }
 
     [Fact]
-    public void A_name_that_is_too_long_is_refused_with_its_key()
+    public void A_name_that_is_too_long_is_rejected_with_its_key()
     {
         var text = $"{{model: {new string('m', 101)}, dataset: d}}";
 

@@ -44,7 +44,7 @@ public sealed class ScoringPlannerTests
     }
 
     [Fact]
-    public async Task What_names_no_version_is_refused()
+    public async Task What_names_no_version_is_rejected()
     {
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             _planner.ResolveAsync("No Name", "", null, TestContext.Current.CancellationToken)

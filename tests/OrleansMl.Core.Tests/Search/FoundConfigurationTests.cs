@@ -163,7 +163,7 @@ public sealed class FoundConfigurationTests
     )]
     [InlineData("seed: { choices: [] }", "training.seed: expected a list of one or more choices")]
     [InlineData("x: { from: 0, to: 4, scale: log }", "With a log scale, 'from' must be above 0")]
-    public void A_range_that_is_none_is_refused_with_its_place(string training, string expected)
+    public void A_range_that_is_none_is_rejected_with_its_place(string training, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() => Read($"training: {{ {training} }}"));
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
@@ -179,7 +179,7 @@ public sealed class FoundConfigurationTests
         "{ dataset: customers, targets: [plan], optimize: [roc] }",
         "'roc' is not a metric of the model's outputs"
     )]
-    public void What_cannot_be_searched_for_is_refused_before_anything_is_tried(
+    public void What_cannot_be_searched_for_is_rejected_before_anything_is_tried(
         string document,
         string expected
     )
@@ -198,10 +198,12 @@ public sealed class FoundConfigurationTests
     {
         var constraints = SearchConstraints.Of(["latency_p99 <= 1.5ms", "size<=10 MB"]);
         Assert.Equal((1.5, 1e7), (constraints.Milliseconds, constraints.Bytes));
-        Assert.Null(constraints.Refuse(new TrialResult { LatencyMilliseconds = 1, Bytes = 9 }));
+        Assert.Null(
+            constraints.FindViolation(new TrialResult { LatencyMilliseconds = 1, Bytes = 9 })
+        );
         Assert.Contains(
             "above the limit of 1.5 ms",
-            constraints.Refuse(new TrialResult { LatencyMilliseconds = 2 }),
+            constraints.FindViolation(new TrialResult { LatencyMilliseconds = 2 }),
             StringComparison.Ordinal
         );
     }
@@ -212,7 +214,7 @@ public sealed class FoundConfigurationTests
         Core.Documents.Document.TryRead(
             yaml,
             new Core.Documents.DocumentLimits(),
-            (SearchDocument read, Core.Documents.DocumentReading _) => read,
+            (SearchDocument read, Core.Documents.DocumentParseContext _) => read,
             out var document,
             out var errors
         )

@@ -27,7 +27,7 @@ public sealed class SearchPlanTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void The_same_seed_thinks_of_the_same_trials_whoever_is_quicker(int other)
+    public void The_same_seed_samples_the_same_trials_whoever_is_quicker(int other)
     {
         Assert.Equal(Play(4, order: 0), Play(4, order: other));
         Assert.NotEqual(Play(4, order: 0), Play(4, order: 0, seed: 2));
@@ -64,7 +64,7 @@ public sealed class SearchPlanTests
     }
 
     [Fact]
-    public void Of_those_that_answered_a_part_the_best_third_goes_on()
+    public void Of_those_that_answered_a_part_the_best_third_continues()
     {
         var plan = new SearchPlan([Plain], ["accuracy"], SearchMethod.Random, 1, 2);
         List<SearchTrial> trials =
@@ -119,7 +119,7 @@ public sealed class SearchPlanTests
 
         Assert.Equal(
             [true, true, false],
-            trials.Select(trial => TrialRanking.IsUnbeaten(trial, trials, metrics))
+            trials.Select(trial => TrialRanking.IsParetoOptimal(trial, trials, metrics))
         );
     }
 

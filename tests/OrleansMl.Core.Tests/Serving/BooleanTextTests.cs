@@ -13,8 +13,14 @@ public sealed class BooleanTextTests
             var known = new KnownValues([no, yes]);
             var classes = new LabelClasses([no, yes]);
 
-            Assert.Equal(yes, System.Text.Encoding.UTF8.GetString(known.Truth(true) ?? []));
-            Assert.Equal(no, System.Text.Encoding.UTF8.GetString(known.Truth(false) ?? []));
+            Assert.Equal(
+                yes,
+                System.Text.Encoding.UTF8.GetString(known.GetBooleanText(true) ?? [])
+            );
+            Assert.Equal(
+                no,
+                System.Text.Encoding.UTF8.GetString(known.GetBooleanText(false) ?? [])
+            );
             Assert.Equal((short)1, classes.FindPredicted("true"));
             Assert.Equal((short)0, classes.FindPredicted("false"));
         }

@@ -49,7 +49,7 @@ public sealed class GoldenCheckTests
 
     [Theory]
     [MemberData(nameof(Wrong))]
-    public void A_difference_is_refused_naming_output_and_values(
+    public void A_difference_is_rejected_naming_output_and_values(
         InferenceTensor wrong,
         string expected
     )

@@ -71,7 +71,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task A_route_past_its_time_answers_once_more_while_it_is_fetched_anew()
+    public async Task A_route_past_its_time_answers_once_more_while_it_is_fetched_again()
     {
         var routes = Routes();
         _source.Add("stale", 1);
@@ -214,7 +214,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task What_is_no_name_is_refused_and_never_asked_for()
+    public async Task What_is_no_name_is_rejected_and_never_asked_for()
     {
         var routes = Routes();
 

@@ -25,7 +25,7 @@ public sealed class TensorWideningTests
     [InlineData("INT32", "UINT64")]
     [InlineData("FP32", "INT64")]
     [InlineData("FP32", "BOOL")]
-    public void What_could_lose_something_is_refused_with_the_datatype_to_send(
+    public void What_could_lose_something_is_rejected_with_the_datatype_to_send(
         string sent,
         string taken
     )

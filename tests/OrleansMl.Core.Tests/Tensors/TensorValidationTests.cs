@@ -31,19 +31,19 @@ public sealed class TensorValidationTests
     }
 
     [Fact]
-    public void An_unknown_missing_or_repeated_name_is_refused()
+    public void An_unknown_missing_or_repeated_name_is_rejected()
     {
-        Refused("unknown input 'height'", Request(Age(1) with { Name = "height" }, City("a")));
-        Refused("input 'city' is missing", Request(Age(1)));
-        Refused("input 'age' was given twice", Request(Age(1), Age(1), City("a")));
-        Refused(
+        Rejected("unknown input 'height'", Request(Age(1) with { Name = "height" }, City("a")));
+        Rejected("input 'city' is missing", Request(Age(1)));
+        Rejected("input 'age' was given twice", Request(Age(1), Age(1), City("a")));
+        Rejected(
             "unknown output 'rank'; expected 'label' (INT64 [-1]), 'score' (FP32 [-1, 2])",
             Request(Age(1), City("a")) with
             {
                 Outputs = ["rank"],
             }
         );
-        Refused(
+        Rejected(
             "output 'score' was requested twice",
             Request(Age(1), City("a")) with
             {
@@ -53,50 +53,53 @@ public sealed class TensorValidationTests
     }
 
     [Fact]
-    public void A_wrong_datatype_rank_or_shape_is_refused_with_both()
+    public void A_wrong_datatype_rank_or_shape_is_rejected_with_both()
     {
-        Refused(
+        Rejected(
             "input 'age': expected datatype FP32, got FP64",
             Request(Age(1) with { Datatype = "FP64" }, City("a"))
         );
-        Refused(
+        Rejected(
             "input 'age': expected 2 dimensions (shape [-1, 1]), got 1 (shape [1])",
             Request(Age(1) with { Shape = [1] }, City("a"))
         );
-        Refused(
+        Rejected(
             "expected shape [-1, 1] (-1: any size), got [1, 2]",
             Request(Age(1, 2) with { Shape = [1, 2] }, City("a"))
         );
-        Refused("got [-1, 1]", Request(Age() with { Shape = [-1, 1] }, City("a")));
-        Refused("got [-1, 1]", Request(Age() with { Shape = [-1, 1] }, City("a")));
-        Refused(
+        Rejected("got [-1, 1]", Request(Age() with { Shape = [-1, 1] }, City("a")));
+        Rejected("got [-1, 1]", Request(Age() with { Shape = [-1, 1] }, City("a")));
+        Rejected(
             "more than 2147483647 elements",
             Request(Age() with { Shape = [long.MaxValue, 1] }, City("a"))
         );
-        Refused(
+        Rejected(
             "inputs have different batch sizes: 'age' has 2 rows, 'city' has 1",
             Request(Age(1, 2), City("a"))
         );
     }
 
     [Fact]
-    public void Data_of_another_size_than_the_shape_says_is_refused()
+    public void Data_of_another_size_than_the_shape_says_is_rejected()
     {
-        Refused(
+        Rejected(
             "input 'age': expected 8 bytes for 2 FP32 elements of shape [2, 1], got 4",
             Request(Age(1) with { Shape = [2, 1] }, City("a", "b"))
         );
         var city = City("abc");
-        Refused(
+        Rejected(
             "the data ends inside element 0",
             Request(Age(1), city with { Data = city.Data[..^1] })
         );
-        Refused("the data ends inside element 1", Request(Age(1, 2), city with { Shape = [2, 1] }));
-        Refused(
+        Rejected(
+            "the data ends inside element 1",
+            Request(Age(1, 2), city with { Shape = [2, 1] })
+        );
+        Rejected(
             "expected 7 bytes for 1 BYTES elements, got 8",
             Request(Age(1), city with { Data = new byte[] { 3, 0, 0, 0, 65, 66, 67, 68 } })
         );
-        Refused(
+        Rejected(
             "the data ends inside element 0",
             Request(Age(1), city with { Data = new byte[] { 255, 255, 255, 255 } })
         );
@@ -105,8 +108,8 @@ public sealed class TensorValidationTests
     [Theory]
     [InlineData(float.NaN, "NaN")]
     [InlineData(float.PositiveInfinity, "Infinity")]
-    public void A_value_that_is_not_finite_is_refused_with_its_place(float value, string text) =>
-        Refused(
+    public void A_value_that_is_not_finite_is_rejected_with_its_place(float value, string text) =>
+        Rejected(
             $"input 'age': expected finite values, got {text} at element 2",
             Request(Age(1, 2, value), City("a", "b", "c"))
         );
@@ -191,7 +194,7 @@ public sealed class TensorValidationTests
         Assert.Contains($"got {value} at element 0", error.Message, StringComparison.Ordinal);
     }
 
-    private static void Refused(string message, InferenceRequest request)
+    private static void Rejected(string message, InferenceRequest request)
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             TensorValidation.Check(Model, Signature, request)

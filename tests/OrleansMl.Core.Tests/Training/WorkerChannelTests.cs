@@ -56,21 +56,21 @@ public sealed class WorkerChannelTests
     [InlineData(0)]
     [InlineData(-1)]
     [InlineData(WorkerProtocol.MaxFrameBytes + 1)]
-    public void A_header_out_of_range_is_refused_before_anything_is_allocated(int length)
+    public void A_header_out_of_range_is_rejected_before_anything_is_allocated(int length)
     {
         var header = new byte[4];
         BinaryPrimitives.WriteInt32LittleEndian(header, length);
 
-        var error = Refuse(header);
+        var error = Reject(header);
 
         Assert.Contains($"{length}", error);
     }
 
     [Fact]
-    public void Frames_cut_short_are_refused()
+    public void Frames_cut_short_are_rejected()
     {
-        Assert.Contains("is truncated", Refuse([1, 0]));
-        Assert.Contains("is truncated", Refuse([10, 0, 0, 0, (byte)'{']));
+        Assert.Contains("is truncated", Reject([1, 0]));
+        Assert.Contains("is truncated", Reject([10, 0, 0, 0, (byte)'{']));
     }
 
     [Theory]
@@ -79,10 +79,10 @@ public sealed class WorkerChannelTests
     [InlineData("{}")]
     [InlineData("""{"type":"shutDownTheMoon"}""")]
     [InlineData("""{"type":"checkpoint","step":1}""")]
-    public void Frames_that_are_no_message_are_refused(string body)
+    public void Frames_that_are_no_message_are_rejected(string body)
     {
         var bytes = Encoding.UTF8.GetBytes(body);
-        Refuse([(byte)bytes.Length, 0, 0, 0, .. bytes]);
+        Reject([(byte)bytes.Length, 0, 0, 0, .. bytes]);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class WorkerChannelTests
     private static void SendBlocking(WorkerChannel channel, WorkerMessage message) =>
         channel.Send(message);
 
-    private static string Refuse(byte[] bytes)
+    private static string Reject(byte[] bytes)
     {
         using var channel = new WorkerChannel(new MemoryStream(bytes));
         return Assert.Throws<WorkerProtocolException>(() => channel.Receive()).Message;

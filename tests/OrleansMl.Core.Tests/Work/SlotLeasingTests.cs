@@ -163,7 +163,7 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void Leases_of_a_silo_that_started_anew_are_lost_at_once_and_its_old_reports_count_no_more()
+    public void Leases_of_a_silo_that_started_again_are_lost_at_once_and_its_old_reports_count_no_more()
     {
         var leasing = Leased(out _);
 

@@ -55,7 +55,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
-    public async Task Strata_go_on_from_the_parents_counts()
+    public async Task Strata_continue_from_the_parents_counts()
     {
         var policy = new SplitPolicy
         {
@@ -85,7 +85,7 @@ public sealed class AppendTests : IDisposable
         "a,b,c\n1,x,2\n",
         "extra column 'c' (Integer). The dataset has only the columns 'a', 'b'"
     )]
-    public async Task Appending_other_columns_is_refused_naming_them(string text, string expected)
+    public async Task Appending_other_columns_is_rejected_naming_them(string text, string expected)
     {
         var parent = Import.Commit(await RunAsync("a,b\n1,x\n", new SplitPolicy()));
         var message = await _import.RefusalAsync(Request(text, new SplitPolicy(), parent));
@@ -94,7 +94,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
-    public async Task Appending_another_kind_is_refused_naming_column_expected_and_got()
+    public async Task Appending_another_kind_is_rejected_naming_column_expected_and_got()
     {
         var parent = Import.Commit(await RunAsync("a,b\n1.5,x\n", new SplitPolicy()));
         Assert.Contains(
@@ -155,7 +155,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
-    public async Task Whole_numbers_become_numbers_beside_appended_decimals_unless_they_would_lose_digits()
+    public async Task Integers_become_numbers_beside_appended_decimals_unless_they_would_lose_digits()
     {
         var parent = Import.Commit(await RunAsync("a\n1\n2\n", new SplitPolicy()));
         var second = await RunAsync("a\n2.5\n", new SplitPolicy(), parent);

@@ -139,20 +139,20 @@ public sealed class CsvImportTests : IDisposable
         "__split,b\n1,2\n",
         "Dataset 'd': the column name '__split' is reserved. Rename the column."
     )]
-    public async Task Malformed_csv_is_refused_naming_the_place(string text, string expected) =>
+    public async Task Malformed_csv_is_rejected_naming_the_place(string text, string expected) =>
         Assert.Equal(expected, await _import.RefusalAsync(_import.File("t.csv", text)));
 
     [Theory]
     [InlineData("a,b\n1,\"x\n2,y\n")]
     [InlineData("a,b\n1,\"x\"y\n2,y\n")]
-    public async Task A_quote_that_is_not_closed_is_refused(string text) =>
+    public async Task A_quote_that_is_not_closed_is_rejected(string text) =>
         Assert.StartsWith(
             "t.csv, line 2: a quoted field does not end correctly: expected a delimiter or the end of the line after a closing quote",
             await _import.RefusalAsync(_import.File("t.csv", text))
         );
 
     [Fact]
-    public async Task A_record_or_text_over_its_limit_is_refused()
+    public async Task A_record_or_text_over_its_limit_is_rejected()
     {
         _import.Options.MaxRecordLength = 2000;
         Assert.StartsWith(
@@ -198,7 +198,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Kinds_that_cannot_be_are_refused()
+    public async Task Kinds_that_cannot_be_are_rejected()
     {
         Task<string> RefusalAsync(string column, ColumnKind kind) =>
             _import.RefusalAsync(
@@ -222,7 +222,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Letters_that_no_encoding_fits_are_refused_with_the_place()
+    public async Task Letters_that_no_encoding_fits_are_rejected_with_the_place()
     {
         byte[] cut = [.. "a\nJos"u8, 0xC3];
         Assert.Contains(
@@ -254,7 +254,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Gzip_that_is_cut_off_is_refused()
+    public async Task Gzip_that_is_cut_off_is_rejected()
     {
         var packed = Import.Gzip(
             Encoding.UTF8.GetBytes(
@@ -268,7 +268,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_not_there_and_an_unknown_format_are_refused()
+    public async Task A_file_that_is_not_there_and_an_unknown_format_are_rejected()
     {
         Assert.StartsWith(
             "gone.csv: the file was not found or is not readable.",

@@ -14,35 +14,35 @@ public sealed class DamagedFileTests
     ).Array[1, 8];
 
     [Fact]
-    public void Damaged_csv_is_imported_or_refused()
+    public void Damaged_csv_is_imported_or_rejected()
     {
         var whole = "a,b,c\n1,2.5,\"x\"\"y\"\n-3,,\"two\nlines\"\n4,1e3,ü\n"u8.ToArray();
-        Damage.Seeded().Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
-        Gen.Byte.Array[0, 200].Seeded().Sample(bytes => ImportsOrRefuses("csv", bytes), iter: 200);
+        Damage.Seeded().Sample(damage => ImportsOrRejects("csv", Apply(whole, damage)), iter: 200);
+        Gen.Byte.Array[0, 200].Seeded().Sample(bytes => ImportsOrRejects("csv", bytes), iter: 200);
     }
 
     [Fact]
-    public void Damaged_gzip_is_imported_or_refused()
+    public void Damaged_gzip_is_imported_or_rejected()
     {
         var text = string.Concat(Enumerable.Range(0, 500).Select(i => $"{i},{i * 37 % 11}\n"));
         var whole = Import.Gzip(System.Text.Encoding.UTF8.GetBytes("a,b\n" + text));
-        Damage.Seeded().Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
+        Damage.Seeded().Sample(damage => ImportsOrRejects("csv", Apply(whole, damage)), iter: 200);
     }
 
     [Fact]
-    public void Damaged_idx_is_imported_or_refused()
+    public void Damaged_idx_is_imported_or_rejected()
     {
         var labels = Idx.Labels(5);
         Damage
             .Seeded()
             .Sample(
-                damage => ImportsOrRefuses("idx", Apply(Idx.Images(5), damage, 16), labels),
+                damage => ImportsOrRejects("idx", Apply(Idx.Images(5), damage, 16), labels),
                 iter: 200
             );
     }
 
     [Fact]
-    public void Damaged_parquet_is_imported_or_refused()
+    public void Damaged_parquet_is_imported_or_rejected()
     {
         using var import = new Import();
         var path = import.PathOf("t.parquet");
@@ -71,7 +71,7 @@ public sealed class DamagedFileTests
         var whole = File.ReadAllBytes(path);
         Damage
             .Seeded()
-            .Sample(damage => ImportsOrRefuses("parquet", Apply(whole, damage)), iter: 200);
+            .Sample(damage => ImportsOrRejects("parquet", Apply(whole, damage)), iter: 200);
     }
 
     private static byte[] Apply(byte[] whole, (int At, byte Value)[] damage, int within = 0)
@@ -82,7 +82,7 @@ public sealed class DamagedFileTests
         return bytes;
     }
 
-    private static void ImportsOrRefuses(string format, params byte[][] files)
+    private static void ImportsOrRejects(string format, params byte[][] files)
     {
         using var import = new Import();
         var request = new DatasetImportRequest

@@ -131,29 +131,29 @@ public sealed class DatasetScoringTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_that_no_model_input_can_be_are_refused_before_anything_runs()
+    public async Task Rows_that_no_model_input_can_be_are_rejected_before_anything_runs()
     {
         var manifest = await ImportAsync();
 
-        Refused(Signature with { Inputs = [Tensor("y", "FP32", -1)] }, "has no matching column");
-        Refused(
+        Rejected(Signature with { Inputs = [Tensor("y", "FP32", -1)] }, "has no matching column");
+        Rejected(
             Signature with
             {
                 Inputs = [Tensor("t", "FP32", -1)],
             },
             "column 't' (Text) cannot be converted"
         );
-        Refused(Signature with { Inputs = [Tensor("x", "FP32", -1, 3)] }, "column 'x' (Number)");
-        Refused(
+        Rejected(Signature with { Inputs = [Tensor("x", "FP32", -1, 3)] }, "column 'x' (Number)");
+        Rejected(
             Signature with
             {
                 Outputs = [Tensor("o", "INT64", -1, 3)],
             },
             "cannot be stored as a column"
         );
-        Refused(Signature, "no column 'z'", "z");
-        Refused(Signature with { Outputs = [Tensor("id", "INT64", -1)] }, "two columns", "id");
-        void Refused(ModelSignature signature, string expected, params string[] keep)
+        Rejected(Signature, "no column 'z'", "z");
+        Rejected(Signature with { Outputs = [Tensor("id", "INT64", -1)] }, "two columns", "id");
+        void Rejected(ModelSignature signature, string expected, params string[] keep)
         {
             var error = Assert.Throws<InvalidInputException>(() =>
                 ScoringPlan.Of(signature, manifest.Schema, keep, "")
@@ -167,7 +167,7 @@ public sealed class DatasetScoringTests : IDisposable
     {
         var manifest = await ImportAsync();
         var report = new Report();
-        _model.Refused = 14;
+        _model.Rejected = 14;
 
         await RunAsync(
             Job(manifest, null, 64),
@@ -200,7 +200,7 @@ public sealed class DatasetScoringTests : IDisposable
         Assert.Equal([1L, 3L, 4L], scored.Take(3).Select(row => row[0]));
         Assert.Equal(971, scored.Count);
 
-        _model.Refused = null;
+        _model.Rejected = null;
         var none = await Assert.ThrowsAsync<InvalidInputException>(() =>
             RunAsync(
                 Job(manifest, null, 64),
@@ -221,7 +221,7 @@ public sealed class DatasetScoringTests : IDisposable
         var manifest = await ImportAsync();
         var report = new Report();
         // Chunks of 51 rows are scored in batches of 50 and 1, and row 50 has this value.
-        _model.Refused = 350;
+        _model.Rejected = 350;
 
         await RunAsync(Job(manifest, null, 51), manifest, report);
 
@@ -374,7 +374,7 @@ public sealed class DatasetScoringTests : IDisposable
 
         public List<int> Batches { get; } = [];
 
-        public long? Refused { get; set; }
+        public long? Rejected { get; set; }
 
         public static (float Score, string Label) Answer(float x, long n, string t) =>
             (x * 2 + n / 1000f, $"{t} of {n}");
@@ -388,8 +388,8 @@ public sealed class DatasetScoringTests : IDisposable
             var x = MemoryMarshal.Cast<byte, float>(request.Inputs[0].Data.Span).ToArray();
             var n = MemoryMarshal.Cast<byte, long>(request.Inputs[1].Data.Span).ToArray();
             var t = Texts(request.Inputs[2].Data.Span);
-            if (Refused is { } refused && n.Contains(refused))
-                throw new InvalidInputException($"{refused} is too much.");
+            if (Rejected is { } rejected && n.Contains(rejected))
+                throw new InvalidInputException($"{rejected} is too much.");
             Batches.Add(x.Length);
             var answers = x.Select((value, i) => Answer(value, n[i], t[i])).ToArray();
             return new(

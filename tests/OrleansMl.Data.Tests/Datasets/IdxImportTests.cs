@@ -93,7 +93,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_label_out_of_range_is_refused_naming_its_row()
+    public async Task A_label_out_of_range_is_rejected_naming_its_row()
     {
         var message = await _import.RefusalAsync(Named(9));
         Assert.Equal(
@@ -110,7 +110,7 @@ public sealed class IdxImportTests : IDisposable
         16 + (12 * 25) - 1,
         "expected 316 bytes for 25 rows of 4x3x1 bytes, got 315: the file is truncated"
     )]
-    public async Task Truncated_idx_is_refused_naming_file_and_sizes(int bytes, string expected)
+    public async Task Truncated_idx_is_rejected_naming_file_and_sizes(int bytes, string expected)
     {
         foreach (var gzip in new[] { false, true })
         {
@@ -124,7 +124,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Trailing_bytes_are_refused()
+    public async Task Trailing_bytes_are_rejected()
     {
         foreach (var gzip in new[] { false, true })
         {
@@ -139,7 +139,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Gzip_that_is_cut_off_or_corrupt_is_refused()
+    public async Task Gzip_that_is_cut_off_or_corrupt_is_rejected()
     {
         var packed = Import.Gzip(Idx.Images(500));
         var broken = new List<byte[]> { packed[..^1], packed[..^4], packed[..^9], packed[..^500] };
@@ -175,7 +175,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_wrong_magic_number_is_refused()
+    public async Task A_wrong_magic_number_is_rejected()
     {
         var floats = Idx.File([1, 1, 1], [0, 0, 0, 0], type: 0x0D);
         Assert.Contains(
@@ -192,7 +192,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Images_and_labels_that_do_not_match_in_number_are_refused()
+    public async Task Images_and_labels_that_do_not_match_in_number_are_rejected()
     {
         Assert.Equal(
             "labels: expected 25 labels, one for each image in images, got 24.",
@@ -201,7 +201,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Images_alone_are_a_data_set_that_says_so()
+    public async Task Images_alone_are_a_dataset_that_says_so()
     {
         var result = await _import.RunAsync(_import.File("train-images", Idx.Images(25)));
         Assert.Equal(["image"], result.Schema.Select(column => column.Name));
@@ -209,7 +209,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Some_images_without_labels_are_refused_naming_the_file_that_is_missing()
+    public async Task Some_images_without_labels_are_rejected_naming_the_file_that_is_missing()
     {
         Assert.Equal(
             "train-images-idx3-ubyte.gz: expected a matching label file, such as train-labels-idx1-ubyte.gz. Unmatched label files: t10k-labels.",
@@ -226,7 +226,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task An_absurd_size_in_the_header_is_refused_before_anything_is_allocated()
+    public async Task An_absurd_size_in_the_header_is_rejected_before_anything_is_allocated()
     {
         var absurd = Idx.File([1, int.MaxValue, int.MaxValue], []);
         Assert.Contains(
@@ -240,7 +240,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Pairs_of_different_image_sizes_are_refused()
+    public async Task Pairs_of_different_image_sizes_are_rejected()
     {
         Assert.Contains(
             "t10k-images: expected images of size 4x3 to match train-images, got 4x4",
@@ -254,7 +254,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_refused_import_leaves_no_temporary_files()
+    public async Task A_rejected_import_leaves_no_temporary_files()
     {
         _import.Options.TemporaryDirectory = _import.PathOf("temporary");
         await RefusalOfIdxAsync(("images", Idx.Images(25)), ("labels", Idx.Labels(24)));

@@ -164,7 +164,7 @@ public sealed class ImportLifecycleTests : IDisposable
     [InlineData(-1, 1, "The preview's offset must be 0 or more, got -1.")]
     [InlineData(0, 0, "A preview can show 1 to 100 rows, but 0 were requested.")]
     [InlineData(0, 101, "A preview can show 1 to 100 rows, but 101 were requested.")]
-    public async Task A_preview_out_of_range_is_refused(long offset, int rows, string expected)
+    public async Task A_preview_out_of_range_is_rejected(long offset, int rows, string expected)
     {
         var manifest = Import.Commit(await _import.RunAsync(Numbers(5)));
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
@@ -179,7 +179,7 @@ public sealed class ImportLifecycleTests : IDisposable
     }
 
     [Fact]
-    public async Task Columns_are_read_in_the_asked_order_and_unknown_ones_refused()
+    public async Task Columns_are_read_in_the_asked_order_and_unknown_ones_rejected()
     {
         var result = await _import.RunAsync(_import.File("t.csv", "a,b\n1,x\n"));
         var batch = Assert.Single(_import.Read(result, "b", "a"));

@@ -52,7 +52,7 @@ public sealed class JsonTextTests
         "{\"a\":{\"0\":1}}",
         "t.json: every field of the JSON records is a nested array or object"
     )]
-    public void What_is_no_list_of_objects_is_refused_with_its_line(string json, string message) =>
+    public void What_is_no_list_of_objects_is_rejected_with_its_line(string json, string message) =>
         Assert.StartsWith(message, Assert.Throws<InvalidInputException>(() => Text(json)).Message);
 
     private static string Text(string json)

@@ -270,7 +270,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Whole_numbers_of_more_than_64_bits_are_text_in_every_row()
+    public async Task Integers_of_more_than_64_bits_are_text_in_every_row()
     {
         var result = await _import.RunAsync(Write(("u", (ulong[])[1, ulong.MaxValue])));
         Assert.Equal(["1", "18446744073709551615"], _import.Rows(result).Select(r => r[0]));
@@ -294,7 +294,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_parquet_file_that_is_cut_off_is_refused()
+    public async Task A_parquet_file_that_is_cut_off_is_rejected()
     {
         var whole = await File.ReadAllBytesAsync(
             Write(("a", (int[])[1, 2, 3])).Path,

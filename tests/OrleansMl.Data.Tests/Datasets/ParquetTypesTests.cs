@@ -90,7 +90,7 @@ public sealed class ParquetTypesTests : IDisposable
         );
 
     [Fact]
-    public Task Decimals_without_decimals_are_whole_numbers() =>
+    public Task Decimals_without_decimals_are_integers() =>
         CheckAsync(
             ColumnKind.Integer,
             [

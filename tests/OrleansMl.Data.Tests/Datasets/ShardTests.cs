@@ -50,7 +50,7 @@ public sealed class ShardTests : IDisposable
     }
 
     [Fact]
-    public void Whole_numbers_of_an_older_shard_are_read_as_the_numbers_that_their_column_holds_by_now()
+    public void Integers_of_an_older_shard_are_read_as_the_numbers_that_their_column_holds_by_now()
     {
         var path = Write(withLines: false);
         var batch = Assert.Single(

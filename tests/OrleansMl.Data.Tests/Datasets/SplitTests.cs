@@ -35,7 +35,7 @@ public sealed class SplitTests : IDisposable
     }
 
     [Fact]
-    public async Task A_given_split_that_is_none_is_refused_naming_the_row()
+    public async Task A_given_split_that_is_none_is_rejected_naming_the_row()
     {
         Assert.Equal(
             "Row 2, column 's': expected train, validation or test, got 'holdout'.",

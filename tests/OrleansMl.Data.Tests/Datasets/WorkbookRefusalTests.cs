@@ -14,7 +14,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task A_workbook_that_unpacks_to_more_than_the_limit_is_refused()
+    public async Task A_workbook_that_unpacks_to_more_than_the_limit_is_rejected()
     {
         _import.Options.MaxWorkbookBytes = 1_000_000;
         var packed = Write(new string(' ', 900_000), new string(' ', 900_000));
@@ -26,7 +26,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_text_longer_than_any_record_is_refused_before_it_is_held()
+    public async Task A_text_longer_than_any_record_is_rejected_before_it_is_held()
     {
         _import.Options.MaxRecordLength = 100_000;
         Assert.Contains(
@@ -36,7 +36,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_formula_that_was_never_computed_is_refused_with_its_cell()
+    public async Task A_formula_that_was_never_computed_is_rejected_with_its_cell()
     {
         var file = Write("a", "b");
         using (var document = SpreadsheetDocument.Open(file.Path, isEditable: true))

@@ -125,7 +125,7 @@ public sealed class FeatureFileTests
     }
 
     [Fact]
-    public void What_is_no_feature_file_is_refused()
+    public void What_is_no_feature_file_is_rejected()
     {
         var path = Path.GetTempFileName();
         File.WriteAllText(path, new string('x', 200));

@@ -55,7 +55,7 @@ public sealed class LoadingThreadTests
     }
 
     [Fact]
-    public void A_failure_reaches_who_asked_and_the_thread_goes_on()
+    public void A_failure_reaches_who_asked_and_the_thread_continues()
     {
         var thread = LoadingThread.Run(() => Environment.CurrentManagedThreadId);
 

@@ -7,7 +7,7 @@ internal enum ModelVerdictKind
     Same,
 
     /// <summary>The runtime itself rejects the model.</summary>
-    Refused,
+    Rejected,
 
     /// <summary>It has a type that the protocol has no name for.</summary>
     Unnamed,

@@ -28,7 +28,7 @@ public sealed class OnnxEngineServicesTests
     }
 
     [Fact]
-    public void Wrong_options_are_refused_by_key()
+    public void Wrong_options_are_rejected_by_key()
     {
         using var services = Services(o =>
         {
@@ -60,7 +60,7 @@ public sealed class OnnxEngineServicesTests
         );
 
     [Fact]
-    public void Cuda_without_the_gpu_build_is_refused_when_the_engine_is_made()
+    public void Cuda_without_the_gpu_build_is_rejected_when_the_engine_is_made()
     {
         using var services = Services(o => o.ExecutionProvider = "cuda");
 

@@ -10,7 +10,7 @@ namespace OrleansMl.Engines.Onnx.Tests.Serving;
 public sealed partial class OnnxInferenceEngineTests
 {
     [Fact]
-    public void A_file_that_is_no_model_is_refused_by_name()
+    public void A_file_that_is_no_model_is_rejected_by_name()
     {
         foreach (
             var content in new[]
@@ -37,7 +37,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void A_truncated_model_is_refused_wherever_it_was_cut()
+    public void A_truncated_model_is_rejected_wherever_it_was_cut()
     {
         var whole = TestModels.TextsAndFlags();
         for (var length = 0; length < whole.Length; length++)
@@ -49,7 +49,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void A_model_that_would_read_files_beside_it_is_refused()
+    public void A_model_that_would_read_files_beside_it_is_rejected()
     {
         Save(OnnxBytes.Raw(1f, 2f, 3f), "other");
         var path = Save(TestModels.Reading());
@@ -63,7 +63,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void Damaged_bytes_give_a_model_or_a_refusal_and_nothing_else()
+    public void Damaged_bytes_give_a_model_or_a_rejection_and_nothing_else()
     {
         var whole = TestModels.Endless();
         Gen.Select(Gen.Int[0, whole.Length - 1], Gen.Byte)
@@ -90,7 +90,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void A_model_that_never_ends_is_refused()
+    public void A_model_that_never_ends_is_rejected()
     {
         var engine = Engine(o => o.LoadTimeout = TimeSpan.FromMilliseconds(100));
         var path = Save(TestModels.Endless());
@@ -102,7 +102,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void An_output_over_the_limit_is_refused()
+    public void An_output_over_the_limit_is_rejected()
     {
         var engine = Engine(o => o.MaxOutputBytes = 12);
         var path = Save(TestModels.Doubling());

@@ -134,22 +134,22 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void What_does_not_fit_the_model_is_refused_before_native_code_reads_it()
+    public void What_does_not_fit_the_model_is_rejected_before_native_code_reads_it()
     {
         using var session = Load(TestModels.Doubling());
         var short1 = Floats("x", [2, 3], 1, 2, 3);
 
-        Refused([short1], "expected 24 bytes for FP32 elements of shape [2, 3], got 12");
-        Refused([], "the input 'x' is missing");
-        Refused([Floats("z", [1, 3], 1, 2, 3)], "the input 'x' is missing");
-        Refused(
+        Rejected([short1], "expected 24 bytes for FP32 elements of shape [2, 3], got 12");
+        Rejected([], "the input 'x' is missing");
+        Rejected([Floats("z", [1, 3], 1, 2, 3)], "the input 'x' is missing");
+        Rejected(
             [Floats("x", [1, 3], 1, 2, 3), Floats("x", [1, 3], 1, 2, 3)],
             "It has 2 input(s), and the model accepts 1: 'x'"
         );
-        Refused([short1 with { Datatype = "FP31" }], "unknown datatype 'FP31'");
-        Refused([short1 with { Shape = [-1, 3], Data = default }], "dimensions of 0 or more");
-        Refused([short1 with { Shape = [long.MaxValue, 3] }], "dimensions of 0 or more");
-        Refused(
+        Rejected([short1 with { Datatype = "FP31" }], "unknown datatype 'FP31'");
+        Rejected([short1 with { Shape = [-1, 3], Data = default }], "dimensions of 0 or more");
+        Rejected([short1 with { Shape = [long.MaxValue, 3] }], "dimensions of 0 or more");
+        Rejected(
             [short1 with { Shape = [1, 3], Datatype = "INT32" }],
             "the model rejected the input"
         );
@@ -158,7 +158,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
         );
         Assert.Contains("unknown output 'w'; the model's outputs are 'y'", error.Message);
 
-        void Refused(InferenceTensor[] inputs, string expected) =>
+        void Rejected(InferenceTensor[] inputs, string expected) =>
             Assert.Contains(
                 expected,
                 Assert.Throws<InvalidInputException>(() => session.Run(inputs, [])).Message
@@ -166,16 +166,16 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Malformed_texts_and_flags_are_refused()
+    public void Malformed_texts_and_flags_are_rejected()
     {
         using var session = Load(TestModels.TextsAndFlags());
         var flag = Flags("b", 1);
         var text = Texts("t", "abc");
 
-        Refused(text with { Data = text.Data[..6] }, flag, "expected 1 BYTES elements");
-        Refused(text with { Data = new byte[9] }, flag, "with no trailing data");
-        Refused(text with { Data = new byte[3] }, flag, "expected 1 BYTES elements");
-        Refused(
+        Rejected(text with { Data = text.Data[..6] }, flag, "expected 1 BYTES elements");
+        Rejected(text with { Data = new byte[9] }, flag, "with no trailing data");
+        Rejected(text with { Data = new byte[3] }, flag, "expected 1 BYTES elements");
+        Rejected(
             text with
             {
                 Shape = [int.MaxValue, 1],
@@ -183,9 +183,9 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
             flag,
             "expected 2147483647 BYTES elements"
         );
-        Refused(text, Flags("b", 2), "a BOOL byte must be 0 or 1");
+        Rejected(text, Flags("b", 2), "a BOOL byte must be 0 or 1");
 
-        void Refused(InferenceTensor t, InferenceTensor b, string expected) =>
+        void Rejected(InferenceTensor t, InferenceTensor b, string expected) =>
             Assert.Contains(
                 expected,
                 Assert.Throws<InvalidInputException>(() => session.Run([t, b], [])).Message
@@ -193,7 +193,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void A_model_refuses_a_width_that_its_weights_do_not_have()
+    public void A_model_rejects_a_width_that_its_weights_do_not_have()
     {
         // Its graph leaves the width open, and zeros of 1×1 don't go through: it is tried with others until some do.
         using var session = Load(TestModels.Product());
@@ -204,36 +204,36 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void A_signature_that_is_not_the_models_is_refused()
+    public void A_signature_that_is_not_the_models_is_rejected()
     {
         var engine = Engine();
         var path = Save(TestModels.Doubling());
         var signature = engine.ReadSignature(path);
 
-        Refused(
+        Rejected(
             signature with
             {
                 Outputs = [signature.Outputs[0] with { Name = "z" }],
             },
             "the signature declares the output 'z', which the model does not have. The model has 'y'"
         );
-        Refused(
+        Rejected(
             signature with
             {
                 Inputs = [signature.Inputs[0] with { Datatype = "FP64" }],
             },
             "the signature declares the input 'x' FP64[-1, 3], but the model has 'x' FP32[-1, 3]"
         );
-        Refused(
+        Rejected(
             signature with
             {
                 Outputs = [signature.Outputs[0] with { Shape = [-1, 4] }],
             },
             "the output 'y' was declared as FP32[-1, 4]"
         );
-        Refused(signature with { Inputs = [] }, "the model needs the input 'x' FP32[-1, 3]");
+        Rejected(signature with { Inputs = [] }, "the model needs the input 'x' FP32[-1, 3]");
 
-        void Refused(ModelSignature declared, string expected) =>
+        void Rejected(ModelSignature declared, string expected) =>
             Assert.Contains(
                 expected,
                 Assert.Throws<InvalidInputException>(() => engine.Load(path, declared)).Message
@@ -241,7 +241,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Outputs_that_are_no_tensors_and_types_that_the_protocol_lacks_are_refused()
+    public void Outputs_that_are_no_tensors_and_types_that_the_protocol_lacks_are_rejected()
     {
         var sequence = Assert.Throws<InvalidInputException>(() =>
             Engine().ReadSignature(Save(TestModels.Sequence()))

@@ -56,7 +56,7 @@ public sealed class OnnxOwnModelsTests
         }
         catch (InvalidInputException error)
         {
-            return Load(path) is { } refusal ? new(ModelVerdictKind.Refused, refusal)
+            return Load(path) is { } rejection ? new(ModelVerdictKind.Rejected, rejection)
                 : error.Message.Contains("expected a tensor", StringComparison.Ordinal)
                     ? new(ModelVerdictKind.Unnamed, error.Message)
                 : new(ModelVerdictKind.Wrong, error.Message);
@@ -107,7 +107,7 @@ public sealed class OnnxOwnModelsTests
         catch (InvalidInputException error)
         {
             return Run(path, inputs) is null
-                ? new(ModelVerdictKind.Refused, error.Message)
+                ? new(ModelVerdictKind.Rejected, error.Message)
                 : new(ModelVerdictKind.Wrong, error.Message);
         }
         var expected = TensorFiles.Read(data, "output", signature.Outputs);

@@ -251,7 +251,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Shards_that_are_not_the_manifests_are_refused()
+    public void Shards_that_are_not_the_manifests_are_rejected()
     {
         var plan = Plans.All["softmax over a vector"];
         var dataset = new MemoryDataset(6)
@@ -259,8 +259,8 @@ public sealed class BatchTests
             .Text("label", row => plan.Heads[0].Classes[row % 2]);
         var loader = new TableLoader(dataset);
         var manifest = dataset.Manifest;
-        Refused(7, "contain 6 rows in split train, but the dataset statistics record 7");
-        Refused(5, "more rows in split train than the dataset statistics record");
+        Rejected(7, "contain 6 rows in split train, but the dataset statistics record 7");
+        Rejected(5, "more rows in split train than the dataset statistics record");
         var strange = new MemoryDataset(3)
             .Vector("v", 7, _ => new float[7])
             .Text("label", _ => "never heard of");
@@ -278,21 +278,21 @@ public sealed class BatchTests
             StringComparison.Ordinal
         );
 
-        void Refused(long rows, string expected)
+        void Rejected(long rows, string expected)
         {
             var wrong = manifest with
             {
                 Statistics = [manifest.Statistics[0] with { Rows = rows }],
             };
-            var refused = Assert.Throws<InvalidInputException>(() =>
+            var rejected = Assert.Throws<InvalidInputException>(() =>
                 loader.Load(plan, wrong, ["memory"], TestContext.Current.CancellationToken)
             );
-            Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+            Assert.Contains(expected, rejected.Message, StringComparison.Ordinal);
         }
     }
 
     [Fact]
-    public void Rows_without_a_target_are_left_out_and_an_infinite_one_is_refused()
+    public void Rows_without_a_target_are_left_out_and_an_infinite_one_is_rejected()
     {
         var plan = Plans.All["linear regression"];
 

@@ -244,11 +244,11 @@ internal sealed class TrainingPaths : IDisposable
 
     private sealed class Events : ITrainingEvents
     {
-        public TrainingEventBatch Next(string position, int most, CancellationToken stop) =>
+        public TrainingEventBatch Next(string position, int max, CancellationToken stop) =>
             new(
                 [
                     .. Enumerable
-                        .Range(0, most)
+                        .Range(0, max)
                         .Select(i =>
                             JsonSerializer.Serialize(
                                 new
@@ -263,7 +263,7 @@ internal sealed class TrainingPaths : IDisposable
                             )
                         ),
                 ],
-                $"{most}",
+                $"{max}",
                 0
             );
 

@@ -80,7 +80,7 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Each_row_is_judged_by_a_model_that_had_not_learnt_it()
+    public void Each_row_is_judged_by_a_model_that_had_not_learned_it()
     {
         // Random labels: without folds, the trees would memorize every row.
         var random = new Random(3);

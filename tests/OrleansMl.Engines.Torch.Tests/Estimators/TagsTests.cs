@@ -20,7 +20,7 @@ public sealed class TagsTests : IDisposable
     [InlineData("")]
     [InlineData("combiner: { hidden: [16] }\ntrainer: { epochs: 60 }")]
     [InlineData("model_type: trees")]
-    public void Lists_of_tags_are_learnt_from_and_served_as_they_are_written(string more)
+    public void Lists_of_tags_are_learned_from_and_served_as_they_are_written(string more)
     {
         var outcome = Train("{ name: liked, type: category }", "{ name: kinds, type: tags }", more);
         Assert.InRange(Test(outcome).Metrics["accuracy"], 0.8, 1);

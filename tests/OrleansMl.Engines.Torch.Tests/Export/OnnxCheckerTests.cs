@@ -31,7 +31,7 @@ public sealed class OnnxCheckerTests
     }
 
     [Fact]
-    public async Task A_graph_with_a_missing_node_is_refused_by_the_same_check()
+    public async Task A_graph_with_a_missing_node_is_rejected_by_the_same_check()
     {
         var path = Path.GetTempFileName();
         try

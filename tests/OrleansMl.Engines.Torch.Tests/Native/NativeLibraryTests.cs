@@ -51,7 +51,7 @@ public sealed class NativeLibraryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_version_whose_symbols_are_used_at_run_time_is_refused()
+    public async Task A_version_whose_symbols_are_used_at_run_time_is_rejected()
     {
         var run = await WeakenAsync(PackagedLibrary(), "GLIBCXX_3.4.21");
         Assert.NotEqual(0, run.ExitCode);
@@ -60,7 +60,7 @@ public sealed class NativeLibraryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_library_without_the_need_is_refused_so_that_the_step_gets_reviewed()
+    public async Task A_library_without_the_need_is_rejected_so_that_the_step_gets_reviewed()
     {
         var run = await WeakenAsync(PackagedLibrary(), "GLIBCXX_9.9.9");
         Assert.NotEqual(0, run.ExitCode);
@@ -70,7 +70,7 @@ public sealed class NativeLibraryTests : IDisposable
     [Theory]
     [InlineData("no library at all", "it is not an ELF file")]
     [InlineData(null, "it is truncated or not an ELF library")]
-    public async Task A_file_that_is_no_whole_library_is_refused(string? text, string expected)
+    public async Task A_file_that_is_no_whole_library_is_rejected(string? text, string expected)
     {
         var path = Path.Combine(folder.FullName, "broken.so");
         var cancellation = TestContext.Current.CancellationToken;

@@ -25,7 +25,7 @@ public sealed class OnlineTrainingTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void Each_event_is_judged_and_learnt_from_once_whatever_interrupts()
+    public void Each_event_is_judged_and_learned_from_once_whatever_interrupts()
     {
         using var observer = new RecordingObserver();
         var whole = Train(new Events(Person), observer);
@@ -143,10 +143,10 @@ public sealed class OnlineTrainingTests : IDisposable
     {
         using var observer = new RecordingObserver();
         var events = new Events(i => $$"""{"Age":{{i}},"City":"Bern","Old":true}""");
-        var refused = Assert.Throws<InvalidInputException>(() => Train(events, observer));
+        var rejected = Assert.Throws<InvalidInputException>(() => Train(events, observer));
         Assert.Equal(
             "None of the first 1,000 events from people could be used for training. Each of them has a missing value or an unknown class in a target column ('old'). Events must be JSON objects with the columns of memory@1.",
-            refused.Message
+            rejected.Message
         );
         Assert.Empty(events.Versions);
     }
@@ -287,13 +287,13 @@ public sealed class OnlineTrainingTests : IDisposable
 
         public List<TrainingOutcome> Versions { get; } = [];
 
-        public TrainingEventBatch Next(string position, int most, CancellationToken stop)
+        public TrainingEventBatch Next(string position, int max, CancellationToken stop)
         {
             var from = position == "earliest" ? 0 : int.Parse(position);
             First ??= from;
             return new TrainingEventBatch(
-                [.. Enumerable.Range(from, most).Select(eventAt)],
-                $"{from + most}",
+                [.. Enumerable.Range(from, max).Select(eventAt)],
+                $"{from + max}",
                 from == 0 ? Deleted : 0
             );
         }

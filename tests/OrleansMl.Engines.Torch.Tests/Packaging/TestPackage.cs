@@ -37,7 +37,7 @@ internal sealed class TestPackage
             Document.TryRead(
                 $"{{ {keys} }}",
                 TrainingConfigLimits.Default,
-                (ModelTuning read, DocumentReading _) => read,
+                (ModelTuning read, DocumentParseContext _) => read,
                 out var tuning,
                 out var errors
             ),

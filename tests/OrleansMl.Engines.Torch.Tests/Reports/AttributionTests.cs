@@ -156,7 +156,7 @@ public sealed class AttributionTests : IDisposable
 
         var result = new GradientAnalysis(network, torch.CPU, () => { }).Run(request, rows, rows);
 
-        var logits = network.Answer(assembler.Assemble([.. Enumerable.Range(0, 40)]))[2].detach();
+        var logits = network.Predict(assembler.Assemble([.. Enumerable.Range(0, 40)]))[2].detach();
         Assert.Equal(35, result.Rows.Count);
         Assert.All(
             result.Rows,

@@ -172,7 +172,7 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
             [
                 .. Enumerable
                     .Range(0, batch.Rows)
-                    .Select(row => reader.ReadTruth(batch.Columns[^1], row)),
+                    .Select(row => reader.ReadGroundTruth(batch.Columns[^1], row)),
             ],
             RowNumbers = [.. Enumerable.Range(0, batch.Rows).Select(row => (long)row)],
         };

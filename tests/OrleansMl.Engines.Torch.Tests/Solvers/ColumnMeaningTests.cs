@@ -64,7 +64,9 @@ public sealed class ColumnMeaningTests : IDisposable
     [InlineData("trainer: { epochs: 30, seed: 1 }")]
     [InlineData("trainer: { epochs: 30, seed: 2 }")]
     [InlineData("trainer: { epochs: 30, seed: 2 }\ncombiner: { hidden: [4] }")]
-    public void A_constant_column_has_no_say_and_an_unseen_category_a_middling_one(string trainer)
+    public void A_constant_column_has_no_effect_and_an_unseen_category_a_middling_one(
+        string trainer
+    )
     {
         var data = new MemoryDataset(120)
             .Integer("year", _ => 2024)

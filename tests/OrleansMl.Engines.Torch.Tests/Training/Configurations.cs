@@ -51,7 +51,7 @@ internal static class Configurations
         """;
 
     /// <summary>A representation of images, with batches of which the last is smaller.</summary>
-    public const string Pictures = """
+    public const string Images = """
         model: pictures
         dataset: memory
         input_features:

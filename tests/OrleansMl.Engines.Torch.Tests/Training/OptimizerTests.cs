@@ -124,7 +124,7 @@ public sealed class OptimizerTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void State_that_is_read_and_written_goes_on_the_same(string name, bool inPlainMemory)
+    public void State_that_is_read_and_written_continues_the_same(string name, bool inPlainMemory)
     {
         var trainer = Configs[name];
         var weights = new List<float[]>();
@@ -170,7 +170,7 @@ public sealed class OptimizerTests
             });
 
     [Fact]
-    public void Memory_of_another_length_is_refused() =>
+    public void Memory_of_another_length_is_rejected() =>
         Assert.Throws<ArgumentException>(() =>
             UpdateKernels.Descend(new float[3], new float[4], 0.1f, 0)
         );

@@ -23,7 +23,7 @@ public sealed class RepresentationTests : IDisposable
     {
         var outcome = _bench.Train(
             new MemoryDataset(400, 60, 60).Image("image", 12, 12, 1, Quilt),
-            Configurations.Pictures.Replace("epochs: 5", "epochs: 20", StringComparison.Ordinal),
+            Configurations.Images.Replace("epochs: 5", "epochs: 20", StringComparison.Ordinal),
             _observer
         );
 
@@ -57,10 +57,10 @@ public sealed class RepresentationTests : IDisposable
     }
 
     [Fact]
-    public void Labels_are_learnt_on_from_it_and_so_are_new_rows()
+    public void Labels_are_fine_tuned_from_it_and_so_are_new_rows()
     {
         var dataset = MemoryDataset.OfVersions(200, 100).Image("image", 12, 12, 1, Shape);
-        var before = _bench.Train(dataset, Configurations.Pictures, _observer);
+        var before = _bench.Train(dataset, Configurations.Images, _observer);
         var start = TrainingBench.StartOf(before, dataset) with { Dataset = new("memory", 1) };
 
         var on = _bench.Train(

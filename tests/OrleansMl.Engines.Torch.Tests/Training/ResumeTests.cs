@@ -118,7 +118,7 @@ public sealed class ResumeTests : IDisposable
     }
 
     [Fact]
-    public void A_hand_over_leaves_a_checkpoint_to_go_on_from()
+    public void A_hand_over_leaves_a_checkpoint_to_continue_from()
     {
         var (dataset, config) = Case("corners");
         using var undisturbed = new RecordingObserver();
@@ -140,7 +140,7 @@ public sealed class ResumeTests : IDisposable
     }
 
     [Fact]
-    public void A_checkpoint_of_another_configuration_is_refused()
+    public void A_checkpoint_of_another_configuration_is_rejected()
     {
         var (dataset, config) = Case("corners");
         using var observer = new RecordingObserver();
@@ -156,7 +156,7 @@ public sealed class ResumeTests : IDisposable
     }
 
     [Fact]
-    public void A_damaged_checkpoint_is_refused_naming_what_is_wrong()
+    public void A_damaged_checkpoint_is_rejected_naming_what_is_wrong()
     {
         var (dataset, config) = Case("corners");
         using var observer = new RecordingObserver();
@@ -181,6 +181,6 @@ public sealed class ResumeTests : IDisposable
 
     private static (MemoryDataset Dataset, string Config) Case(string name) =>
         name == "corners" ? (Examples.Corners(90, 24, 16), Configurations.Everything)
-        : name == "pictures" ? (Examples.Corners(90, 24, 16), Configurations.Pictures)
+        : name == "pictures" ? (Examples.Corners(90, 24, 16), Configurations.Images)
         : (Examples.Customers(130, 30, 20), Configurations.Table);
 }

@@ -204,7 +204,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
     }
 
     [Fact]
-    public void Progress_never_goes_back_and_seconds_go_on_from_earlier_attempts()
+    public void Progress_never_goes_back_and_seconds_continue_from_earlier_attempts()
     {
         var dataset = Examples.Corners(60, 20);
         var job = _bench.Job(dataset, Configurations.Everything) with

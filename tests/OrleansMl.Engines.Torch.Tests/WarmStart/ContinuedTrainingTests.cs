@@ -67,7 +67,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Earlier_rows_are_learnt_again_in_the_shares_of_the_whole_dataset()
+    public void Earlier_rows_are_learned_again_in_the_shares_of_the_whole_dataset()
     {
         var start = Train(People(300), First);
         const string Learn = """
@@ -192,7 +192,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void An_optimizers_state_goes_on_where_it_is_wanted()
+    public void An_optimizers_state_continues_where_it_is_wanted()
     {
         const string Keep = "optimizer: { type: adam, keep: true, learning_rate: 0.01 }";
         var start = Train(

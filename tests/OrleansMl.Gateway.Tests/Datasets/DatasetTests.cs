@@ -46,21 +46,21 @@ public sealed class DatasetTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Deleting_what_something_needs_is_refused_naming_it()
+    public async Task Deleting_what_something_needs_is_rejected_naming_it()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("ds-held");
         Add("ds-free");
         cluster.World.Holds["ds-held"] = [new DatasetHold { Holder = "run/r1", Version = 1 }];
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Delete,
             "/api/v1/datasets/ds-held/versions/1",
             null,
             409,
             "conflict"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Delete,
             "/api/v1/datasets/ds-free/versions/latest",
             null,
@@ -74,7 +74,7 @@ public sealed class DatasetTests(GatewayCluster cluster)
 
         Assert.Contains("run/r1", error.Error, StringComparison.Ordinal);
         Assert.Equal(204, (int)deleted.StatusCode);
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Delete,
             "/api/v1/datasets/ds-free",
             null,
@@ -105,7 +105,7 @@ public sealed class DatasetTests(GatewayCluster cluster)
             );
             const string Route = "/api/v1/datasets/ds-path/import-path";
 
-            var disabled = await off.RefusedAsync(
+            var disabled = await off.RejectedAsync(
                 HttpMethod.Post,
                 Route,
                 TestGateway.Json(new { paths = new[] { inside } }),
@@ -124,14 +124,14 @@ public sealed class DatasetTests(GatewayCluster cluster)
                     "a.csv",
                 }
             )
-                await on.RefusedAsync(
+                await on.RejectedAsync(
                     HttpMethod.Post,
                     Route,
                     TestGateway.Json(new { paths = new[] { path } }),
                     404,
                     "not_found"
                 );
-            await on.RefusedAsync(
+            await on.RejectedAsync(
                 HttpMethod.Post,
                 Route,
                 TestGateway.Json(new { paths = Array.Empty<string>() }),

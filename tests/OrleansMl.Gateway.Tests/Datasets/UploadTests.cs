@@ -66,7 +66,7 @@ public sealed class UploadTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         const string Path = "/api/v1/datasets/up-append/import";
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             Path,
             Form("""{"append":true}""", ("a.csv", "x")),
@@ -93,13 +93,13 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_importer_refuses_is_a_400_and_leaves_nothing()
+    public async Task What_the_importer_rejects_is_a_400_and_leaves_nothing()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Importer.Scripts["up-bad"] = (_, _, _) =>
             throw new InvalidInputException("a.csv, line 3: expected 2 fields, got 3.");
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-bad/import",
             Form(null, ("a.csv", "x")),
@@ -145,14 +145,14 @@ public sealed class UploadTests(GatewayCluster cluster)
 
     [Theory]
     [MemberData(nameof(Malformed), DisableDiscoveryEnumeration = true)]
-    public async Task A_malformed_upload_is_refused_naming_the_part(
+    public async Task A_malformed_upload_is_rejected_naming_the_part(
         string named,
         HttpContent content
     )
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-malformed/import",
             content,
@@ -166,11 +166,11 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Another_content_type_is_refused()
+    public async Task Another_content_type_is_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-type/import",
             new StringContent("x,y"),
@@ -182,7 +182,7 @@ public sealed class UploadTests(GatewayCluster cluster)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_upload_over_the_limit_is_refused_with_or_without_a_length(bool hasLength)
+    public async Task An_upload_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -190,7 +190,7 @@ public sealed class UploadTests(GatewayCluster cluster)
         );
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-large/import",
             Form(null, ("a.csv", new string('x', 60_000)), ("b.csv", new string('x', 60_000))),
@@ -203,14 +203,14 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Too_many_files_are_refused()
+    public async Task Too_many_files_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
             options => options.MaxUploadFiles = 1
         );
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-many/import",
             Form(null, ("a.csv", "x"), ("b.csv", "x")),
@@ -222,14 +222,14 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_full_disk_refuses_the_upload_before_it_is_read()
+    public async Task A_full_disk_rejects_the_upload_before_it_is_read()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
             options => options.MinFreeBytes = long.MaxValue / 2
         );
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/up-full/import",
             Form(null, ("a.csv", "x")),

@@ -39,7 +39,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     [InlineData("""{"events":[{"id":"a"}]}""", "data is missing")]
     [InlineData("""{"events":[{"id":"a","data":1,"dataBase64":"AA=="}]}""", "either")]
     [InlineData("""{"events":[{"id":"","data":1}]}""", "events[0].id")]
-    public async Task A_wrong_publish_is_refused_by_its_place(string body, string named)
+    public async Task A_wrong_publish_is_rejected_by_its_place(string body, string named)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-wrong", "{}");
@@ -94,7 +94,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_stream_goes_on_after_the_last_event_that_was_read()
+    public async Task A_stream_continues_after_the_last_event_that_was_read()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-stream", """{"partitions":3}""");
@@ -168,14 +168,14 @@ public sealed class TopicTests(GatewayCluster cluster)
         );
         var end = await gateway.GetAsync<ConsumerGroupSnapshot>(Group);
         Assert.Equal((0L, 0L, "2"), (end.Lag, end.Dead, end.Position));
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             Group + "/ack",
             TestGateway.Json($$"""{"partition":0,"fence":{{first.Fence - 1}},"next":2}"""),
             409,
             "conflict"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             Group + "/ack",
             TestGateway.Json($$"""{"partition":0,"fence":{{first.Fence}},"next":3}"""),
@@ -217,7 +217,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_subscription_is_declared_in_YAML_and_a_misspelled_word_is_refused()
+    public async Task A_subscription_is_declared_in_YAML_and_a_misspelled_word_is_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-sub", "{}");
@@ -234,7 +234,7 @@ public sealed class TopicTests(GatewayCluster cluster)
             Path + "/pause",
             TestGateway.Json("""{"reason":"night"}""")
         );
-        using var refused = await gateway.Http.PutAsync(
+        using var rejected = await gateway.Http.PutAsync(
             Path,
             Yaml("model: churn\noutput: gt-sub-out\nbatch_size: 8\n"),
             Token
@@ -242,10 +242,10 @@ public sealed class TopicTests(GatewayCluster cluster)
 
         Assert.Equal(("churn", 8), (made.Subscription!.Model, made.Subscription.BatchSize));
         Assert.Equal((true, "night"), (paused.Paused, paused.Reason));
-        Assert.Equal(400, (int)refused.StatusCode);
+        Assert.Equal(400, (int)rejected.StatusCode);
         Assert.Contains(
             "batch_size",
-            await refused.Content.ReadAsStringAsync(Token),
+            await rejected.Content.ReadAsStringAsync(Token),
             StringComparison.Ordinal
         );
     }
@@ -262,7 +262,7 @@ public sealed class TopicTests(GatewayCluster cluster)
             TestGateway.Json("""{"model":"m","output":"gt-own-out"}""")
         );
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/topics/gt-own/groups/s/fetch",
             TestGateway.Json("""{"consumer":"me"}"""),

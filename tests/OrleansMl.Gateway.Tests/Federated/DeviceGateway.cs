@@ -145,7 +145,7 @@ internal sealed class DeviceGateway(TestGateway gateway) : IAsyncDisposable
     }
 
     /// <summary>Checks a refusal's status, code and reason.</summary>
-    public static ApiError Refused(
+    public static ApiError Rejected(
         (int Status, string Text) answer,
         int status,
         string code,

@@ -62,7 +62,7 @@ public sealed class DeviceGrpcTests(GatewayCluster cluster)
         var damaged = await Assert.ThrowsAsync<RpcException>(() =>
             PutAsync(client, good, task, ArtifactId.Of("other"u8))
         );
-        var stranger = await Assert.ThrowsAsync<RpcException>(() =>
+        var anonymous = await Assert.ThrowsAsync<RpcException>(() =>
             PutAsync(client, [], task, ArtifactId.Of(Update))
         );
 
@@ -70,7 +70,7 @@ public sealed class DeviceGrpcTests(GatewayCluster cluster)
             (StatusCode.InvalidArgument, "update_rejected", UpdateRefusals.Checksum),
             Told(damaged)
         );
-        Assert.Equal((StatusCode.Unauthenticated, "unauthorized", "unknown"), Told(stranger));
+        Assert.Equal((StatusCode.Unauthenticated, "unauthorized", "unknown"), Told(anonymous));
         Assert.Empty(world.Intake.Taken);
     }
 

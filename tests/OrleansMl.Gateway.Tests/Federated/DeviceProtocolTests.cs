@@ -156,7 +156,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_update_that_broke_off_goes_on_where_it_was()
+    public async Task An_update_that_broke_off_continues_where_it_was()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await WorkAsync(world, "parts");
@@ -173,7 +173,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
             JsonDocument.Parse(first.Text).RootElement.GetProperty("received").GetInt64()
         );
         Assert.Equal("4", told);
-        DeviceGateway.Refused(misplaced, 416, "range_not_satisfiable");
+        DeviceGateway.Rejected(misplaced, 416, "range_not_satisfiable");
         Assert.True(rest.Status == 200, rest.Text);
         Assert.Equal(Update, Assert.Single(world.Intake.Taken).Bytes);
         Assert.Empty(world.Gateway.SpooledFiles);
@@ -188,12 +188,12 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
         var answer = world.Intake.Answer;
         world.Intake.Answer = _ => throw new UnavailableException("The database is away.");
 
-        var refused = await world.PutAsync(token, task, Update, whole, "bytes 0-9/10");
+        var rejected = await world.PutAsync(token, task, Update, whole, "bytes 0-9/10");
         world.Intake.Answer = answer;
         var told = await ReceivedAsync(world, token, task, whole);
         var again = await world.PutAsync(token, task, [], whole, "bytes */10");
 
-        DeviceGateway.Refused(refused, 503, "unavailable");
+        DeviceGateway.Rejected(rejected, 503, "unavailable");
         Assert.Equal("10", told);
         Assert.True(again.Status == 200, again.Text);
         Assert.Equal(Update, Assert.Single(world.Intake.Taken).Bytes);
@@ -211,7 +211,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
                 new IOException("No space left on device", 28)
             );
 
-        using var refused = await world.RespondAsync(
+        using var rejected = await world.RespondAsync(
             token,
             HttpMethod.Put,
             $"/fl/v1/tasks/{task}/update?sha256={ArtifactId.Of(Update)}",
@@ -220,10 +220,10 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
         world.Intake.Answer = answer;
         var again = await world.PutAsync(token, task, Update);
 
-        var text = await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        var error = DeviceGateway.Refused(((int)refused.StatusCode, text), 507, "storage_full");
+        var text = await rejected.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        var error = DeviceGateway.Rejected(((int)rejected.StatusCode, text), 507, "storage_full");
         Assert.Contains("/data/artifacts", error.Error, StringComparison.Ordinal);
-        Assert.True(refused.Headers.RetryAfter?.Delta > TimeSpan.Zero);
+        Assert.True(rejected.Headers.RetryAfter?.Delta > TimeSpan.Zero);
         Assert.True(again.Status == 200, again.Text);
         Assert.Equal(Update, Assert.Single(world.Intake.Taken).Bytes);
     }

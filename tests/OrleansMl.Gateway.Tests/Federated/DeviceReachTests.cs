@@ -30,7 +30,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
         );
 
     [Fact]
-    public async Task Every_route_but_the_devices_own_refuses_its_token()
+    public async Task Every_route_but_the_devices_own_rejects_its_token()
     {
         await using var world = await StartAsync();
         var device = await world.RegisterAsync();
@@ -59,7 +59,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Every_route_of_a_task_refuses_other_devices()
+    public async Task Every_route_of_a_task_rejects_other_devices()
     {
         await using var world = await StartAsync();
         var (_, task) = await DeviceProtocolTests.WorkAsync(world, "reach");
@@ -84,7 +84,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Every_route_of_devices_refuses_who_is_none()
+    public async Task Every_route_of_devices_rejects_who_is_none()
     {
         await using var world = await StartAsync();
 
@@ -117,8 +117,8 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
             Secret = DeviceGateway.NewSecret(),
             Labels = new Dictionary<string, string> { ["region"] = "mars", ["app"] = "2" },
         };
-        DeviceGateway.Refused(await RegisterAsync(null), 401, "unauthorized", "enrolment");
-        DeviceGateway.Refused(await RegisterAsync("omle_AAAA"), 401, "unauthorized", "enrolment");
+        DeviceGateway.Rejected(await RegisterAsync(null), 401, "unauthorized", "enrolment");
+        DeviceGateway.Rejected(await RegisterAsync("omle_AAAA"), 401, "unauthorized", "enrolment");
         Assert.Equal(0, await world.CountDevicesAsync());
         var enrolment = await world.SendAsync(
             Key,

@@ -15,18 +15,23 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     private static readonly byte[] Update = "0123456789"u8.ToArray();
 
     [Fact]
-    public async Task A_forged_token_is_refused()
+    public async Task A_forged_token_is_rejected()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var device = await world.RegisterAsync();
         var forged = device.Token[..^1] + (device.Token[^1] == 'A' ? 'B' : 'A');
 
         foreach (var token in new[] { forged, "omld_", "omld_%%%", "nonsense", null })
-            DeviceGateway.Refused(await CheckInAsync(world, token), 401, "unauthorized", "unknown");
+            DeviceGateway.Rejected(
+                await CheckInAsync(world, token),
+                401,
+                "unauthorized",
+                "unknown"
+            );
     }
 
     [Fact]
-    public async Task An_expired_token_is_refused_and_renewed_by_the_secret()
+    public async Task An_expired_token_is_rejected_and_renewed_by_the_secret()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
         await using var world = await DeviceGateway.StartAsync(cluster, time: time);
@@ -34,7 +39,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
         var device = await RegisterAsync();
         time.Advance(TimeSpan.FromDays(8));
 
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await CheckInAsync(world, device.Token),
             401,
             "unauthorized",
@@ -61,19 +66,23 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
         var thief = await world.RegisterAsync();
 
         foreach (var route in new[] { "plan", "weights" })
-            DeviceGateway.Refused(
+            DeviceGateway.Rejected(
                 await world.SendAsync(thief.Token, HttpMethod.Get, $"/fl/v1/tasks/{task}/{route}"),
                 403,
                 "not_selected"
             );
-        DeviceGateway.Refused(await world.PutAsync(thief.Token, task, Update), 403, "not_selected");
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
+            await world.PutAsync(thief.Token, task, Update),
+            403,
+            "not_selected"
+        );
+        DeviceGateway.Rejected(
             await world.PutAsync(thief.Token, "AAAA", Update),
             403,
             "not_selected"
         );
         // A token is no task, whoever shows it.
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await world.PutAsync(thief.Token, thief.Token[5..], Update),
             403,
             "not_selected"
@@ -84,20 +93,20 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     [Theory]
     [InlineData(null)]
     [InlineData("bytes 0-9/10")]
-    public async Task Bytes_with_another_hash_than_announced_are_refused(string? range)
+    public async Task Bytes_with_another_hash_than_announced_are_rejected(string? range)
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "damaged");
 
         var answer = await world.PutAsync(token, task, Update, ArtifactId.Of("other"u8), range);
 
-        DeviceGateway.Refused(answer, 422, "update_rejected", UpdateRefusals.Checksum);
+        DeviceGateway.Rejected(answer, 422, "update_rejected", UpdateRefusals.Checksum);
         Assert.Empty(world.Intake.Taken);
         Assert.Empty(world.Gateway.SpooledFiles);
     }
 
     [Fact]
-    public async Task An_oversized_update_is_refused_before_it_is_read()
+    public async Task An_oversized_update_is_rejected_before_it_is_read()
     {
         await using var world = await DeviceGateway.StartAsync(
             cluster,
@@ -105,13 +114,13 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
         );
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "oversized");
 
-        DeviceGateway.Refused(await world.PutAsync(token, task, Update), 413, "body_too_large");
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(await world.PutAsync(token, task, Update), 413, "body_too_large");
+        DeviceGateway.Rejected(
             await world.PutAsync(token, task, Update[..1], null, "bytes 0-0/10"),
             413,
             "body_too_large"
         );
-        DeviceGateway.Refused(await world.PutAsync(token, task, []), 400, "invalid_request");
+        DeviceGateway.Rejected(await world.PutAsync(token, task, []), 400, "invalid_request");
         Assert.Empty(world.Intake.Taken);
     }
 
@@ -147,8 +156,8 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     [InlineData(UpdateRefusals.Duplicate, 422, "update_rejected", "duplicate")]
     [InlineData(UpdateRefusals.NotFinite, 422, "update_rejected", "not_finite")]
     [InlineData(UpdateRefusals.Shape, 422, "update_rejected", "shape")]
-    public async Task What_the_round_refuses_comes_with_its_reason_and_when_to_come_back(
-        string refusal,
+    public async Task What_the_round_rejects_comes_with_its_reason_and_when_to_come_back(
+        string rejection,
         int status,
         string code,
         string? reason
@@ -156,9 +165,9 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "refused");
-        world.Intake.Answer = _ => new UpdateAnswer { Refusal = refusal, Error = "Not so." };
+        world.Intake.Answer = _ => new UpdateAnswer { Refusal = rejection, Error = "Not so." };
 
-        var error = DeviceGateway.Refused(
+        var error = DeviceGateway.Rejected(
             await world.PutAsync(token, task, Update),
             status,
             code,
@@ -174,7 +183,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
         );
         // Who is barred has no next round.
         Assert.Equal(
-            refusal != UpdateRefusals.NotSelected,
+            rejection != UpdateRefusals.NotSelected,
             answer.Headers.RetryAfter?.Delta >= TimeSpan.FromSeconds(1)
         );
     }
@@ -186,7 +195,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "over");
         await world.OpenAsync("over", 2, Update);
 
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await world.SendAsync(token, HttpMethod.Get, $"/fl/v1/tasks/{task}/weights"),
             409,
             "round_closed"
@@ -228,7 +237,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_quarantined_device_is_refused_until_it_is_released()
+    public async Task A_quarantined_device_is_rejected_until_it_is_released()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var device = await world.RegisterAsync();
@@ -238,11 +247,11 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
             200,
             (await world.SendAsync(null, HttpMethod.Post, $"{path}/quarantine")).Status
         );
-        DeviceGateway.Refused(await CheckInAsync(world, device.Token), 403, "not_selected");
+        DeviceGateway.Rejected(await CheckInAsync(world, device.Token), 403, "not_selected");
 
         Assert.Equal(200, (await world.SendAsync(null, HttpMethod.Post, $"{path}/release")).Status);
         Assert.Equal(200, (await CheckInAsync(world, device.Token)).Status);
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await world.SendAsync(null, HttpMethod.Post, "/api/v1/federated/devices/999/block"),
             404,
             "not_found"

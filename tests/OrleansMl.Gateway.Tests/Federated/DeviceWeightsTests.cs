@@ -46,7 +46,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_difference_that_broke_off_goes_on_by_its_range()
+    public async Task A_difference_that_broke_off_continues_by_its_range()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await OpenAsync(world);
@@ -75,7 +75,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
             Assert.Equal(After, answer.Body);
             Assert.Equal($"\"{ArtifactId.Of(After)}\"", answer.Tag);
         }
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await world.SendAsync(
                 token,
                 HttpMethod.Get,
@@ -104,7 +104,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Over_grpc_too_a_difference_is_sent_and_a_download_goes_on_where_it_broke_off()
+    public async Task Over_grpc_too_a_difference_is_sent_and_a_download_continues_where_it_broke_off()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await OpenAsync(world);

@@ -48,18 +48,18 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_job_that_can_not_be_run_is_refused_with_every_error()
+    public async Task A_job_that_can_not_be_run_is_rejected_with_every_error()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             Jobs,
             Body("name: fl-wrong\nmodel: {start: m}\nstop: {rounds: 0}\ncohort: {size: none}\n"),
             400,
             "invalid_config"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/federated/check",
             Body(Yaml("fl-nowhere")),
@@ -68,7 +68,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
         );
 
         Assert.Equal([3, 4], error.Details!.Select(detail => detail.Line));
-        await gateway.RefusedAsync(HttpMethod.Get, $"{Jobs}/fl-wrong", null, 404, "not_found");
+        await gateway.RejectedAsync(HttpMethod.Get, $"{Jobs}/fl-wrong", null, 404, "not_found");
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
             await gateway.SendAsync<FederatedJobSnapshot>(HttpMethod.Post, path, body, 202);
             return;
         }
-        var error = await gateway.RefusedAsync(HttpMethod.Post, path, body, 400, "invalid_config");
+        var error = await gateway.RejectedAsync(HttpMethod.Post, path, body, 400, "invalid_config");
 
         var detail = Assert.Single(error.Details!);
         Assert.Equal(4, detail.Line);
@@ -129,7 +129,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
             "If-Match",
             $"\"{job.Revision}\""
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             $"{Jobs}/fl-commands",
             Body(Yaml("fl-commands", 10)),
@@ -203,7 +203,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
 
         Assert.Equal("fl-listed", Assert.Single(running.Items).Key);
         Assert.Empty(paused.Items);
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Get,
             $"{Jobs}?status=asleep",
             null,

@@ -38,7 +38,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
         var (device, work) = await WorkAsync(world, new SecureSpec());
 
         foreach (
-            var (refusal, status, code, reason) in ((string, int, string, string?)[])
+            var (rejection, status, code, reason) in ((string, int, string, string?)[])
                 [
                     (UpdateRefusals.RoundClosed, 409, "round_closed", null),
                     (UpdateRefusals.Format, 422, "update_rejected", "format"),
@@ -46,8 +46,8 @@ public sealed class SecureStepTests(GatewayCluster cluster)
                 ]
         )
         {
-            steps.Answer = new UpdateAnswer { Refusal = refusal, Error = "why" };
-            DeviceGateway.Refused(
+            steps.Answer = new UpdateAnswer { Refusal = rejection, Error = "why" };
+            DeviceGateway.Rejected(
                 await PutAsync(world, device, work, "unmask"),
                 status,
                 code,
@@ -55,9 +55,9 @@ public sealed class SecureStepTests(GatewayCluster cluster)
             );
         }
         steps.Needed = static _ => throw new ConflictException("too few are left");
-        DeviceGateway.Refused(await GetAsync(world, device, work, "unmask"), 409, "conflict");
+        DeviceGateway.Rejected(await GetAsync(world, device, work, "unmask"), 409, "conflict");
         // The masked update itself goes the way of all updates.
-        DeviceGateway.Refused(
+        DeviceGateway.Rejected(
             await PutAsync(world, device, work, "update"),
             400,
             "invalid_request"
@@ -71,7 +71,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
         var (device, work) = await WorkAsync(world, secure: null);
 
         Assert.Null(work.Group);
-        DeviceGateway.Refused(await PutAsync(world, device, work, "keys"), 400, "invalid_request");
+        DeviceGateway.Rejected(await PutAsync(world, device, work, "keys"), 400, "invalid_request");
     }
 
     private static async Task<(DeviceRegistered Device, CheckInAnswer Work)> WorkAsync(

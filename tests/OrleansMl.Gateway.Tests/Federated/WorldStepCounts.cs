@@ -27,7 +27,7 @@ public sealed class WorldStepCounts : IStepCounts
         private set;
     }
 
-    public void Moved(string job, int round, long device, long down, long up)
+    public void RecordTransfer(string job, int round, long device, long down, long up)
     {
         lock (_told)
             Bytes = (Bytes.Down + down, Bytes.Up + up);

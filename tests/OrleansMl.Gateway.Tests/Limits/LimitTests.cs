@@ -91,7 +91,7 @@ public sealed class LimitTests(GatewayCluster cluster)
         Assert.Equal(HttpStatusCode.TooManyRequests, third.StatusCode);
         Assert.InRange(third.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 1, 61);
         Assert.Contains("r=0", third.Headers.GetValues("RateLimit").Single());
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Get,
             "/v2/models/lim-rate",
             null,
@@ -128,14 +128,14 @@ public sealed class LimitTests(GatewayCluster cluster)
             using var answer = await InferAsync(gateway, "lim-set", rows);
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         }
-        var refused = await gateway.RefusedAsync(
+        var rejected = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/lim-set/infer",
             Body(1),
             429,
             "quota_exceeded"
         );
-        Assert.Contains("requestsPerDay", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("requestsPerDay", rejected.Error, StringComparison.Ordinal);
         await gateway
             .Services.GetRequiredService<LimitRegistry>()
             .ReleaseAsync((_, error) => Assert.Fail(error.ToString()), Token);
@@ -150,7 +150,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             gateway.Services.GetRequiredService<MemoryAuditLog>().Records,
             entry => entry.Action == "key.limit" && entry.Subject == $"key/{made.Key.Id}"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             $"{path}/limits",
             TestGateway.Json("""{"limits":{"requestsPerSecond":-1}}"""),
@@ -178,7 +178,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             Assert.Equal(HttpStatusCode.OK, ten.StatusCode);
         using (var more = await InferAsync(gateway, "lim-rows"))
             Assert.Equal(HttpStatusCode.TooManyRequests, more.StatusCode);
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/lim-rows/infer",
             Body(11),
@@ -186,7 +186,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             "invalid_input"
         );
         await KeyAsync(gateway, """{"bytesPerSecond":0.001,"byteBurst":200}""");
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/lim-rows/infer",
             Body(200),
@@ -195,7 +195,7 @@ public sealed class LimitTests(GatewayCluster cluster)
         );
         using (var small = await InferAsync(gateway, "lim-rows"))
             Assert.Equal(HttpStatusCode.OK, small.StatusCode);
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/lim-rows/infer",
             Body(50),
@@ -223,14 +223,14 @@ public sealed class LimitTests(GatewayCluster cluster)
         using (var first = await InferAsync(gateway, "lim-model"))
             Assert.Equal(HttpStatusCode.OK, first.StatusCode);
         await KeyAsync(gateway, "null");
-        var refused = await gateway.RefusedAsync(
+        var rejected = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/lim-model/infer",
             Body(1),
             429,
             "rate_limited"
         );
-        Assert.Contains("model lim-model", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("model lim-model", rejected.Error, StringComparison.Ordinal);
         var usage = await gateway.GetAsync<UsageAnswer>("/api/v1/models/lim-model/usage");
         Assert.Equal("lim-model", usage.Subject);
     }
@@ -266,7 +266,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             Assert.Contains("Try again in", errors[1], StringComparison.Ordinal);
         }
 
-        var refused = await Assert.ThrowsAsync<RpcException>(async () =>
+        var rejected = await Assert.ThrowsAsync<RpcException>(async () =>
             await world.Client.ModelInferAsync(
                 GrpcWorld.Number("lim-grpc", 1, "1"),
                 headers,
@@ -274,11 +274,11 @@ public sealed class LimitTests(GatewayCluster cluster)
             )
         );
 
-        Assert.Equal(StatusCode.ResourceExhausted, refused.StatusCode);
-        Assert.Equal("rate_limited", refused.Trailers.GetValue("error-code"));
-        var seconds = int.Parse(refused.Trailers.GetValue("retry-after")!);
+        Assert.Equal(StatusCode.ResourceExhausted, rejected.StatusCode);
+        Assert.Equal("rate_limited", rejected.Trailers.GetValue("error-code"));
+        var seconds = int.Parse(rejected.Trailers.GetValue("retry-after")!);
         Assert.InRange(seconds, 1, 1001);
-        Assert.Equal($"{seconds * 1000}", refused.Trailers.GetValue("grpc-retry-pushback-ms"));
+        Assert.Equal($"{seconds * 1000}", rejected.Trailers.GetValue("grpc-retry-pushback-ms"));
     }
 
     [Fact]
@@ -290,14 +290,14 @@ public sealed class LimitTests(GatewayCluster cluster)
             limits.AnonymousRequestsPerSecond = 0.1;
         });
         As(gateway, "wrong");
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
-        using (var refused = await gateway.Http.GetAsync("/api/v1/runs", Token))
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
+        using (var rejected = await gateway.Http.GetAsync("/api/v1/runs", Token))
         {
-            Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
-            Assert.True(refused.Headers.RetryAfter!.Delta > TimeSpan.Zero);
+            Assert.Equal(HttpStatusCode.TooManyRequests, rejected.StatusCode);
+            Assert.True(rejected.Headers.RetryAfter!.Delta > TimeSpan.Zero);
         }
         As(gateway, null);
-        await gateway.RefusedAsync(HttpMethod.Get, "/openapi/v1.json", null, 429, "rate_limited");
+        await gateway.RejectedAsync(HttpMethod.Get, "/openapi/v1.json", null, 429, "rate_limited");
         using (var probe = await gateway.Http.GetAsync("/v2/health/live", Token))
             Assert.Equal(HttpStatusCode.OK, probe.StatusCode);
         As(gateway, Bootstrap);
@@ -412,9 +412,9 @@ public sealed class LimitTests(GatewayCluster cluster)
         await began.Task.WaitAsync(Token);
         try
         {
-            using var refused = await gateway.Http.GetAsync("/v2/models/lim-concurrent", Token);
-            Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
-            Assert.True(refused.Headers.RetryAfter!.Delta > TimeSpan.Zero);
+            using var rejected = await gateway.Http.GetAsync("/v2/models/lim-concurrent", Token);
+            Assert.Equal(HttpStatusCode.TooManyRequests, rejected.StatusCode);
+            Assert.True(rejected.Headers.RetryAfter!.Delta > TimeSpan.Zero);
         }
         finally
         {

@@ -60,7 +60,7 @@ public sealed class ModelTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-none");
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Get,
             $"/api/v1/models/md-none/versions/{reference}",
             null,
@@ -92,7 +92,7 @@ public sealed class ModelTests(GatewayCluster cluster)
         await AddAsync(gateway, "md-alias");
         const string Alias = "/api/v1/models/md-alias/aliases/champion";
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             TestGateway.Json("""{"version":2,"expected":2}"""),
@@ -120,12 +120,12 @@ public sealed class ModelTests(GatewayCluster cluster)
     [InlineData("latest")]
     [InlineData("7")]
     [InlineData("UPPER")]
-    public async Task An_alias_that_reads_as_a_version_is_refused(string alias)
+    public async Task An_alias_that_reads_as_a_version_is_rejected(string alias)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-badalias");
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             $"/api/v1/models/md-badalias/aliases/{alias}",
             TestGateway.Json("""{"version":1}"""),
@@ -170,7 +170,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             $"/api/v1/models/md-bad/import{query}",
             new StringContent(body),
@@ -184,11 +184,11 @@ public sealed class ModelTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Labels_that_fit_no_output_are_refused()
+    public async Task Labels_that_fit_no_output_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/models/md-labels/import?label=a&label=b",
             new ByteArrayContent(ScriptedEngine.Model),
@@ -202,7 +202,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_model_over_the_limit_is_refused_with_or_without_a_length(bool hasLength)
+    public async Task A_model_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -210,7 +210,7 @@ public sealed class ModelTests(GatewayCluster cluster)
         );
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/models/md-large/import",
             new ByteArrayContent(new byte[400_000]),
@@ -274,14 +274,14 @@ public sealed class ModelTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-noweights");
 
-        var weights = await gateway.RefusedAsync(
+        var weights = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/models/md-noweights/versions/1/weights",
             null,
             404,
             "not_found"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Get,
             $"/api/v1/artifacts/{new string('0', 64)}",
             null,

@@ -57,16 +57,16 @@ public sealed class ErrorTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        await gateway.RefusedAsync(HttpMethod.Get, "/nowhere", null, 404, "route_not_found");
-        await gateway.RefusedAsync(HttpMethod.Get, "/v2/nowhere", null, 404, "route_not_found");
+        await gateway.RejectedAsync(HttpMethod.Get, "/nowhere", null, 404, "route_not_found");
+        await gateway.RejectedAsync(HttpMethod.Get, "/v2/nowhere", null, 404, "route_not_found");
     }
 
     [Fact]
-    public async Task A_wrong_method_is_refused_naming_those_taken()
+    public async Task A_wrong_method_is_rejected_naming_those_taken()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Patch,
             "/api/v1/runs",
             null,
@@ -86,14 +86,14 @@ public sealed class ErrorTests(GatewayCluster cluster)
         cluster.World.Faults["err-loading"] = () => new UnavailableException("still loading");
         cluster.World.Faults["err-defect"] = () => new InvalidOperationException("secret");
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/models/err-timeout",
             null,
             503,
             "timeout"
         );
-        var defect = await gateway.RefusedAsync(
+        var defect = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/models/err-defect",
             null,
@@ -112,13 +112,13 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_database_that_is_away_is_a_503_to_try_again()
+    public async Task A_database_that_is_unavailable_is_a_503_to_try_again()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Catalog.Patience = () => throw new DatabaseAway();
 
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/runs", null, 503, "unavailable");
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/status", null, 503, "unavailable");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/runs", null, 503, "unavailable");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/status", null, 503, "unavailable");
         gateway.Catalog.Patience = null;
         await gateway.GetAsync<CatalogPage>("/api/v1/runs");
     }
@@ -138,11 +138,11 @@ public sealed class ErrorTests(GatewayCluster cluster)
     [InlineData("/api/v1/runs/compare?ids=a", "ids")]
     [InlineData("/api/v1/runs/compare?ids=a,b&split=dev", "split")]
     [InlineData("/api/v1/artifacts/abc", "abc")]
-    public async Task Wrong_parameters_are_refused_by_name(string path, string named)
+    public async Task Wrong_parameters_are_rejected_by_name(string path, string named)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(HttpMethod.Get, path, null, 400, "invalid_request");
+        var error = await gateway.RejectedAsync(HttpMethod.Get, path, null, 400, "invalid_request");
 
         Assert.Contains(named, error.Error, StringComparison.Ordinal);
     }
@@ -164,13 +164,13 @@ public sealed class ErrorTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(HttpMethod.Get, path, null, 404, "not_found");
+        var error = await gateway.RejectedAsync(HttpMethod.Get, path, null, 404, "not_found");
 
         Assert.Contains("absent", error.Error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Json_that_is_broken_or_too_large_or_of_another_type_is_refused()
+    public async Task Json_that_is_broken_or_too_large_or_of_another_type_is_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -178,35 +178,35 @@ public sealed class ErrorTests(GatewayCluster cluster)
         );
         const string Alias = "/api/v1/models/m/aliases/champion";
 
-        var broken = await gateway.RefusedAsync(
+        var broken = await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             TestGateway.Json("""{"version":"""),
             400,
             "invalid_request"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             TestGateway.Json("null"),
             400,
             "invalid_request"
         );
-        var missing = await gateway.RefusedAsync(
+        var missing = await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             TestGateway.Json("{}"),
             400,
             "invalid_request"
         );
-        var large = await gateway.RefusedAsync(
+        var large = await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             TestGateway.Json($$"""{"version":1,"reason":"{{new string('x', 2000)}}"}"""),
             413,
             "body_too_large"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             Alias,
             new StringContent("version=1"),

@@ -13,8 +13,8 @@ public sealed class FrontTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
 
         // As far as to the unknown model.
-        await gateway.RefusedAsync(HttpMethod.Post, Infer, Form(), 404, "not_found");
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(HttpMethod.Post, Infer, Form(), 404, "not_found");
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/models/none/predict",
             Form(),

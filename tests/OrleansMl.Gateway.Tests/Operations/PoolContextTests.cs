@@ -27,7 +27,7 @@ public sealed class PoolContextTests
     }
 
     [Fact]
-    public async Task Whoever_awaits_the_work_goes_on_without_the_context()
+    public async Task Whoever_awaits_the_work_continues_without_the_context()
     {
         SynchronizationContext? after = null;
         async Task ServeAsync()

@@ -51,7 +51,7 @@ public sealed class StatusTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_upgrade_can_be_declared_finished_again_and_again()
+    public async Task An_upgrade_can_be_declared_finished_repeatedly()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

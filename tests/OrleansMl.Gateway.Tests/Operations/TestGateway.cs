@@ -207,7 +207,7 @@ public sealed class TestGateway : IAsyncDisposable
     public Task<T> GetAsync<T>(string path) => SendAsync<T>(HttpMethod.Get, path);
 
     /// <summary>Sends, and checks that the answer is an error of this status and code, in the one shape.</summary>
-    public async Task<ApiError> RefusedAsync(
+    public async Task<ApiError> RejectedAsync(
         HttpMethod method,
         string path,
         HttpContent? content,

@@ -52,7 +52,7 @@ public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_connection_goes_on_after_a_refused_body()
+    public async Task A_connection_continues_after_a_rejected_body()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -60,7 +60,7 @@ public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
         );
 
         for (var i = 0; i < 3; i++)
-            await gateway.RefusedAsync(
+            await gateway.RejectedAsync(
                 HttpMethod.Post,
                 "/api/v1/keys",
                 new ByteArrayContent(new byte[1 << 20]),

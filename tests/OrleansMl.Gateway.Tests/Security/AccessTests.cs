@@ -149,7 +149,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             }
         )
         {
-            var error = await gateway.RefusedAsync(HttpMethod.Get, path, null, 403, "forbidden");
+            var error = await gateway.RejectedAsync(HttpMethod.Get, path, null, 403, "forbidden");
             Assert.Contains("team-a-*", error.Error, StringComparison.Ordinal);
         }
     }
@@ -174,7 +174,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             }
         )
         {
-            var error = await gateway.RefusedAsync(
+            var error = await gateway.RejectedAsync(
                 new HttpMethod(method),
                 path,
                 body is null ? null : TestGateway.Json(body),
@@ -236,7 +236,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             TestGateway.Json("""{"graceSeconds":0}""")
         );
         As(gateway, rotated.Secret);
-        var replaced = await gateway.RefusedAsync(
+        var replaced = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/datasets",
             null,
@@ -252,7 +252,7 @@ public sealed class AccessTests(GatewayCluster cluster)
         Assert.Null(revoked.Secret);
         Assert.Equal(["silo-1"], revoked.Confirmed);
         As(gateway, again.Secret);
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/datasets",
             null,
@@ -274,7 +274,7 @@ public sealed class AccessTests(GatewayCluster cluster)
             "/api/v1/models/audited/aliases/champion",
             TestGateway.Json("""{"version":1,"reason":"better"}""")
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             "/api/v1/models/audited/aliases/champion",
             TestGateway.Json("""{"version":0}"""),
@@ -302,7 +302,7 @@ public sealed class AccessTests(GatewayCluster cluster)
         await using var gateway = await StartAsync();
         gateway.Services.GetRequiredService<MemoryAuditLog>().Down = true;
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Put,
             "/api/v1/models/unaudited/aliases/champion",
             TestGateway.Json("""{"version":1}"""),
@@ -320,9 +320,9 @@ public sealed class AccessTests(GatewayCluster cluster)
         var made = await CreateAsync(gateway, "predictor");
 
         As(gateway, made.Secret);
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/keys", null, 403, "forbidden");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/keys", null, 403, "forbidden");
         As(gateway, "oml_nobody_x");
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/keys", null, 401, "unauthorized");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/keys", null, 401, "unauthorized");
         As(gateway, null);
         await gateway.GetAsync<object>("/api/v1/keys");
     }
@@ -332,7 +332,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     {
         await using var gateway = await StartAsync();
 
-        var path = await gateway.RefusedAsync(
+        var path = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/datasets/d/import-path",
             TestGateway.Json("""{"paths":["/etc/passwd"]}"""),

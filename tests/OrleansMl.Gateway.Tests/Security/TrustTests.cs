@@ -18,15 +18,15 @@ public sealed class TrustTests(GatewayCluster cluster)
         TestGateway.StartAsync(cluster, secure: s => s.ApiKeys = [$"ci:{Digest(Key)}"]);
 
     [Fact]
-    public async Task With_keys_a_call_without_or_with_a_wrong_one_is_refused()
+    public async Task With_keys_a_call_without_or_with_a_wrong_one_is_rejected()
     {
         await using var gateway = await StartWithKeyAsync();
 
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
-        await gateway.RefusedAsync(HttpMethod.Get, "/v2/models/m", null, 401, "unauthorized");
-        await gateway.RefusedAsync(HttpMethod.Get, "/nowhere", null, 401, "unauthorized");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
+        await gateway.RejectedAsync(HttpMethod.Get, "/v2/models/m", null, 401, "unauthorized");
+        await gateway.RejectedAsync(HttpMethod.Get, "/nowhere", null, 401, "unauthorized");
         gateway.Http.DefaultRequestHeaders.Add("X-Api-Key", "wrong");
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/runs", null, 401, "unauthorized");
     }
 
     [Theory]
@@ -69,12 +69,12 @@ public sealed class TrustTests(GatewayCluster cluster)
     [Theory]
     [InlineData("Host", "evil.example")]
     [InlineData("Origin", "http://evil.example")]
-    public async Task Without_keys_pages_of_other_sites_are_refused(string header, string value)
+    public async Task Without_keys_pages_of_other_sites_are_rejected(string header, string value)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Http.DefaultRequestHeaders.TryAddWithoutValidation(header, value);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/runs",
             null,
@@ -115,7 +115,7 @@ public sealed class TrustTests(GatewayCluster cluster)
         GatewaySecurity.RequireKeysBeyondLoopback([urls], new SecurityOptions());
 
     [Fact]
-    public void An_entry_that_is_no_digest_is_refused_without_showing_it()
+    public void An_entry_that_is_no_digest_is_rejected_without_showing_it()
     {
         var result = new OptionsCheck<SecurityOptions>($"{SecurityOptions.Section}:").Validate(
             null,
@@ -128,7 +128,7 @@ public sealed class TrustTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public void Limits_that_make_no_sense_are_refused_by_key()
+    public void Limits_that_make_no_sense_are_rejected_by_key()
     {
         var validator = new OptionsCheck<GatewayOptions>($"{GatewayOptions.Section}:");
 

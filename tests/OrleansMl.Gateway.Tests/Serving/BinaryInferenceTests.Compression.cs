@@ -43,7 +43,7 @@ public sealed partial class BinaryInferenceTests
     [InlineData("gzip", -1, 400)]
     [InlineData("deflate", -1, 400)]
     [InlineData("br", 10, 415)]
-    public async Task A_body_that_inflates_past_the_limit_or_cannot_be_is_refused(
+    public async Task A_body_that_inflates_past_the_limit_or_cannot_be_is_rejected(
         string coding,
         int zeros,
         int expected

@@ -254,7 +254,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     [InlineData("bin-bad", "\"8\"", 8, "binary_data_size")]
     [InlineData("bin-bad", "99999999999999999999", 8, "binary_data_size")]
     [InlineData("bin-bad", "9223372036854775807", 8, "0 to 8")]
-    public async Task A_wrong_binary_size_is_refused(
+    public async Task A_wrong_binary_size_is_rejected(
         string model,
         string size,
         int bytes,
@@ -276,7 +276,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Claims_that_overlap_and_data_given_twice_or_not_at_all_are_refused()
+    public async Task Claims_that_overlap_and_data_given_twice_or_not_at_all_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-claims");
@@ -318,7 +318,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     [InlineData("many")]
     [InlineData("99999999999999999999")]
     [InlineData("1")]
-    public async Task A_wrong_header_length_is_refused(string head)
+    public async Task A_wrong_header_length_is_rejected(string head)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-head");
@@ -337,7 +337,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     [InlineData(new long[] { -1, 2 }, 16)]
     [InlineData(new long[] { -1, -1, -1 }, 8)]
     [InlineData(new long[] { -1, 2 }, 0)]
-    public async Task A_raw_body_that_fits_no_row_is_refused(long[] shape, int bytes)
+    public async Task A_raw_body_that_fits_no_row_is_rejected(long[] shape, int bytes)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var model = $"bin-unfit-{shape.Length}";
@@ -350,7 +350,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Parameters_with_a_meaning_reach_the_model_and_wrong_ones_are_refused()
+    public async Task Parameters_with_a_meaning_reach_the_model_and_wrong_ones_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-parameters");

@@ -181,13 +181,13 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_predictor_refuses_or_cannot_do_has_its_status()
+    public async Task What_the_predictor_rejects_or_cannot_do_has_its_status()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Predictor.Available = false;
         AddModel("in-fault");
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/in-fault/infer",
             TestGateway.Json(Body.Replace("\"x\"", "\"y\"", StringComparison.Ordinal)),
@@ -203,7 +203,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
         )
         {
             cluster.World.Faults["in-fault@2"] = fault;
-            await gateway.RefusedAsync(
+            await gateway.RejectedAsync(
                 HttpMethod.Post,
                 "/v2/models/in-fault/infer",
                 TestGateway.Json(Body),
@@ -238,7 +238,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-refused");
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             $"/v2/models/{path}/infer",
             TestGateway.Json(body),
@@ -277,7 +277,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
             );
             return;
         }
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             $"/v2/models/{name}/infer",
             TestGateway.Json(body),
@@ -290,7 +290,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Json_nested_deeper_than_100_is_refused_and_100_is_read()
+    public async Task Json_nested_deeper_than_100_is_rejected_and_100_is_read()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-deep");
@@ -300,7 +300,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
             $$"""{"more":{{new string('[', depth - 1)}}{{new string(']', depth - 1)}},"inputs":[{"name":"x","shape":[1,2],"datatype":"FP32","data":[1,2]}]}""";
 
         await InferAsync(gateway, "in-deep", Nested(100));
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/in-deep/infer",
             TestGateway.Json(Nested(101)),
@@ -314,7 +314,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_body_over_the_limit_is_refused_with_or_without_a_length(bool hasLength)
+    public async Task A_body_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -323,7 +323,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
         AddModel("in-large");
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/in-large/infer",
             TestGateway.Json(new string(' ', 200_000)),
@@ -336,12 +336,12 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_body_of_another_type_is_refused()
+    public async Task A_body_of_another_type_is_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-type");
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/in-type/infer",
             new StringContent(Body),

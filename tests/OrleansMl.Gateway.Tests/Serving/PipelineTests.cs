@@ -52,7 +52,7 @@ public sealed class PipelineTests(GatewayCluster cluster)
             "/api/v1/pipelines/validate",
             TestGateway.Json("""{"steps":[{"name":"a","model":"pl-json"}],"outputs":{"p":"a.p"}}""")
         );
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Put,
             "/api/v1/pipelines/pl-bad",
             Text(
@@ -71,7 +71,7 @@ public sealed class PipelineTests(GatewayCluster cluster)
     [InlineData("GET", "/api/v1/pipelines/pl-absent", 404)]
     [InlineData("GET", "/api/v1/pipelines/Not%20A%20Name", 400)]
     [InlineData("PUT", "/api/v1/pipelines/Not%20A%20Name", 400)]
-    public async Task What_is_no_pipeline_is_refused(string method, string path, int status)
+    public async Task What_is_no_pipeline_is_rejected(string method, string path, int status)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

@@ -386,7 +386,7 @@ public sealed class PredictTests(GatewayCluster cluster)
     [InlineData("""{"instances":[{"age":[1,2],"city":"a","member":true}]}""", "got 2")]
     [InlineData("""{"instances":[{"age":1,"city":{},"member":true}]}""", "instances[0].city")]
     [InlineData("""{"instances":[{"age":1,"city":"a","member":2}]}""", "instances[0].member")]
-    public async Task A_wrong_example_is_refused_by_its_place(string body, string named)
+    public async Task A_wrong_example_is_rejected_by_its_place(string body, string named)
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -394,7 +394,7 @@ public sealed class PredictTests(GatewayCluster cluster)
         );
         Add("pr-wrong", Table);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/models/pr-wrong/predict",
             TestGateway.Json(body),

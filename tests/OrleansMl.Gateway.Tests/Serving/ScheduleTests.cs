@@ -24,7 +24,7 @@ public sealed class ScheduleTests(GatewayCluster cluster)
             "{cron: '30 2 * * *', time_zone: Europe/Berlin, batch: {model: sa, dataset: sa-rows}}";
 
         var set = await PutAsync(gateway, "/api/v1/schedules/sa-nightly?expected=0", body);
-        await RefusedAsync(gateway, "/api/v1/schedules/sa-nightly?expected=0", body, 409);
+        await RejectedAsync(gateway, "/api/v1/schedules/sa-nightly?expected=0", body, 409);
         var shown = await gateway.GetAsync<BatchScheduleSnapshot>("/api/v1/schedules/sa-nightly");
         var next = await gateway.GetAsync<SchedulePreview>(
             "/api/v1/schedules/sa-nightly/next?count=2"
@@ -74,7 +74,7 @@ public sealed class ScheduleTests(GatewayCluster cluster)
             status
         );
         if (!body.Contains('x', StringComparison.Ordinal))
-            await RefusedAsync(gateway, "/api/v1/schedules/sb-nightly", body, status);
+            await RejectedAsync(gateway, "/api/v1/schedules/sb-nightly", body, status);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class ScheduleTests(GatewayCluster cluster)
         string body
     ) => gateway.SendAsync<BatchScheduleSnapshot>(HttpMethod.Put, path, Text(body));
 
-    private static Task<JsonElement> RefusedAsync(
+    private static Task<JsonElement> RejectedAsync(
         TestGateway gateway,
         string path,
         string body,

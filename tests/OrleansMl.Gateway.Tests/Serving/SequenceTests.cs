@@ -55,7 +55,7 @@ public sealed class SequenceTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("seq-bad", new ServingPolicy { Sequences = Sequences });
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/v2/models/seq-bad/infer",
             Body(parameters),

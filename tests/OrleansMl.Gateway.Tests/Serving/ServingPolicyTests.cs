@@ -41,7 +41,7 @@ public sealed class ServingPolicyTests(GatewayCluster cluster)
     [InlineData("""{"policy":null}""")]
     [InlineData("""{}""")]
     [InlineData("""[]""")]
-    public async Task A_body_without_a_policy_is_refused(string body)
+    public async Task A_body_without_a_policy_is_rejected(string body)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

@@ -184,13 +184,13 @@ public sealed class WatchTests(GatewayCluster cluster)
             }
         )
         {
-            var refused = await gateway.SendAsync<JsonElement>(
+            var rejected = await gateway.SendAsync<JsonElement>(
                 HttpMethod.Post,
                 path,
                 TestGateway.Json(body),
                 400
             );
-            Assert.Contains(expected, refused.GetProperty("error").GetString());
+            Assert.Contains(expected, rejected.GetProperty("error").GetString());
         }
     }
 

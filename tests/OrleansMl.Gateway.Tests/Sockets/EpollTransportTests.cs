@@ -57,7 +57,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task What_another_thread_did_for_a_request_goes_on_on_the_thread_that_read_it()
+    public async Task What_another_thread_did_for_a_request_continues_on_the_thread_that_read_it()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         await using var server = await EpollServer.StartAsync(async context =>
@@ -86,7 +86,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task What_comes_after_a_thread_has_ended_goes_on_on_the_pool()
+    public async Task What_comes_after_a_thread_has_ended_continues_on_the_pool()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var loop = new EpollLoop(0, NullLogger.Instance);
@@ -137,7 +137,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task A_sender_is_held_up_by_a_handler_that_does_not_read()
+    public async Task A_sender_is_blocked_by_a_handler_that_does_not_read()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -361,7 +361,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task An_address_in_use_is_refused_and_one_left_is_free_again()
+    public async Task An_address_in_use_is_rejected_and_one_left_is_free_again()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var first = await EpollServer.StartAsync(EchoAsync);

@@ -11,7 +11,7 @@ public sealed class LoopSpinTimeTests
         for (var now = 0L; now < 100; now++)
         {
             Assert.True(patience.Begin(now));
-            patience.Paid();
+            patience.RecordHit();
         }
     }
 
@@ -22,8 +22,8 @@ public sealed class LoopSpinTimeTests
 
         Assert.True(patience.Begin(7));
 
-        Assert.True(patience.Lasts(7 + LoopSpinTime.Longest - 1));
-        Assert.False(patience.Lasts(7 + LoopSpinTime.Longest));
+        Assert.True(patience.ShouldSpin(7 + LoopSpinTime.Longest - 1));
+        Assert.False(patience.ShouldSpin(7 + LoopSpinTime.Longest));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class LoopSpinTimeTests
             SleepsBeforeALookInVain(ref patience);
         while (!patience.Begin(0)) { }
 
-        patience.Paid();
+        patience.RecordHit();
 
         Assert.True(patience.Begin(0));
     }
@@ -56,7 +56,7 @@ public sealed class LoopSpinTimeTests
         var sleeps = 0;
         while (!patience.Begin(0))
             sleeps++;
-        Assert.False(patience.Lasts(LoopSpinTime.Longest));
+        Assert.False(patience.ShouldSpin(LoopSpinTime.Longest));
         return sleeps;
     }
 }

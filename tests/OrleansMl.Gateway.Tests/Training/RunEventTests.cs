@@ -143,7 +143,7 @@ public sealed class RunEventTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_watch_that_fails_for_good_ends_with_the_error()
+    public async Task A_watch_that_fails_permanently_ends_with_the_error()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddRun("ev-failed", [Event("ev-failed", 1), new NotFoundException("run is gone")]);
@@ -161,7 +161,7 @@ public sealed class RunEventTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task One_stream_more_than_allowed_is_refused()
+    public async Task One_stream_more_than_allowed_is_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -175,7 +175,7 @@ public sealed class RunEventTests(GatewayCluster cluster)
         await using (events)
         {
             await events.NextAsync();
-            await gateway.RefusedAsync(
+            await gateway.RejectedAsync(
                 HttpMethod.Get,
                 "/api/v1/runs/ev-many/events",
                 null,

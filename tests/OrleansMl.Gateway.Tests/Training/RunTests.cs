@@ -101,7 +101,7 @@ public sealed class RunTests(GatewayCluster cluster)
             Body(Yaml("rn-again")),
             202
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             Path,
             Body(Yaml("rn-again", "trainer: { epochs: 3 }")),
@@ -113,7 +113,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Until_an_upgrade_is_finished_the_last_release_can_go_on_with_every_run()
+    public async Task Until_an_upgrade_is_finished_the_last_release_can_continue_with_every_run()
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,
@@ -131,7 +131,7 @@ public sealed class RunTests(GatewayCluster cluster)
             Body(Yaml("rn-open")),
             202
         );
-        await gateway.RefusedAsync(HttpMethod.Post, "/api/v1/runs", everything, 409, "conflict");
+        await gateway.RejectedAsync(HttpMethod.Post, "/api/v1/runs", everything, 409, "conflict");
         await gateway.SendAsync<ClusterStatus>(
             HttpMethod.Post,
             "/api/v1/upgrade/finish",
@@ -173,7 +173,7 @@ public sealed class RunTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-errors");
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs?runId=rn-errors",
             Body(Yaml("rn-errors", "trainer: { epohcs: 3, batch_size: many }")),
@@ -197,13 +197,13 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_configuration_that_does_not_fit_its_data_is_refused_with_its_place()
+    public async Task A_configuration_that_does_not_fit_its_data_is_rejected_with_its_place()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-misfit");
         var yaml = Yaml("rn-misfit").Replace("name: age", "name: agee", StringComparison.Ordinal);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs?runId=rn-misfit",
             Body(yaml),
@@ -217,11 +217,11 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_dataset_that_is_not_there_and_a_body_that_is_no_yaml_are_refused()
+    public async Task A_dataset_that_is_not_there_and_a_body_that_is_no_yaml_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs",
             Body(Yaml("rn-absent@3")),
@@ -230,15 +230,15 @@ public sealed class RunTests(GatewayCluster cluster)
         );
         var bytes = new ByteArrayContent([0x6e, 0xff, 0xfe]);
         bytes.Headers.ContentType = new("application/yaml");
-        await gateway.RefusedAsync(HttpMethod.Post, "/api/v1/runs", bytes, 400, "invalid_request");
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(HttpMethod.Post, "/api/v1/runs", bytes, 400, "invalid_request");
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs",
             new ByteArrayContent([1]),
             415,
             "unsupported_media_type"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs?runId=Bad",
             Body(Yaml("rn-absent")),
@@ -250,12 +250,12 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_topic_that_is_not_there_is_refused_before_anything_waits_for_its_events()
+    public async Task A_topic_that_is_not_there_is_rejected_before_anything_waits_for_its_events()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-events", versions: 1);
 
-        var error = await gateway.RefusedAsync(
+        var error = await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs",
             Body(Yaml("rn-events", "online: { topic: rn-absent }")),
@@ -272,7 +272,7 @@ public sealed class RunTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddRun("rn-stop", TrainingRunPhase.Running);
 
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/runs/rn-stop/resume",
             null,
@@ -305,7 +305,7 @@ public sealed class RunTests(GatewayCluster cluster)
         var points = await gateway.GetAsync<MetricPoint[]>(
             "/api/v1/runs/rn-metrics/metrics?series=train"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/runs/rn-metrics/metrics?series=trian",
             null,
@@ -350,7 +350,7 @@ public sealed class RunTests(GatewayCluster cluster)
             }
         )
         {
-            var error = await gateway.RefusedAsync(
+            var error = await gateway.RejectedAsync(
                 HttpMethod.Get,
                 $"/api/v1/runs/compare?ids=rn-c,{id}",
                 null,

@@ -44,7 +44,7 @@ public sealed class WorkTests(GatewayCluster cluster)
         );
         Assert.Equal("42", await file.Content.ReadAsStringAsync(Cancel));
         Assert.Equal("the sum.txt", file.Content.Headers.ContentDisposition!.FileName);
-        var missing = await gateway.RefusedAsync(
+        var missing = await gateway.RejectedAsync(
             HttpMethod.Get,
             "/api/v1/work/w-sum/files/other",
             null,
@@ -76,7 +76,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     [InlineData("absent", "{}", "invalid_input", "kind: expected sum, got 'absent'.")]
     [InlineData("sum?slots=0", "{}", "invalid_request", "slots")]
     [InlineData("sum?workId=No!", "{}", "invalid_request", "'No!' is not a work name")]
-    public async Task What_people_may_not_ask_for_is_refused_in_a_sentence(
+    public async Task What_people_may_not_ask_for_is_rejected_in_a_sentence(
         string path,
         string document,
         string code,
@@ -85,7 +85,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        var refusal = await gateway.RefusedAsync(
+        var rejection = await gateway.RejectedAsync(
             HttpMethod.Post,
             $"/api/v1/work/{path}",
             Yaml(document),
@@ -93,7 +93,7 @@ public sealed class WorkTests(GatewayCluster cluster)
             code
         );
 
-        Assert.Contains(error, refusal.Error, StringComparison.Ordinal);
+        Assert.Contains(error, rejection.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class WorkTests(GatewayCluster cluster)
         var page = await gateway.GetAsync<CatalogPage>("/api/v1/work?status=running,queued");
 
         Assert.Equal("import", Assert.Single(page.Items).Summary.GetProperty("kind").GetString());
-        await gateway.RefusedAsync(HttpMethod.Get, "/api/v1/work/w-none", null, 404, "not_found");
+        await gateway.RejectedAsync(HttpMethod.Get, "/api/v1/work/w-none", null, 404, "not_found");
     }
 
     private static Task<WorkSnapshot> SubmitAsync(TestGateway gateway, string path, string yaml) =>

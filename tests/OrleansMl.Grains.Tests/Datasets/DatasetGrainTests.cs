@@ -174,7 +174,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     }
 
     [Fact]
-    public async Task Expectations_that_can_not_be_read_are_refused_with_their_place()
+    public async Task Expectations_that_can_not_be_read_are_rejected_with_their_place()
     {
         var dataset = shared.Cluster.Dataset(_dataset);
         await Assert.ThrowsAsync<NotFoundException>(() =>

@@ -154,7 +154,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_model_that_is_away_is_waited_for_beyond_the_tries()
+    public async Task A_model_that_is_unavailable_is_waited_for_beyond_the_tries()
     {
         await PublishAsync("1");
         var left = 6;

@@ -38,7 +38,7 @@ public sealed class FederatedJobFaultTests
     }
 
     [Fact]
-    public async Task A_job_whose_activation_dies_in_each_phase_goes_on_where_it_was()
+    public async Task A_job_whose_activation_dies_in_each_phase_continues_where_it_was()
     {
         await using var world = await JobWorld.StartAsync();
         var expected = await RunAsync(world, Reference);
@@ -70,7 +70,7 @@ public sealed class FederatedJobFaultTests
     }
 
     [Fact]
-    public async Task A_directory_that_begins_anew_learns_of_the_open_rounds_again()
+    public async Task A_directory_that_begins_again_learns_of_the_open_rounds_again()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));

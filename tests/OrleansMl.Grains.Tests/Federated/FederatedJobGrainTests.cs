@@ -43,7 +43,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task The_same_definition_is_one_job_and_another_of_its_name_is_refused()
+    public async Task The_same_definition_is_one_job_and_another_of_its_name_is_rejected()
     {
         await using var world = await JobWorld.StartAsync();
         var first = await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -188,7 +188,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task Work_that_fails_for_good_fails_its_round_and_work_that_may_be_repeated_is()
+    public async Task Work_that_fails_permanently_fails_its_round_and_work_that_may_be_repeated_is()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -210,7 +210,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task A_database_that_was_away_moves_the_end_of_the_round()
+    public async Task A_database_that_was_unavailable_moves_the_end_of_the_round()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(

@@ -60,7 +60,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_change_holds_from_the_next_round_on_and_what_must_stay_is_refused()
+    public async Task A_change_holds_from_the_next_round_on_and_what_must_stay_is_rejected()
     {
         await using var world = await JobWorld.StartAsync();
         var spec = JobWorld.Spec("phones");

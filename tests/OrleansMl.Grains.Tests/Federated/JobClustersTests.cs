@@ -93,7 +93,7 @@ public sealed class JobClustersTests
     }
 
     [Fact]
-    public async Task An_update_that_changes_two_models_is_refused()
+    public async Task An_update_that_changes_two_models_is_rejected()
     {
         await using var world = await StartAsync();
         await world.SubmitAsync(Spec());

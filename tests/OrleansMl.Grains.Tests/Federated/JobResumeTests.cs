@@ -14,7 +14,7 @@ public sealed class JobResumeTests
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public async Task A_job_whose_devices_are_away_waits_and_goes_on_when_they_come()
+    public async Task A_job_whose_devices_are_offline_waits_and_continues_when_they_come()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(Spec(static stop => stop));
@@ -35,7 +35,7 @@ public sealed class JobResumeTests
     }
 
     [Fact]
-    public async Task A_job_whose_drawn_devices_are_away_draws_others_however_often()
+    public async Task A_job_whose_drawn_devices_are_offline_draws_others_however_often()
     {
         await using var world = await JobWorld.StartAsync();
         await world.Devices.RegisterManyAsync(
@@ -93,7 +93,7 @@ public sealed class JobResumeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_job_that_ended_early_registers_its_last_weights_and_goes_on_from_them(
+    public async Task A_job_that_ended_early_registers_its_last_weights_and_continues_from_them(
         bool cancelled
     )
     {

@@ -47,7 +47,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task A_job_goes_on_from_another_ones_version_with_devices_that_train_by_themselves()
+    public async Task A_job_continues_from_another_ones_version_with_devices_that_train_by_themselves()
     {
         await using var world = await JobWorld.StartAsync(
             realWork: true,
@@ -164,7 +164,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task With_durability_memory_a_leaf_that_dies_takes_its_updates_and_the_round_goes_on()
+    public async Task With_durability_memory_a_leaf_that_dies_takes_its_updates_and_the_round_continues()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(InMemory("phones"));

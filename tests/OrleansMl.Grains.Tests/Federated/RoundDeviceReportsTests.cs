@@ -30,7 +30,7 @@ public sealed class RoundDeviceReportsTests
                 gateway.Reached("phones", 1, RoundSteps.Weights);
             if (device < 4)
                 gateway.Reached("phones", 1, RoundSteps.Sent);
-            gateway.Moved("phones", 1, device: 1, down: 100, up: 10);
+            gateway.RecordTransfer("phones", 1, device: 1, down: 100, up: 10);
         }
         await world.UntilAsync(async () =>
             (await world.Job("phones").GetAsync(GrainCluster.Cancel))!.Steps[RoundSteps.Sent] == 4
@@ -67,19 +67,19 @@ public sealed class RoundDeviceReportsTests
     public void Counts_that_come_late_or_again_change_nothing()
     {
         var told = new RoundDeviceReports();
-        told.Take("a", Told(5, refused: 2));
-        told.Take("b", Told(3, refused: 1));
-        told.Take("a", Told(4, refused: 1));
-        told.Take("b", Told(3, refused: 1));
+        told.Take("a", Told(5, rejected: 2));
+        told.Take("b", Told(3, rejected: 1));
+        told.Take("a", Told(4, rejected: 1));
+        told.Take("b", Told(3, rejected: 1));
 
         Assert.Equal(8, told.Steps(0, 0, [])[RoundSteps.Weights]);
         Assert.Equal(3, told.Refused[UpdateRefusals.Norm]);
 
-        static DeviceCounts Told(int devices, int refused) =>
+        static DeviceCounts Told(int devices, int rejected) =>
             new()
             {
                 Steps = Counts((RoundSteps.Weights, devices)),
-                Refused = Counts((UpdateRefusals.Norm, refused)),
+                Refused = Counts((UpdateRefusals.Norm, rejected)),
             };
     }
 

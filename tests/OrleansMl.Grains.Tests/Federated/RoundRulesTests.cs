@@ -138,7 +138,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task An_update_that_is_far_longer_or_points_elsewhere_than_the_last_round_is_refused()
+    public async Task An_update_that_is_far_longer_or_points_elsewhere_than_the_last_round_is_rejected()
     {
         await using var world = await RoundsWorld.StartAsync(
             1,
@@ -164,7 +164,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task A_job_whose_weights_nothing_can_score_is_refused_before_its_first_round()
+    public async Task A_job_whose_weights_nothing_can_score_is_rejected_before_its_first_round()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         var spec = world.Spec with
@@ -179,7 +179,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task An_update_that_makes_the_model_worse_on_the_central_dataset_is_refused()
+    public async Task An_update_that_makes_the_model_worse_on_the_central_dataset_is_rejected()
     {
         // The bias is 2 and should be 3: the squared error is 1.
         var evaluator = new BiasEvaluator(right: 3);
@@ -213,7 +213,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task A_device_whose_updates_are_refused_round_after_round_is_quarantined()
+    public async Task A_device_whose_updates_are_rejected_round_after_round_is_quarantined()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         await world.Devices.RegisterManyAsync(
@@ -272,7 +272,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task A_job_whose_devices_would_add_no_noise_is_refused_before_its_first_round()
+    public async Task A_job_whose_devices_would_add_no_noise_is_rejected_before_its_first_round()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         var spec = world.Spec with

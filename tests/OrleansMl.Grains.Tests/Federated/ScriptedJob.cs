@@ -31,7 +31,7 @@ internal sealed class ScriptedJob : IOutgoingGrainCallFilter
     public ConcurrentDictionary<(int Round, int Leaf), bool> Through { get; } = new();
 
     /// <summary>Refusals told, by reason.</summary>
-    public IReadOnlyDictionary<string, int> Refused
+    public IReadOnlyDictionary<string, int> Rejected
     {
         get
         {
@@ -90,7 +90,7 @@ internal sealed class ScriptedJob : IOutgoingGrainCallFilter
             case nameof(IFederatedRounds.CombinedAsync):
                 Tell(round, "combined", request.GetArgument(1)!);
                 break;
-            case nameof(IFederatedRounds.HeldUpAsync):
+            case nameof(IFederatedRounds.ReportWaitingAsync):
                 break;
             case nameof(IFederatedRounds.RoundWorkFailedAsync):
                 Tell(

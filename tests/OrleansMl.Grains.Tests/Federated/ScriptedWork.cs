@@ -33,15 +33,15 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
     public static ArtifactId Artifact(string name) =>
         ArtifactId.Of(System.Text.Encoding.UTF8.GetBytes(name));
 
-    public void Prepare(PreparationSpec ask) =>
+    public void Prepare(PreparationSpec request) =>
         Report(
-            ask.Job,
+            request.Job,
             0,
             job =>
                 job.PreparedAsync(
                     new PreparedModel
                     {
-                        Start = ask.Spec.Model.Start!.Value,
+                        Start = request.Spec.Model.Start!.Value,
                         Base = Artifact("first weights"),
                         BaseBytes = 100,
                         Layout = Artifact("layout"),
@@ -52,16 +52,16 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
                 )
         );
 
-    public void Combine(CombineRound ask)
+    public void Combine(CombineRound request)
     {
-        if (ask.Made is { } made)
+        if (request.Made is { } made)
         {
             Report(
-                ask.Round.Job,
-                ask.Round.Round,
+                request.Round.Job,
+                request.Round.Round,
                 job =>
                     job.CombinedAsync(
-                        ask.Round.Round,
+                        request.Round.Round,
                         made with
                         {
                             Onnx = Artifact($"onnx {made.Base}"),
@@ -71,26 +71,26 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
             );
             return;
         }
-        Asked.Enqueue(ask);
+        Asked.Enqueue(request);
         var next = Artifact(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{ask.Round.Base} {ask.ServerState} {string.Join(' ', ask.Leaves.Select(leaf => leaf.Sum))}"
+                $"{request.Round.Base} {request.ServerState} {string.Join(' ', request.Leaves.Select(leaf => leaf.Sum))}"
             )
         );
         Report(
-            ask.Round.Job,
-            ask.Round.Round,
+            request.Round.Job,
+            request.Round.Round,
             job =>
                 job.CombinedAsync(
-                    ask.Round.Round,
+                    request.Round.Round,
                     new CombinedRound
                     {
-                        Updates = ask.Leaves.Sum(leaf => leaf.Updates),
+                        Updates = request.Leaves.Sum(leaf => leaf.Updates),
                         Base = next,
                         ServerState = Artifact($"state {next}"),
-                        Onnx = ask.Register ? Artifact($"onnx {next}") : null,
-                        Evaluations = ask.Evaluate ? [Score(ask.Round.Round)] : [],
+                        Onnx = request.Register ? Artifact($"onnx {next}") : null,
+                        Evaluations = request.Evaluate ? [Score(request.Round.Round)] : [],
                     },
                     CancellationToken.None
                 )

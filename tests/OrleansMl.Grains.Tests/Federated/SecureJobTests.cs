@@ -96,7 +96,7 @@ public sealed class SecureJobTests
         await fleet.SendAsync(SecureStep.Shares);
         fleet.Vanish(2);
         await fleet.SendAsync(SecureStep.Update);
-        var refused = await Assert.ThrowsAsync<ConflictException>(() =>
+        var rejected = await Assert.ThrowsAsync<ConflictException>(() =>
             fleet.PrepareAsync(SecureStep.Unmask)
         );
         using var next = await OpenAsync(world, "phones", after: 1);
@@ -116,7 +116,7 @@ public sealed class SecureJobTests
         );
         Assert.Contains("4 devices remain after the step Update, but at least 5", first.Error);
         Assert.Contains("No updates were revealed", first.Error);
-        Assert.NotEmpty(refused.Message);
+        Assert.NotEmpty(rejected.Message);
         // No share of a secret was ever told.
         Assert.DoesNotContain(
             world.Messages.Written,
@@ -164,10 +164,10 @@ public sealed class SecureJobTests
     }
 
     [Fact]
-    public async Task In_the_active_mode_false_signatures_are_refused_and_the_others_go_on()
+    public async Task In_the_active_mode_false_signatures_are_rejected_and_the_others_continue()
     {
         using var authority = new Authority();
-        using var stranger = new Authority();
+        using var anonymous = new Authority();
         await using var world = await JobWorld.StartAsync(
             realWork: true,
             configure: services =>
@@ -181,7 +181,7 @@ public sealed class SecureJobTests
         using var fleet = await OpenAsync(
             world,
             "phones",
-            identity: device => (device == Devices ? stranger : authority).Certify(device)
+            identity: device => (device == Devices ? anonymous : authority).Certify(device)
         );
         Assert.Contains(SecureStep.Consistency, fleet.Steps);
         var liar = fleet.Devices[^1];

@@ -44,7 +44,7 @@ public sealed class SiloDeviceQuotasTests
     }
 
     [Fact]
-    public void A_directory_that_begins_anew_goes_on_from_what_silos_did()
+    public void A_directory_that_begins_again_continues_from_what_silos_did()
     {
         var shares = new SiloDeviceQuotas(100);
 

@@ -13,7 +13,7 @@ public sealed class UpdateRefusalTests
     private static readonly (string, string) Examples = ("examples", "10");
 
     [Fact]
-    public async Task Updates_that_cannot_count_are_refused_with_their_reason_and_leave_no_row()
+    public async Task Updates_that_cannot_count_are_rejected_with_their_reason_and_leave_no_row()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         await world.OpenAsync();
@@ -45,11 +45,11 @@ public sealed class UpdateRefusalTests
         Assert.Empty(world.Ledger.Of(RoundsWorld.Job, 1));
 
         world.Cluster.Time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(4, world.Script.Refused[UpdateRefusals.Facts]);
+        Assert.Equal(4, world.Script.Rejected[UpdateRefusals.Facts]);
     }
 
     [Fact]
-    public async Task Of_two_updates_of_a_device_the_first_counts_and_the_other_is_refused()
+    public async Task Of_two_updates_of_a_device_the_first_counts_and_the_other_is_rejected()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         await world.OpenAsync();

@@ -313,7 +313,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task A_backfill_that_failed_goes_on_when_it_is_asked_for_again_and_a_new_flow_of_the_name_has_runs_of_its_own()
+    public async Task A_backfill_that_failed_continues_when_it_is_asked_for_again_and_a_new_flow_of_the_name_has_runs_of_its_own()
     {
         await using var world = await StartAsync(slots: 1);
         var people = world.Cluster.Dataset("people");

@@ -47,7 +47,7 @@ public sealed class FlowSettingTests
     }
 
     [Fact]
-    public async Task Flows_that_would_begin_each_other_for_ever_are_refused_with_their_circle()
+    public async Task Flows_that_would_begin_each_other_for_ever_are_rejected_with_their_circle()
     {
         await using var world = await StartAsync(slots: 0);
         await AfterAsync("b", "a");

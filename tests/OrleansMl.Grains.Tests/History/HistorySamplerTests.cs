@@ -135,9 +135,9 @@ public sealed class HistorySamplerTests
             for (var i = 0; i < requests; i++)
             {
                 if (milliseconds is { } duration)
-                    counters.Answered(0, duration * TimeSpan.TicksPerMillisecond);
+                    counters.RecordSuccess(0, duration * TimeSpan.TicksPerMillisecond);
                 else
-                    counters.Failed(0);
+                    counters.RecordFailure(0);
             }
         }
 

@@ -67,8 +67,8 @@ public sealed class LimitGrainTests
             countB += (await CallAsync(b, policy)).IsAdmitted ? 1 : 0;
             if (tenth % 10 != 9)
                 continue;
-            await a.TendAsync(Fail, Cancel);
-            await b.TendAsync(Fail, Cancel);
+            await a.MaintainLeasesAsync(Fail, Cancel);
+            await b.MaintainLeasesAsync(Fail, Cancel);
         }
 
         // 20 s at 10, a burst, and one a silo.
@@ -101,8 +101,8 @@ public sealed class LimitGrainTests
             count += (await GrainCluster.RetryAsync(() => CallAsync(b, policy))).IsAdmitted ? 1 : 0;
 
         Assert.InRange(count, 36, 60);
-        var refused = await CallAsync(b, policy);
-        Assert.Equal(LimitCause.Exhausted, refused.Cause);
+        var rejected = await CallAsync(b, policy);
+        Assert.Equal(LimitCause.Exhausted, rejected.Cause);
         var usage = await Grain(cluster).GetUsageAsync(Cancel);
         Assert.True(usage.Today.Requests + usage.Holdings.Sum(h => h.Requests) <= 60);
     }
@@ -118,9 +118,9 @@ public sealed class LimitGrainTests
         await silo.AdmitRowsAsync(silo.OfKey("shop", policy, 1)!, 30, Cancel);
 
         cluster.Time.Advance(TimeSpan.FromSeconds(9));
-        await silo.TendAsync(Fail, Cancel);
+        await silo.MaintainLeasesAsync(Fail, Cancel);
         cluster.Time.Advance(TimeSpan.FromSeconds(2));
-        await silo.TendAsync(Fail, Cancel);
+        await silo.MaintainLeasesAsync(Fail, Cancel);
         await cluster.DeactivateAsync(Grain(cluster));
 
         var usage = await Grain(cluster).GetUsageAsync(Cancel);
@@ -139,7 +139,7 @@ public sealed class LimitGrainTests
         cluster.Faults.Down = true;
         cluster.Time.Advance(TimeSpan.FromSeconds(11));
         var failed = 0;
-        await silo.TendAsync((_, _) => failed++, Cancel);
+        await silo.MaintainLeasesAsync((_, _) => failed++, Cancel);
         Assert.Equal(1, failed);
 
         cluster.Faults.Down = false;
@@ -147,7 +147,7 @@ public sealed class LimitGrainTests
         for (var i = 0; failed > 0 && i < 100; i++)
         {
             failed = 0;
-            await silo.TendAsync((_, _) => failed++, Cancel);
+            await silo.MaintainLeasesAsync((_, _) => failed++, Cancel);
         }
         Assert.Equal(0, failed);
         await silo.ReleaseAsync(Fail, Cancel);

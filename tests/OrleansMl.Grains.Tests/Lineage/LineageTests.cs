@@ -65,7 +65,7 @@ public sealed class LineageTests
     }
 
     [Fact]
-    public async Task The_same_work_again_finds_the_result_unless_it_is_to_be_done_anew()
+    public async Task The_same_work_again_finds_the_result_unless_it_is_to_be_done_again()
     {
         await using var cluster = await GrainCluster.StartAsync(services =>
         {

@@ -139,7 +139,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task A_signature_that_allows_missing_values_where_none_can_be_told_is_refused()
+    public async Task A_signature_that_allows_missing_values_where_none_can_be_told_is_rejected()
     {
         var cluster = shared.Cluster;
         var registration = TestModels.Registration("c1");

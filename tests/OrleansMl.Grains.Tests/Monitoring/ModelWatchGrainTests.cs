@@ -107,7 +107,7 @@ public sealed class ModelWatchGrainTests
             ContractsJson.Options
         )!;
         Assert.Equal(raised.Id, told.Id);
-        Assert.NotNull(watched.Cluster.Catalog.Find(CatalogKinds.StandingAlerts, "churn"));
+        Assert.NotNull(watched.Cluster.Catalog.Find(CatalogKinds.ActiveAlerts, "churn"));
 
         await watched.CallAsync([.. Digits, .. Digits]);
         await watched.ReportAsync();
@@ -115,7 +115,7 @@ public sealed class ModelWatchGrainTests
         var cleared = Assert.Single(await watched.Watch.GetAlertsAsync(GrainCluster.Cancel));
         Assert.NotNull(cleared.ClearedAt);
         Assert.Equal(2, watched.Port.Events.Count);
-        Assert.Null(watched.Cluster.Catalog.Find(CatalogKinds.StandingAlerts, "churn"));
+        Assert.Null(watched.Cluster.Catalog.Find(CatalogKinds.ActiveAlerts, "churn"));
         Assert.Empty((await watched.Watch.GetAsync(GrainCluster.Cancel)).Alerts);
     }
 
@@ -140,7 +140,7 @@ public sealed class ModelWatchGrainTests
 
         var alert = Assert.Single((await watched.Watch.GetAsync(GrainCluster.Cancel)).Alerts);
         Assert.Equal(("default-missing-values", "x", 1), (alert.Rule, alert.Feature, alert.Value));
-        Assert.NotNull(watched.Cluster.Catalog.Find(CatalogKinds.StandingAlerts, "churn"));
+        Assert.NotNull(watched.Cluster.Catalog.Find(CatalogKinds.ActiveAlerts, "churn"));
     }
 
     [Fact]
@@ -222,7 +222,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task Other_bins_begin_counting_anew_and_without_the_section_nothing_is_counted()
+    public async Task Other_bins_begin_counting_again_and_without_the_section_nothing_is_counted()
     {
         await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy);
         await watched.CallAsync(Digits);
@@ -239,14 +239,14 @@ public sealed class ModelWatchGrainTests
 
         await watched.SetAsync(null);
         await watched.CallAsync(Digits);
-        var refused = await Assert.ThrowsAsync<NotFoundException>(() =>
+        var rejected = await Assert.ThrowsAsync<NotFoundException>(() =>
             watched.Watch.GetAsync(GrainCluster.Cancel)
         );
-        Assert.Contains("not monitored", refused.Message);
+        Assert.Contains("not monitored", rejected.Message);
     }
 
     [Fact]
-    public async Task Sampled_calls_become_versions_of_a_data_set_and_wait_while_they_cannot()
+    public async Task Sampled_calls_become_versions_of_a_dataset_and_wait_while_they_cannot()
     {
         await using var watched = await WatchedCluster.StartAsync(
             WatchedCluster.Policy with
@@ -277,7 +277,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task A_payload_data_set_that_is_full_is_begun_afresh_and_its_oldest_versions_go()
+    public async Task A_payload_dataset_that_is_full_is_begun_again_and_its_oldest_versions_go()
     {
         await using var watched = await WatchedCluster.StartAsync(
             WatchedCluster.Policy with

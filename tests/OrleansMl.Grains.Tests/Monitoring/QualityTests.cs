@@ -134,7 +134,7 @@ public sealed class QualityTests
     }
 
     [Fact]
-    public async Task Without_its_section_nothing_is_kept_and_labels_alone_are_refused()
+    public async Task Without_its_section_nothing_is_kept_and_labels_alone_are_rejected()
     {
         await using var watched = await StartAsync(Policy with { Quality = null, Alerts = [] });
         var ids = await CallAsync(watched, "", 0.8f);

@@ -74,7 +74,7 @@ public sealed class ApiKeyRingGrainTests
     }
 
     [Fact]
-    public async Task A_revocation_with_the_id_of_another_command_is_refused_not_called_done()
+    public async Task A_revocation_with_the_id_of_another_command_is_rejected_not_called_done()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await Ring(cluster).CreateAsync(New("a", "s1"), Cancel);
@@ -143,7 +143,7 @@ public sealed class ApiKeyRingGrainTests
     }
 
     [Fact]
-    public async Task Wrong_keys_are_refused_by_name()
+    public async Task Wrong_keys_are_rejected_by_name()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await Ring(cluster).CreateAsync(New("a", "s1"), Cancel);

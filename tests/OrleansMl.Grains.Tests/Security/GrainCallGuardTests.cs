@@ -37,22 +37,22 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task A_stranger_may_call_nothing()
+    public async Task An_unauthenticated_caller_may_call_nothing()
     {
         var cluster = shared.Cluster;
         await RegisterAsync(cluster, "m");
 
-        await RefusedAsync(null, () => cluster.Model("m").GetAsync(Cancel));
-        await RefusedAsync(null, () => cluster.Pool.GetAsync(Cancel));
-        await RefusedAsync(
+        await RejectedAsync(null, () => cluster.Model("m").GetAsync(Cancel));
+        await RejectedAsync(null, () => cluster.Pool.GetAsync(Cancel));
+        await RejectedAsync(
             null,
             () => cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
         );
-        await RefusedAsync(
+        await RejectedAsync(
             null,
             () => cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
         );
-        await RefusedAsync(
+        await RejectedAsync(
             null,
             async () =>
             {
@@ -77,15 +77,15 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         };
 
         Assert.NotNull(await WithAsync(reader, () => cluster.Model("m").GetAsync(Cancel)));
-        var refused = await RefusedAsync(
+        var rejected = await RejectedAsync(
             reader,
             () => cluster.Model("m").MoveAliasAsync(move, Cancel)
         );
-        Assert.Contains("operator", refused, StringComparison.Ordinal);
+        Assert.Contains("operator", rejected, StringComparison.Ordinal);
         // No role opens what is between silos, or Orleans' own.
         Assert.Contains(
             "is not available to clients",
-            await RefusedAsync(
+            await RejectedAsync(
                 admin,
                 () =>
                     cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
@@ -94,7 +94,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         );
         Assert.Contains(
             "is not available to clients",
-            await RefusedAsync(
+            await RejectedAsync(
                 admin,
                 () => cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
             ),
@@ -121,7 +121,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
             token,
             () => cluster.Model("moved").MoveAliasAsync(move, Cancel)
         );
-        await RefusedAsync(
+        await RejectedAsync(
             Issue(cluster, AccessRole.Predictor),
             () => cluster.Model("moved").MoveAliasAsync(move with { CommandId = "other" }, Cancel)
         );
@@ -203,12 +203,12 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         );
         Assert.Contains(
             "bank",
-            await RefusedAsync(token, () => cluster.Model("bank").GetAsync(Cancel)),
+            await RejectedAsync(token, () => cluster.Model("bank").GetAsync(Cancel)),
             StringComparison.Ordinal
         );
         Assert.Contains(
             "all models",
-            await RefusedAsync(
+            await RejectedAsync(
                 token,
                 () => cluster.Grains.GetGrain<IFlowGrain>("f").GetAsync(Cancel)
             ),
@@ -236,7 +236,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task Expired_altered_and_foreign_tokens_are_refused()
+    public async Task Expired_altered_and_foreign_tokens_are_rejected()
     {
         await using var cluster = await StartAsync();
         await RegisterAsync(cluster, "m");
@@ -247,21 +247,21 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
 
         Assert.Contains(
             "signature",
-            await RefusedAsync(
+            await RejectedAsync(
                 $"{other[..other.LastIndexOf('.')]}{good[good.LastIndexOf('.')..]}",
                 Call
             ),
             StringComparison.Ordinal
         );
         foreach (var bad in new[] { "", "omlt_", "omlt_e30.e30", "omlt_.", "eyJ.a.b", good[..^4] })
-            await RefusedAsync(bad, Call);
+            await RejectedAsync(bad, Call);
         Assert.Contains(
             "another",
-            await RefusedAsync(Issue(cluster, AccessRole.Reader, clusterId: "another"), Call),
+            await RejectedAsync(Issue(cluster, AccessRole.Reader, clusterId: "another"), Call),
             StringComparison.Ordinal
         );
         cluster.Time.Advance(TimeSpan.FromSeconds(66));
-        Assert.Contains("expired", await RefusedAsync(good, Call), StringComparison.Ordinal);
+        Assert.Contains("expired", await RejectedAsync(good, Call), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -273,7 +273,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         foreach (object forged in new object[] { "k1.AAAA", proof[..^1], proof + " ", 1, "" })
         {
             RequestContext.Set(GrainCallHeaders.Proof, forged);
-            await RefusedAsync(null, () => cluster.Pool.GetAsync(Cancel));
+            await RejectedAsync(null, () => cluster.Pool.GetAsync(Cancel));
         }
     }
 
@@ -301,7 +301,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         await RefreshAsync(cluster);
         await RefreshAsync(cluster);
         Assert.Equal([made.Id], Of<ClusterKeyRing>(cluster).Keys.Select(key => key.Id));
-        await RefusedAsync(old, () => cluster.Model("m").GetAsync(Cancel));
+        await RejectedAsync(old, () => cluster.Model("m").GetAsync(Cancel));
         Assert.Contains(
             cluster.Audit.Records,
             entry =>
@@ -353,7 +353,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
 
         Assert.Contains(
             "revoked",
-            await RefusedAsync(token, () => cluster.Model("m").GetAsync(Cancel)),
+            await RejectedAsync(token, () => cluster.Model("m").GetAsync(Cancel)),
             StringComparison.Ordinal
         );
     }

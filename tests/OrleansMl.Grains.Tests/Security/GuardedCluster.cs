@@ -98,7 +98,7 @@ internal static class GuardedCluster
         }
     }
 
-    public static async Task<string> RefusedAsync(string? token, Func<Task> call)
+    public static async Task<string> RejectedAsync(string? token, Func<Task> call)
     {
         if (token is not null)
             RequestContext.Set(GrainCallHeaders.Token, token);

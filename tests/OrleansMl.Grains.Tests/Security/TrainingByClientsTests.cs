@@ -49,7 +49,7 @@ public sealed class TrainingByClientsTests
         Assert.Contains("'age'", detail.Message, StringComparison.Ordinal);
         Assert.Contains(
             "trainer",
-            await RefusedAsync(
+            await RejectedAsync(
                 Issue(cluster, AccessRole.Reader),
                 () => SubmitAsync(cluster.Grains, "theirs", "shop-a")
             ),
@@ -64,7 +64,7 @@ public sealed class TrainingByClientsTests
                 () => cluster.Run("other").CancelAsync(Cancel),
             }
         )
-            Assert.Contains("bank", await RefusedAsync(token, call), StringComparison.Ordinal);
+            Assert.Contains("bank", await RejectedAsync(token, call), StringComparison.Ordinal);
         Assert.Equal(
             [
                 ("run/mine", AuditOutcome.Asked),
@@ -103,7 +103,7 @@ public sealed class TrainingByClientsTests
 
         Assert.Contains(
             "bank",
-            await RefusedAsync(token, () => ScoreAsync("{model: bank, dataset: none}")),
+            await RejectedAsync(token, () => ScoreAsync("{model: bank, dataset: none}")),
             StringComparison.Ordinal
         );
         var missing = await Assert.ThrowsAsync<NotFoundException>(() =>

@@ -28,17 +28,17 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task A_change_of_another_revision_than_expected_is_refused_and_nothing_changes()
+    public async Task A_change_of_another_revision_than_expected_is_rejected_and_nothing_changes()
     {
         var cluster = shared.Cluster;
         var serving = await ServedAsync(cluster);
         await serving.SetAsync(Change("p1"), GrainCluster.Cancel);
 
-        var refused = await Assert.ThrowsAsync<ConflictException>(() =>
+        var rejected = await Assert.ThrowsAsync<ConflictException>(() =>
             serving.SetAsync(Change("p2") with { Expected = 0 }, GrainCluster.Cancel)
         );
 
-        Assert.Contains("revision 1, but the request expected revision 0", refused.Message);
+        Assert.Contains("revision 1, but the request expected revision 0", rejected.Message);
         Assert.Equal(1, (await serving.GetAsync(GrainCluster.Cancel)).Revision);
     }
 
@@ -126,10 +126,10 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
 
         foreach (var traffic in sharing)
         {
-            var refused = await Assert.ThrowsAsync<InvalidInputException>(() => SetAsync(traffic));
+            var rejected = await Assert.ThrowsAsync<InvalidInputException>(() => SetAsync(traffic));
             Assert.Contains(
                 "'x' is FP32 [-1, 2] in version 1, but FP32 [-1, 3] in version 2",
-                refused.Message,
+                rejected.Message,
                 StringComparison.Ordinal
             );
         }

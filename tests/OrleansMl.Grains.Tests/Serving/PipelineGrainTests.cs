@@ -102,7 +102,7 @@ public sealed class PipelineGrainTests
                     GrainCluster.Cancel
                 );
 
-        var refused = await Assert.ThrowsAsync<InvalidInputException>(() => SetAsync("piped"));
+        var rejected = await Assert.ThrowsAsync<InvalidInputException>(() => SetAsync("piped"));
         await SetAsync("churn");
         for (var i = 0; i < 2; i++)
             await cluster
@@ -111,7 +111,7 @@ public sealed class PipelineGrainTests
 
         Assert.Contains(
             "cache: not supported for pipeline",
-            refused.Message,
+            rejected.Message,
             StringComparison.Ordinal
         );
         var statistics = cluster

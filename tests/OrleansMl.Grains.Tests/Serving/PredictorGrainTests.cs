@@ -30,7 +30,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task What_does_not_fit_the_signature_or_does_not_exist_is_refused()
+    public async Task What_does_not_fit_the_signature_or_does_not_exist_is_rejected()
     {
         await using var cluster = await ServingAsync();
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
@@ -94,7 +94,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task More_calls_than_may_wait_are_refused()
+    public async Task More_calls_than_may_wait_are_rejected()
     {
         await using var cluster = await ServingAsync(options => options.Threads = 1);
         await PolicyAsync(cluster, new BatchingPolicy { QueueLimit = 1 });
@@ -104,9 +104,9 @@ public sealed class PredictorGrainTests
         // The model is loaded first, so that every call goes straight to the threads.
         await local.GetSignatureAsync(new ModelVersionId("churn", 1), GrainCluster.Cancel);
         List<Task<InferenceResponse>> waiting = [];
-        OverloadedException? refused = null;
+        OverloadedException? rejected = null;
         // One runs and one waits. The third is rejected, or the second if the thread has not yet taken the first.
-        for (var i = 0; i < 3 && refused is null; i++)
+        for (var i = 0; i < 3 && rejected is null; i++)
         {
             try
             {
@@ -123,13 +123,13 @@ public sealed class PredictorGrainTests
             }
             catch (OverloadedException error)
             {
-                refused = error;
+                rejected = error;
             }
         }
         cluster.Engine.RunGate.Set();
         await Task.WhenAll(waiting);
 
-        Assert.NotNull(refused);
+        Assert.NotNull(rejected);
         Assert.InRange(waiting.Count, 1, 2);
     }
 
@@ -181,7 +181,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task The_version_used_longest_ago_is_let_go_and_comes_back_when_asked_for()
+    public async Task The_version_used_longest_ago_is_released_and_comes_back_when_asked_for()
     {
         await using var cluster = await ServingAsync(options => options.SessionLimit = 2);
         await RegisterAsync(cluster, "c2");
@@ -244,7 +244,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task A_call_that_carries_too_many_bytes_is_refused_before_it_is_sent()
+    public async Task A_call_that_carries_too_many_bytes_is_rejected_before_it_is_sent()
     {
         await using var cluster = await ServingAsync();
         var grains = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<IGrainFactory>();

@@ -67,7 +67,7 @@ public sealed class ComputeSlotGrainTests
     }
 
     [Fact]
-    public async Task A_slot_at_work_refuses_another_attempt_and_takes_the_same_again()
+    public async Task A_slot_at_work_rejects_another_attempt_and_takes_the_same_again()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);

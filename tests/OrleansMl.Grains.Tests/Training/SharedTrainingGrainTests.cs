@@ -27,7 +27,7 @@ public sealed class SharedTrainingGrainTests
         }
 
         Assert.Equal(2, await gathering.WaitAsync(TimeSpan.FromSeconds(5), GrainCluster.Cancel));
-        Assert.Equal(2, await meeting.DealAsync());
+        Assert.Equal(2, await meeting.AssignPartitionsAsync());
         await Task.WhenAll(joining);
     }
 }

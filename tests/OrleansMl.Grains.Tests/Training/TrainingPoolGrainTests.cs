@@ -31,7 +31,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task A_silo_that_started_anew_has_lost_its_attempts_and_gets_them_again()
+    public async Task A_silo_that_started_again_has_lost_its_attempts_and_gets_them_again()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -85,7 +85,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task The_pool_goes_on_from_what_it_wrote_when_its_activation_ends()
+    public async Task The_pool_continues_from_what_it_wrote_when_its_activation_ends()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -112,7 +112,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task A_database_that_was_away_for_a_minute_loses_nothing()
+    public async Task A_database_that_was_unavailable_for_a_minute_loses_nothing()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -178,7 +178,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task A_report_that_names_other_silos_slots_is_refused()
+    public async Task A_report_that_names_other_silos_slots_is_rejected()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>

@@ -67,7 +67,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task The_same_spec_is_one_run_and_another_is_refused()
+    public async Task The_same_spec_is_one_run_and_another_is_rejected()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -83,7 +83,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task A_run_on_a_dataset_that_is_not_there_is_refused_and_leaves_nothing()
+    public async Task A_run_on_a_dataset_that_is_not_there_is_rejected_and_leaves_nothing()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var error = await Assert.ThrowsAsync<NotFoundException>(() =>
@@ -96,7 +96,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task A_full_queue_refuses_a_run_and_keeps_nothing_of_it()
+    public async Task A_full_queue_rejects_a_run_and_keeps_nothing_of_it()
     {
         await using var cluster = await GrainCluster.StartAsync(services =>
             services.Configure<TrainingPoolOptions>(options => options.QueueLimit = 2)
@@ -142,7 +142,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task What_an_older_attempt_sends_is_refused()
+    public async Task What_an_older_attempt_sends_is_rejected()
     {
         await using var cluster = await GrainCluster.StartAsync(
             null,

@@ -20,7 +20,7 @@ public sealed class WorkGrainTests
     ];
 
     [Fact]
-    public async Task Work_is_done_and_its_result_and_file_are_kept_and_then_let_go()
+    public async Task Work_is_done_and_its_result_and_file_are_kept_and_then_released()
     {
         await using var world = await WorkWorld.StartAsync();
 
@@ -137,7 +137,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_whose_activation_went_away_goes_on_in_the_same_attempt()
+    public async Task Work_whose_activation_went_away_continues_in_the_same_attempt()
     {
         await using var world = await WorkWorld.StartAsync();
         await world.SubmitAsync("w", to: 20);
@@ -151,7 +151,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_whose_silo_was_killed_goes_on_elsewhere_from_its_checkpoint()
+    public async Task Work_whose_silo_was_killed_continues_elsewhere_from_its_checkpoint()
     {
         await using var world = await WorkWorld.StartAsync(null, Two);
         await world.SubmitAsync("w", to: 1_000);
@@ -189,7 +189,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task An_older_attempt_is_refused_and_the_same_end_twice_is_one()
+    public async Task An_older_attempt_is_rejected_and_the_same_end_twice_is_one()
     {
         await using var world = await WorkWorld.StartAsync();
         // No silo has so many slots: the attempts here are the test's own.
@@ -210,7 +210,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_that_fails_is_tried_three_times_and_goes_on_where_it_was_when_it_is_resumed()
+    public async Task Work_that_fails_is_tried_three_times_and_continues_where_it_was_when_it_is_resumed()
     {
         await using var world = await WorkWorld.StartAsync();
         world.Files.IsFull = true;
@@ -249,12 +249,12 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task A_wrong_ask_is_refused_with_its_place_and_leaves_nothing()
+    public async Task A_wrong_ask_is_rejected_with_its_place_and_leaves_nothing()
     {
         await using var world = await WorkWorld.StartAsync();
         var right = new WorkSpec { Kind = "count", Document = "to: 3" };
 
-        var wrong = await RefuseAsync(right with { Document = "to: 3\npause: -1\nspeed: 2\n" });
+        var wrong = await RejectAsync(right with { Document = "to: 3\npause: -1\nspeed: 2\n" });
         Assert.Equal(
             [(2, 8), (3, 1)],
             wrong.Details!.Select(detail => (detail.Line, detail.Column))
@@ -262,7 +262,7 @@ public sealed class WorkGrainTests
         Assert.Contains("line 2, column 8: pause", wrong.Message);
         Assert.Contains(
             "expected count, got 'conut'",
-            (await RefuseAsync(right with { Kind = "conut" })).Message
+            (await RejectAsync(right with { Kind = "conut" })).Message
         );
         foreach (
             var other in new[]
@@ -293,20 +293,20 @@ public sealed class WorkGrainTests
                 },
             }
         )
-            await RefuseAsync(other);
+            await RejectAsync(other);
         Assert.Null(await world.Work("w").GetAsync(GrainCluster.Cancel));
         await Assert.ThrowsAsync<NotFoundException>(() =>
             world.Work("w").CancelAsync(GrainCluster.Cancel)
         );
 
-        Task<InvalidInputException> RefuseAsync(WorkSpec spec) =>
+        Task<InvalidInputException> RejectAsync(WorkSpec spec) =>
             Assert.ThrowsAsync<InvalidInputException>(() =>
                 world.Work("w").SubmitAsync(spec, GrainCluster.Cancel)
             );
     }
 
     [Fact]
-    public async Task The_same_ask_again_is_the_same_work_and_another_under_its_id_is_refused()
+    public async Task The_same_ask_again_is_the_same_work_and_another_under_its_id_is_rejected()
     {
         await using var world = await WorkWorld.StartAsync();
         var first = await world.SubmitAsync("w", to: 2);
@@ -328,7 +328,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task More_than_may_wait_is_refused_and_leaves_nothing()
+    public async Task More_than_may_wait_is_rejected_and_leaves_nothing()
     {
         await using var world = await WorkWorld.StartAsync();
         for (var i = 0; i < 10; i++)

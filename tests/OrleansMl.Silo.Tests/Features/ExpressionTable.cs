@@ -76,7 +76,7 @@ internal sealed class ExpressionTable
             var text = _random.Next(8) == 0 ? null : next();
             literals[row] = text is null ? $"NULL::{type}" : $"'{text}'::{type}";
             if (text is null)
-                batch.Miss(row);
+                batch.SetMissing(row);
             else if (kind is ColumnKind.Text)
                 batch.Texts![row] = text;
             else if (kind is ColumnKind.Number)

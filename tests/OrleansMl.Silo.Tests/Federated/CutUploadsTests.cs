@@ -7,7 +7,7 @@ public sealed class CutUploadsTests(SharedFederatedSilo shared)
     private const string AnswerLost = "complete, its answer lost";
 
     [Fact]
-    public async Task An_update_cut_at_any_kind_of_byte_counts_once_when_it_is_resumed_or_sent_anew()
+    public async Task An_update_cut_at_any_kind_of_byte_counts_once_when_it_is_resumed_or_sent_again()
     {
         var silo = shared.Silo;
         var cuts = DeviceUpdate.Cuts(DeviceUpdate.Of(1));
@@ -39,10 +39,12 @@ public sealed class CutUploadsTests(SharedFederatedSilo shared)
         var update = DeviceUpdate.Of(number);
         using var device = await silo.BeginAsync("cut");
         await device.BreakOffAsync(update, bytes ?? update.Length, asPart, answered: bytes is null);
-        using var answer = asPart ? await device.GoOnAsync(update) : await device.SendAsync(update);
+        using var answer = asPart
+            ? await device.ContinueAsync(update)
+            : await device.SendAsync(update);
         Assert.True(
             answer.IsSuccessStatusCode,
-            $"{place}, {(asPart ? "resumed" : "sent anew")}: {await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)}"
+            $"{place}, {(asPart ? "resumed" : "sent again")}: {await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)}"
         );
     }
 }

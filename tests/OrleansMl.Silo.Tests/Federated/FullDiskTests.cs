@@ -26,9 +26,9 @@ public sealed class FullDiskTests
         await SendAsync(first, 1);
         disk.Fill();
 
-        using var refused = await second.SendAsync(DeviceUpdate.Of(2));
+        using var rejected = await second.SendAsync(DeviceUpdate.Of(2));
 
-        await AssertRefusedAsync(refused, HttpStatusCode.InsufficientStorage, disk.Path);
+        await AssertRejectedAsync(rejected, HttpStatusCode.InsufficientStorage, disk.Path);
         disk.Clear();
         await SendAsync(second, 2);
         await SendAsync(third, 3);
@@ -69,7 +69,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public async Task What_a_database_without_room_accepted_counts_and_what_it_refused_may_come_again()
+    public async Task What_a_database_without_room_accepted_counts_and_what_it_rejected_may_come_again()
     {
         const int Many = 20;
         await using var disk = await SmallDisk.MountAsync(mebibytes: 48);
@@ -82,7 +82,7 @@ public sealed class FullDiskTests
         );
         var expected = await silo.RunAsync("undisturbed", Many);
         await silo.SubmitAsync("rows", Many);
-        var refused = new List<(RawDevice Device, int Number)>();
+        var rejected = new List<(RawDevice Device, int Number)>();
         var devices = new List<RawDevice>();
         try
         {
@@ -98,13 +98,13 @@ public sealed class FullDiskTests
                 using var answer = await devices[number - 1].SendAsync(DeviceUpdate.Of(number));
                 if (answer.IsSuccessStatusCode)
                     continue;
-                await AssertRefusedAsync(answer, HttpStatusCode.ServiceUnavailable, database);
-                refused.Add((devices[number - 1], number));
+                await AssertRejectedAsync(answer, HttpStatusCode.ServiceUnavailable, database);
+                rejected.Add((devices[number - 1], number));
             }
 
-            Assert.NotEmpty(refused);
+            Assert.NotEmpty(rejected);
             disk.Clear();
-            foreach (var (device, number) in refused)
+            foreach (var (device, number) in rejected)
                 await SendAsync(device, number);
             Assert.Equal(expected, await silo.EndAsync("rows", Many));
         }
@@ -130,7 +130,7 @@ public sealed class FullDiskTests
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(Token));
     }
 
-    private static async Task AssertRefusedAsync(
+    private static async Task AssertRejectedAsync(
         HttpResponseMessage answer,
         HttpStatusCode status,
         string disk

@@ -110,7 +110,7 @@ internal sealed class RawDevice : IDisposable
     public Task<HttpResponseMessage> SendAsync(byte[] update) => SendAsync(update, from: null);
 
     /// <summary>Resumes an upload from the gateway's offset until it gets a response.</summary>
-    public async Task<HttpResponseMessage> GoOnAsync(byte[] update)
+    public async Task<HttpResponseMessage> ContinueAsync(byte[] update)
     {
         while (true)
         {

@@ -69,7 +69,7 @@ public sealed class NotifyStepTests
         );
 
         var told = await TellAsync("hooks/yes");
-        var refused = await Assert.ThrowsAsync<InvalidInputException>(() => TellAsync("hooks/no"));
+        var rejected = await Assert.ThrowsAsync<InvalidInputException>(() => TellAsync("hooks/no"));
         var elsewhere = await Assert.ThrowsAsync<InvalidInputException>(() =>
             TellAsync("hooks/../other")
         );
@@ -80,7 +80,7 @@ public sealed class NotifyStepTests
         Assert.Equal(("run-1.tell", """{"text":"late \u0026 wrong"}"""), (got[0].Key, got[0].Body));
         var expected = HMACSHA256.HashData("pepper"u8, Encoding.UTF8.GetBytes(got[0].Body));
         Assert.Equal($"sha256={Convert.ToHexStringLower(expected)}", got[0].Signature);
-        Assert.Contains("returned status 400", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("returned status 400", rejected.Message, StringComparison.Ordinal);
         Assert.Contains("NotifyUrls", elsewhere.Message, StringComparison.Ordinal);
 
         // A project has its own receivers and secret.

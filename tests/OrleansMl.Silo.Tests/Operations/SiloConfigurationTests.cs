@@ -75,7 +75,7 @@ public sealed class SiloConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void Issuers_are_read_by_name_and_a_mistyped_key_of_one_is_refused()
+    public void Issuers_are_read_by_name_and_a_mistyped_key_of_one_is_rejected()
     {
         var read = Load(
             [
@@ -88,7 +88,7 @@ public sealed class SiloConfigurationTests : IDisposable
             ],
             ("OML_Security__Jwt__Issuers__lab__KeysFile", "/keys.json")
         );
-        var refused = Assert.Throws<ConfigurationException>(() =>
+        var rejected = Assert.Throws<ConfigurationException>(() =>
             Load(["--Security:Jwt:Issuers:corp:Authorty", "https://idp.example"])
         );
 
@@ -98,7 +98,7 @@ public sealed class SiloConfigurationTests : IDisposable
         Assert.Equal(["oml", "other"], corp.Audiences);
         Assert.Equal("operator", corp.Roles["ml-ops"]);
         Assert.Equal("/keys.json", read.Security.Jwt.Issuers["lab"].KeysFile);
-        Assert.Contains("did you mean Authority", Assert.Single(refused.Errors));
+        Assert.Contains("did you mean Authority", Assert.Single(rejected.Errors));
     }
 
     [Theory]
@@ -236,7 +236,7 @@ public sealed class SiloConfigurationTests : IDisposable
         "5",
         "OrleansMl:TrainingPool:QueueLimits: unknown key"
     )]
-    public void Wrong_values_are_refused_naming_the_key(string key, string value, string expected)
+    public void Wrong_values_are_rejected_naming_the_key(string key, string value, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() => Load([key, value]));
 
@@ -261,7 +261,7 @@ public sealed class SiloConfigurationTests : IDisposable
         "--config missing.json",
         "--config: expected a JSON file, but 'missing.json' was not found"
     )]
-    public void Wrong_command_lines_are_refused(string args, string expected)
+    public void Wrong_command_lines_are_rejected(string args, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() => Load(args.Split(' ')));
 
@@ -269,7 +269,7 @@ public sealed class SiloConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_no_json_is_refused_naming_it()
+    public void A_file_that_is_no_json_is_rejected_naming_it()
     {
         var file = Write("{ \"Silo\": ");
 
@@ -287,10 +287,10 @@ public sealed class SiloConfigurationTests : IDisposable
             var first = data.NextIncarnation(time);
             time.SetUtcNow(time.GetUtcNow());
             Assert.True(data.NextIncarnation(time) > first);
-            var refused = Assert.Throws<ConfigurationException>(() =>
+            var rejected = Assert.Throws<ConfigurationException>(() =>
                 DataDirectory.Lock(_directory)
             );
-            Assert.Contains("Silo:DataDirectory", refused.Message);
+            Assert.Contains("Silo:DataDirectory", rejected.Message);
         }
         DataDirectory.Lock(_directory).Dispose();
     }

@@ -86,7 +86,7 @@ public sealed class SiloTlsTests : IDisposable
 
         // A certificate opens the connection, and no grain.
         await Assert.ThrowsAsync<AccessRefusedException>(() => AskPoolAsync(Client(port, null)));
-        Assert.Equal(0, await AnswerToStrangerAsync(port));
+        Assert.Equal(0, await AnonymousResponseAsync(port));
         using var gateway = new OrleansMlClient(silo.Url.ToString());
         var predictor = new ClusterTokenRequest { Roles = [AccessRole.Predictor] };
         var reader = new ClusterTokenRequest { Roles = [AccessRole.Reader] };
@@ -137,7 +137,7 @@ public sealed class SiloTlsTests : IDisposable
     [InlineData("--Security:Tls:Certificate", "/nowhere.pem", "Silo:Url")]
     [InlineData("--Security:ClusterTls:Certificate", "/nowhere.pem", "Security:ClusterTls")]
     [InlineData("--Security:ClusterTls:Authority", "/nowhere.pem", "Security:ClusterTls")]
-    public async Task Half_a_configuration_is_refused_by_key(
+    public async Task Half_a_configuration_is_rejected_by_key(
         string key,
         string value,
         string expected
@@ -150,7 +150,7 @@ public sealed class SiloTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_missing_certificate_is_refused_by_key_and_file()
+    public async Task A_missing_certificate_is_rejected_by_key_and_file()
     {
         var (code, output) = await SiloProcess.RunAsync(
             "--data",
@@ -200,7 +200,7 @@ public sealed class SiloTlsTests : IDisposable
     }
 
     // Bytes that the silo says to who has no certificate, in TLS to its end.
-    private static async Task<int> AnswerToStrangerAsync(int port)
+    private static async Task<int> AnonymousResponseAsync(int port)
     {
         using var socket = new TcpClient();
         await socket.ConnectAsync(IPAddress.Loopback, port, Token);

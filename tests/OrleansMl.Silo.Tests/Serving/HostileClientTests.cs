@@ -107,7 +107,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_body_over_the_limit_is_refused_with_the_figures(bool hasLength)
+    public async Task A_body_over_the_limit_is_rejected_with_the_figures(bool hasLength)
     {
         var body = new byte[HostileSilo.BodyLimit + 1];
         var answer = hasLength
@@ -127,7 +127,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Theory]
     [InlineData("gzip")]
     [InlineData("deflate")]
-    public async Task A_small_body_that_becomes_a_large_one_is_refused_with_the_figures(
+    public async Task A_small_body_that_becomes_a_large_one_is_rejected_with_the_figures(
         string coding
     )
     {
@@ -180,7 +180,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [InlineData("Inference-Header-Content-Length: many\r\n")]
     [InlineData("Inference-Header-Content-Length:\r\n")]
     [InlineData("Inference-Header-Content-Length: 5\r\nInference-Header-Content-Length: 5\r\n")]
-    public async Task A_wrong_length_of_the_json_is_refused_naming_the_header(string headers)
+    public async Task A_wrong_length_of_the_json_is_rejected_naming_the_header(string headers)
     {
         var answer = await ExchangeAsync(
             "echo-fp32",
@@ -199,7 +199,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [InlineData("Transfer-Encoding: chunked\r\n", "2\r\n{}x")]
     [InlineData("Content-Length: -1\r\n", "")]
     [InlineData("Content-Length: 1\r\nContent-Length: 2\r\n", "{}")]
-    public async Task Framing_that_is_wrong_is_refused(string headers, string body)
+    public async Task Framing_that_is_wrong_is_rejected(string headers, string body)
     {
         using var client = await RawClient.ConnectAsync(Silo.Http, Token);
         await client.SendAsync(RawClient.Head("echo-fp32", Close + Json + headers) + body, Token);
@@ -209,7 +209,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task Too_many_headers_are_refused()
+    public async Task Too_many_headers_are_rejected()
     {
         var headers = string.Concat(Enumerable.Range(0, 200).Select(i => $"X-{i}: 1\r\n"));
 
@@ -290,26 +290,26 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task Json_that_nests_without_end_is_refused()
+    public async Task Json_that_nests_without_end_is_rejected()
     {
-        await RefusedAsync(new string('[', 900_000), "Expected the body to be a JSON object");
-        await RefusedAsync(
+        await RejectedAsync(new string('[', 900_000), "Expected the body to be a JSON object");
+        await RejectedAsync(
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":{{new string('[', 400_000)}}""",
             "nested"
         );
-        await RefusedAsync(string.Concat(Enumerable.Repeat("{\"parameters\":", 60_000)), "");
+        await RejectedAsync(string.Concat(Enumerable.Repeat("{\"parameters\":", 60_000)), "");
     }
 
     [Fact]
-    public async Task More_tensors_than_are_read_are_refused_before_any_is_run()
+    public async Task More_tensors_than_are_read_are_rejected_before_any_is_run()
     {
         const string Input =
             """{"name":"x","datatype":"BYTES","shape":[1],"data":["0123456789012345"]}""";
-        await RefusedAsync(
+        await RejectedAsync(
             $$"""{"inputs":[{{string.Join(',', Enumerable.Repeat(Input, 13_000))}}]}""",
             "inputs: expected at most 10000 tensors"
         );
-        await RefusedAsync(
+        await RejectedAsync(
             $$"""{"outputs":[{{string.Join(',', Enumerable.Repeat("{\"name\":\"x_out\"}", 20_000))}}]}""",
             "outputs: expected at most 10000 tensors"
         );
@@ -322,13 +322,13 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [InlineData("[65536,65536,65536,65536]")]
     [InlineData("[9223372036854775808]")]
     [InlineData("[-1]")]
-    public async Task A_shape_whose_product_overflows_is_refused_in_json_and_binary(string shape)
+    public async Task A_shape_whose_product_overflows_is_rejected_in_json_and_binary(string shape)
     {
-        await RefusedAsync(
+        await RejectedAsync(
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":{{shape}},"data":[]}]}""",
             "shape"
         );
-        await RefusedAsync(
+        await RejectedAsync(
             $$$"""{"inputs":[{"name":"x","datatype":"FP32","shape":{{{shape}}},"parameters":{"binary_data_size":0}}]}""",
             ""
         );
@@ -340,8 +340,8 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [InlineData("-Infinity")]
     [InlineData("1e999")]
     [InlineData("\"NaN\"")]
-    public async Task What_is_no_finite_number_is_refused(string number) =>
-        await RefusedAsync(
+    public async Task What_is_no_finite_number_is_rejected(string number) =>
+        await RejectedAsync(
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":[{{number}}]}]}""",
             ""
         );
@@ -357,7 +357,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
         Assert.InRange(answer.Length, 8000, 12_000);
     }
 
-    private async Task RefusedAsync(string json, string named)
+    private async Task RejectedAsync(string json, string named)
     {
         var answer = await ExchangeJsonAsync(json);
         Assert.Equal(400, RawClient.Status(answer));

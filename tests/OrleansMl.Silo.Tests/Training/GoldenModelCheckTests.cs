@@ -16,7 +16,7 @@ public sealed class GoldenModelCheckTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task The_exported_model_is_loaded_and_compared_and_let_go()
+    public async Task The_exported_model_is_loaded_and_compared_and_released()
     {
         var engine = new FixedEngine(0.25f);
         await Check(engine).VerifyAsync(Outcome(), TestContext.Current.CancellationToken);
@@ -25,7 +25,7 @@ public sealed class GoldenModelCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_output_is_refused()
+    public async Task Another_output_is_rejected()
     {
         var engine = new FixedEngine(0.26f);
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
@@ -36,7 +36,7 @@ public sealed class GoldenModelCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task An_outcome_without_its_files_is_refused()
+    public async Task An_outcome_without_its_files_is_rejected()
     {
         var cancellation = TestContext.Current.CancellationToken;
         var check = Check(new FixedEngine(0.25f));

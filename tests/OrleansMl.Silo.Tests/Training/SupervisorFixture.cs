@@ -87,7 +87,7 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
     public Exception? ModelRefusal { get; set; }
 
     public Task VerifyAsync(TrainingOutcome outcome, CancellationToken cancellationToken) =>
-        ModelRefusal is { } refusal ? Task.FromException(refusal) : Task.CompletedTask;
+        ModelRefusal is { } rejection ? Task.FromException(rejection) : Task.CompletedTask;
 
     public bool IsInstalled => true;
 

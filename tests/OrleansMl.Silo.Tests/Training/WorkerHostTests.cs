@@ -56,7 +56,7 @@ public sealed class WorkerHostTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silo_of_another_protocol_version_is_refused()
+    public async Task A_silo_of_another_protocol_version_is_rejected()
     {
         using var link = new WorkerLink(Path.Combine(_directory, "1.sock"));
         using var worker = Start(link);

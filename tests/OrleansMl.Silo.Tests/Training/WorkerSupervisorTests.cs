@@ -44,7 +44,7 @@ public sealed class WorkerSupervisorTests
         using var fixture = new SupervisorFixture(warm: warm);
         var idle = LinkedWorker.Start(fixture.Services);
         if (givesWay)
-            idle.Process.GiveWay();
+            idle.Process.LowerPriority();
         Assert.True(warm.TryKeep(idle, long.MaxValue));
 
         var assignment = fixture.Assign(FewSteps, attempt: 1);
@@ -254,7 +254,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task Reports_are_tried_again_while_the_cluster_is_away()
+    public async Task Reports_are_tried_again_while_the_cluster_is_unavailable()
     {
         using var fixture = new SupervisorFixture();
         var failures = 3;
@@ -296,17 +296,17 @@ public sealed class WorkerSupervisorTests
             options.HeartbeatTimeoutSeconds = 0.5;
         });
         var away = new TaskCompletionSource();
-        var refused = new TaskCompletionSource();
+        var rejected = new TaskCompletionSource();
         fixture.Run.Answer = _ =>
         {
             if (away.Task.IsCompleted)
                 return AttemptDirective.Continue;
-            refused.TrySetResult();
+            rejected.TrySetResult();
             throw new TimeoutException("The database is away.");
         };
         fixture.StartAttempt(string.Concat(Enumerable.Repeat("step\n", 5_000)));
 
-        await refused.Task;
+        await rejected.Task;
         away.SetResult();
         await fixture.Run.NextAsync<AttemptResult>();
 
@@ -353,18 +353,18 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task The_same_attempt_again_does_nothing_and_another_run_is_refused()
+    public async Task The_same_attempt_again_does_nothing_and_another_run_is_rejected()
     {
         using var fixture = new SupervisorFixture();
         fixture.StartAttempt("step\nfreeze");
         await fixture.Run.NextAsync<AttemptReport>();
 
         fixture.StartAttempt("step\nfreeze");
-        var refused = Assert.Throws<ConflictException>(() =>
+        var rejected = Assert.Throws<ConflictException>(() =>
             fixture.StartAttempt("step", run: "run-2")
         );
 
-        Assert.Contains("run-1", refused.Message);
+        Assert.Contains("run-1", rejected.Message);
         Assert.Single(fixture.ProcessIds);
         Assert.Throws<NotFoundException>(() =>
             fixture.Supervisor.Start("silo-1/cuda:7", fixture.Assign("step", 1))
@@ -387,7 +387,7 @@ public sealed class WorkerSupervisorTests
         await fixture.Run.NextAsync<AttemptReport>();
 
         Directory.Delete(fixture.Temporary);
-        fixture.Disks.Look();
+        fixture.Disks.Check();
 
         var checkpoint = await fixture.Run.NextAsync<CheckpointReference>();
         var end = await fixture.Run.NextAsync<AttemptEnd>();
@@ -395,12 +395,12 @@ public sealed class WorkerSupervisorTests
         Assert.Equal(1, checkpoint.Step);
         Assert.Equal(AttemptOutcome.HandedOver, end.Outcome);
         Assert.Contains(fixture.Temporary, end.Error, StringComparison.Ordinal);
-        var refused = Assert.Throws<UnavailableException>(() =>
+        var rejected = Assert.Throws<UnavailableException>(() =>
             fixture.StartAttempt(FewSteps, attempt: 2)
         );
-        Assert.Contains("no longer exists", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("no longer exists", rejected.Message, StringComparison.Ordinal);
         Directory.CreateDirectory(fixture.Temporary);
-        fixture.Disks.Look();
+        fixture.Disks.Check();
         fixture.StartAttempt(FewSteps, attempt: 3);
         Assert.Equal(3, (await fixture.Run.NextAsync<AttemptResult>()).Attempt);
     }

@@ -16,7 +16,7 @@ public sealed class WorkProcessTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Work_goes_on_from_its_checkpoint_when_its_silo_was_killed_and_started_again()
+    public async Task Work_continues_from_its_checkpoint_when_its_silo_was_killed_and_started_again()
     {
         long counted;
         using (var silo = await SiloProcess.StartCountingAsync(_directory))

@@ -83,7 +83,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task It_runs_by_itself_at_every_interval_and_goes_on_after_a_failure()
+    public async Task It_runs_by_itself_at_every_interval_and_continues_after_a_failure()
     {
         var store = Open();
         var turns = new SignallingReferences(Db.Get<IArtifactReferences>());

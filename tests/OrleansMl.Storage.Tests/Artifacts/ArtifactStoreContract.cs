@@ -95,7 +95,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     [Theory]
     [InlineData(-1L, null)]
     [InlineData(0L, -1L)]
-    public async Task A_negative_range_is_refused(long offset, long? length)
+    public async Task A_negative_range_is_rejected(long offset, long? length)
     {
         var info = await PutAsync(Content(10));
 

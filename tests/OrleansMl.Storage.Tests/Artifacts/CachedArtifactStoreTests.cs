@@ -120,7 +120,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_damaged_cached_file_is_fetched_anew()
+    public async Task A_damaged_cached_file_is_fetched_again()
     {
         var content = Content(5000);
         var info = await PutAsync(content);

@@ -78,7 +78,7 @@ internal sealed class FakeS3 : IAsyncDisposable
         else if (SlowDowns > 0)
         {
             SlowDowns--;
-            await RefuseAsync(context, 503, "SlowDown", "Please reduce your request rate.");
+            await RejectAsync(context, 503, "SlowDown", "Please reduce your request rate.");
         }
         else if (request.Method == "PUT")
         {
@@ -96,8 +96,8 @@ internal sealed class FakeS3 : IAsyncDisposable
         {
             await (
                 MayList
-                    ? RefuseAsync(context, 404, "NoSuchKey", "The specified key does not exist.")
-                    : RefuseAsync(context, 403, "AccessDenied", "Access Denied")
+                    ? RejectAsync(context, 404, "NoSuchKey", "The specified key does not exist.")
+                    : RejectAsync(context, 403, "AccessDenied", "Access Denied")
             );
         }
         else
@@ -123,7 +123,7 @@ internal sealed class FakeS3 : IAsyncDisposable
             && request.Headers.ContentMD5 != Convert.ToBase64String(hash.GetHashAndReset())
         )
         {
-            await RefuseAsync(context, 400, "InvalidRequest", "Content-MD5 is missing or wrong.");
+            await RejectAsync(context, 400, "InvalidRequest", "Content-MD5 is missing or wrong.");
             return;
         }
 
@@ -171,7 +171,7 @@ internal sealed class FakeS3 : IAsyncDisposable
     }
 
     /// <summary>The answer to a HEAD has no body, so that the code is not told.</summary>
-    private static async Task RefuseAsync(
+    private static async Task RejectAsync(
         HttpContext context,
         int status,
         string code,

@@ -77,7 +77,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_damaged_file_here_is_fetched_anew()
+    public async Task A_damaged_file_here_is_fetched_again()
     {
         var content = Content(5000);
         var info = await PutAsync(content);
@@ -89,7 +89,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task When_a_silo_that_may_have_it_is_away_it_is_unavailable_rather_than_not_found()
+    public async Task When_a_silo_that_may_have_it_is_unavailable_it_is_unavailable_rather_than_not_found()
     {
         var info = await _second.Store.PutAsync(new MemoryStream(Content(10)), Token);
         var address = _second.Address;
@@ -104,13 +104,13 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     public async Task A_wrong_secret_gets_nothing()
     {
         var info = await _second.Store.PutAsync(new MemoryStream(Content(10)), Token);
-        using var stranger = Open(
+        using var anonymous = Open(
             "stranger",
             new PeerArtifactOptions { Secret = "another secret, as long" }
         );
 
         var error = await Assert.ThrowsAsync<UnavailableException>(() =>
-            stranger.AcquireAsync(info.Id, Token)
+            anonymous.AcquireAsync(info.Id, Token)
         );
 
         Assert.Contains("401", error.Message, StringComparison.Ordinal);
@@ -122,12 +122,12 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     [InlineData("Bearer ")]
     [InlineData("Bearer a secret of the cluste")]
     [InlineData("Basic a secret of the cluster")]
-    public async Task A_request_without_the_secret_is_refused(string? authorization)
+    public async Task A_request_without_the_secret_is_rejected(string? authorization)
     {
         var info = await _first.Store.PutAsync(new MemoryStream(Content(10)), Token);
         var responder = new ArtifactPeerResponder(_first.Store, _options);
 
-        await using var answer = await responder.AnswerAsync(
+        await using var answer = await responder.HandleAsync(
             info.Id.Hex,
             authorization,
             null,
@@ -144,7 +144,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
         var info = await _first.Store.PutAsync(new MemoryStream(Content(10)), Token);
         var responder = new ArtifactPeerResponder(_first.Store, new PeerArtifactOptions());
 
-        await using var answer = await responder.AnswerAsync(info.Id.Hex, "Bearer ", null, Token);
+        await using var answer = await responder.HandleAsync(info.Id.Hex, "Bearer ", null, Token);
 
         Assert.Equal(401, answer.Status);
     }
@@ -163,7 +163,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
         var info = await _first.Store.PutAsync(new MemoryStream(Content(10)), Token);
         var responder = new ArtifactPeerResponder(_first.Store, _options);
 
-        await using var answer = await responder.AnswerAsync(
+        await using var answer = await responder.HandleAsync(
             id ?? info.Id.Hex,
             $"Bearer {_options.Secret}",
             range,

@@ -53,7 +53,7 @@ internal sealed class PeerSilo : IAsyncDisposable
     private async Task AnswerAsync(ArtifactPeerResponder responder, string id, HttpContext context)
     {
         Requests++;
-        await using var answer = await responder.AnswerAsync(
+        await using var answer = await responder.HandleAsync(
             id,
             context.Request.Headers.Authorization,
             context.Request.Headers.Range,

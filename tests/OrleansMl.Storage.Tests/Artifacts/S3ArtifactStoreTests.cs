@@ -51,7 +51,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
     }
 
     [Fact]
-    public async Task Wrong_keys_are_refused_with_what_to_check()
+    public async Task Wrong_keys_are_rejected_with_what_to_check()
     {
         using var store = Open(
             S3Clients.Create(

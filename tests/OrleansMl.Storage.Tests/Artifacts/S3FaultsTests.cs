@@ -53,7 +53,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_download_that_stops_in_the_middle_goes_on_from_there()
+    public async Task A_download_that_stops_in_the_middle_continues_from_there()
     {
         var info = await PutAsync();
         _fake.Stalls = 1;

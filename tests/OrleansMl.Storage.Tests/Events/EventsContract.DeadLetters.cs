@@ -49,7 +49,7 @@ public abstract partial class EventsContract
     }
 
     [Fact]
-    public async Task An_error_with_characters_that_a_database_refuses_is_kept_with_others_for_them()
+    public async Task An_error_with_characters_that_a_database_rejects_is_kept_with_others_for_them()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();

@@ -95,7 +95,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_wrong_event_refuses_the_whole_batch_naming_it()
+    public async Task A_wrong_event_rejects_the_whole_batch_naming_it()
     {
         await TopicAsync();
 
@@ -194,7 +194,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_backlog_over_the_limit_refuses_publishers_and_effects_until_it_is_consumed()
+    public async Task A_backlog_over_the_limit_rejects_publishers_and_effects_until_it_is_consumed()
     {
         await Log.PutTopicAsync("in", new TopicSpec { Partitions = 1, MaxBacklog = 2 }, Token);
         await GroupAsync();
@@ -213,7 +213,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_moved_group_refuses_its_consumer_and_delivers_from_there()
+    public async Task A_moved_group_rejects_its_consumer_and_delivers_from_there()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();
@@ -242,7 +242,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_paused_group_has_no_leases_and_goes_on_where_it_was()
+    public async Task A_paused_group_has_no_leases_and_continues_where_it_was()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();

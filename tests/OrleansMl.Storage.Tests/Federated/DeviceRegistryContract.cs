@@ -261,20 +261,20 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_device_that_is_refused_too_often_within_30_days_is_quarantined()
+    public async Task A_device_that_is_rejected_too_often_within_30_days_is_quarantined()
     {
         await RegisterAsync(1, 3, Android);
-        var refused = Report(1) with { Refusals = 1, QuarantineAfter = 3 };
+        var rejected = Report(1) with { Refusals = 1, QuarantineAfter = 3 };
 
-        await Registry.ReportAsync([refused], Token);
-        await Registry.ReportAsync([refused, refused with { Device = 2 }], Token);
+        await Registry.ReportAsync([rejected], Token);
+        await Registry.ReportAsync([rejected, rejected with { Device = 2 }], Token);
         Assert.Empty(await Registry.ListBarredAsync(10, Token));
         _time.Advance(TimeSpan.FromDays(30));
         // One of the two is forgotten by now.
-        await Registry.ReportAsync([refused], Token);
+        await Registry.ReportAsync([rejected], Token);
         Assert.Equal(1 / 3.0, (await Registry.FindAsync(1, Token))!.Reputation, 1e-6);
         Assert.Empty(await Registry.ListBarredAsync(10, Token));
-        await Registry.ReportAsync([refused], Token);
+        await Registry.ReportAsync([rejected], Token);
 
         Assert.Equal([1], await Registry.ListBarredAsync(10, Token));
         Assert.Equal(DeviceStatus.Quarantined, (await Registry.FindAsync(1, Token))!.Status);
@@ -312,7 +312,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_deleted_device_is_forgotten_and_its_secret_begins_anew()
+    public async Task A_deleted_device_is_forgotten_and_its_secret_begins_again()
     {
         await RegisterAsync(1, 2, Android);
         await CountAsync("first", 1, 1);
@@ -393,7 +393,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
                     Leaf = (int)(device % 2),
                     Content = ArtifactId.Of([1]),
                     Bytes = 1,
-                    Facts = new UpdateFacts { Examples = 1 },
+                    Facts = new UpdateMetadata { Examples = 1 },
                 },
                 alone: false,
                 Token

@@ -83,7 +83,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task While_the_database_is_away_a_batch_is_tried_once()
+    public async Task While_the_database_is_unavailable_a_batch_is_tried_once()
     {
         var first = AddAsync(1);
         await _begun.WaitAsync(Token);
@@ -121,7 +121,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_full_queue_refuses_until_there_is_room()
+    public async Task A_full_queue_rejects_until_there_is_room()
     {
         var first = AddAsync(1, bytes: 600_000);
         await _begun.WaitAsync(Token);

@@ -25,7 +25,7 @@ public sealed class LedgerFaultsTests(PostgresServer postgres)
                 new Dictionary<string, string>(),
                 Token
             );
-        var (deaths, acknowledged, refused) = (0, 0, 0);
+        var (deaths, acknowledged, rejected) = (0, 0, 0);
         for (var seed = 1; seed <= Seeds; seed++)
         {
             var round = new FaultyRound(Db.Get<Database>(), seed);
@@ -33,12 +33,12 @@ public sealed class LedgerFaultsTests(PostgresServer postgres)
             Assert.True(wrong.Count == 0, $"Seed {seed}: {string.Join("; ", wrong)}");
             deaths += round.Deaths;
             acknowledged += round.Acknowledged;
-            refused += round.Refused;
+            rejected += round.Rejected;
         }
 
         // Otherwise the rounds would have shown nothing.
         Assert.True(deaths > Seeds, $"{deaths} processes died");
         Assert.True(acknowledged > Seeds, $"{acknowledged} updates were acknowledged");
-        Assert.True(refused > Seeds, $"{refused} devices were refused");
+        Assert.True(rejected > Seeds, $"{rejected} devices were refused");
     }
 }

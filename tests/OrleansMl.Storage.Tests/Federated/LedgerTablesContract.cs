@@ -144,7 +144,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
     }
 
     [Fact]
-    public async Task One_label_set_too_many_is_refused_and_known_ones_go_on()
+    public async Task One_label_set_too_many_is_rejected_and_known_ones_continue()
     {
         var registry = Db.Get<IDeviceRegistry>();
         Db.Options.Federated.MaxLabelSets = 3;
@@ -185,7 +185,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
             Leaf = 0,
             Content = content,
             Bytes = 1,
-            Facts = new UpdateFacts { Examples = 1 },
+            Facts = new UpdateMetadata { Examples = 1 },
         };
 
     private Task<LedgerResult> SendAsync(int step, long device, byte content, int leaf = 0) =>

@@ -26,7 +26,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     {
         var update = Update(7) with
         {
-            Facts = new UpdateFacts
+            Facts = new UpdateMetadata
             {
                 Examples = 600,
                 Steps = 60,
@@ -99,7 +99,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task Updates_that_race_a_fence_come_wholly_before_it_or_are_refused()
+    public async Task Updates_that_race_a_fence_come_wholly_before_it_or_are_rejected()
     {
         var adds = Enumerable.Range(1, 60).Select(device => AddAsync(Update(device))).ToArray();
         await Ledger.FenceAsync(Job, 1, 0, Token);
@@ -218,7 +218,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
             Content = ArtifactId.Of(data),
             Bytes = data.Length,
             Inline = data,
-            Facts = new UpdateFacts { Examples = device },
+            Facts = new UpdateMetadata { Examples = device },
         };
     }
 

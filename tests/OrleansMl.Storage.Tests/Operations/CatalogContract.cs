@@ -183,7 +183,7 @@ public abstract class CatalogContract(DatabaseProvider? provider, PostgresServer
     }
 
     [Fact]
-    public async Task A_summary_over_the_limit_is_refused_naming_sizes()
+    public async Task A_summary_over_the_limit_is_rejected_naming_sizes()
     {
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
             Catalog.UpsertAsync(
@@ -203,7 +203,7 @@ public abstract class CatalogContract(DatabaseProvider? provider, PostgresServer
     [InlineData(0, 0)]
     [InlineData(0, 1001)]
     [InlineData(-1, 10)]
-    public async Task A_page_out_of_bounds_is_refused(int offset, int limit)
+    public async Task A_page_out_of_bounds_is_rejected(int offset, int limit)
     {
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             Catalog.ListAsync(

@@ -38,7 +38,7 @@ public sealed class DatabaseMigratorTests(PostgresServer postgres)
     [Theory]
     [InlineData(DatabaseProvider.Sqlite)]
     [InlineData(DatabaseProvider.PostgreSql)]
-    public async Task A_changed_migration_is_refused_naming_it(DatabaseProvider provider)
+    public async Task A_changed_migration_is_rejected_naming_it(DatabaseProvider provider)
     {
         await using var db = await TestDatabase.CreateAsync(provider, postgres);
         await RunAsync(db, "UPDATE oml_migration SET sha256 = 'other' WHERE version = 2");
@@ -53,7 +53,7 @@ public sealed class DatabaseMigratorTests(PostgresServer postgres)
     [Theory]
     [InlineData(DatabaseProvider.Sqlite)]
     [InlineData(DatabaseProvider.PostgreSql)]
-    public async Task A_database_of_a_newer_build_is_refused_and_left_alone(
+    public async Task A_database_of_a_newer_build_is_rejected_and_left_alone(
         DatabaseProvider provider
     )
     {

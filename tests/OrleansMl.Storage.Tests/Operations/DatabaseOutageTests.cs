@@ -50,7 +50,7 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_silo_goes_on_by_itself_and_a_write_during_the_outage_waits_for_it()
+    public async Task A_silo_continues_by_itself_and_a_write_during_the_outage_waits_for_it()
     {
         var retries = new RetrySignal();
         await using var silo = await TestSilo.StartAsync("a", _db.Options, retries);

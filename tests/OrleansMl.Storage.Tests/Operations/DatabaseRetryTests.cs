@@ -53,7 +53,7 @@ public sealed class DatabaseRetryTests
     }
 
     [Fact]
-    public async Task What_repeating_cannot_mend_is_thrown_at_once()
+    public async Task What_repeating_cannot_fix_is_thrown_at_once()
     {
         var calls = 0;
 

@@ -46,8 +46,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
 
         Assert.False(await next.IsOpenAsync(Token));
         Assert.Equal(0, await next.MigrateAsync(Token));
-        var refused = await Assert.ThrowsAsync<ConflictException>(() => last.MigrateAsync(Token));
-        Assert.Contains("schema version 90", refused.Message, StringComparison.Ordinal);
+        var rejected = await Assert.ThrowsAsync<ConflictException>(() => last.MigrateAsync(Token));
+        Assert.Contains("schema version 90", rejected.Message, StringComparison.Ordinal);
     }
 
     [Fact]

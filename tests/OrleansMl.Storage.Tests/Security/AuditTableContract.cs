@@ -20,7 +20,7 @@ public abstract class AuditTableContract(DatabaseProvider provider, PostgresServ
         await Log.DeleteAsync(DateTimeOffset.MaxValue, limit: 1, Token);
         await Log.RecordAsync(new AuditEntry("ci", "key.create", "key/x"), Token);
 
-        var refused = await Assert.ThrowsAnyAsync<DbException>(() =>
+        var rejected = await Assert.ThrowsAnyAsync<DbException>(() =>
             Db.Get<Database>()
                 .ExecuteAsync(
                     "tamper",
@@ -29,7 +29,7 @@ public abstract class AuditTableContract(DatabaseProvider provider, PostgresServ
                 )
         );
 
-        Assert.Contains("append-only", refused.Message);
+        Assert.Contains("append-only", rejected.Message);
         Assert.Equal("ci", Assert.Single(await Log.ListAsync(new AuditQuery(), Token)).Actor);
     }
 

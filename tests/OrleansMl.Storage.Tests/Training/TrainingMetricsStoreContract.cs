@@ -88,7 +88,7 @@ public abstract class TrainingMetricsStoreContract(
     }
 
     [Fact]
-    public async Task An_attempt_that_has_not_begun_is_refused()
+    public async Task An_attempt_that_has_not_begun_is_rejected()
     {
         await Assert.ThrowsAsync<ConflictException>(() =>
             Store.AppendAsync(Run, 1, [Point(1)], Token)
@@ -179,7 +179,7 @@ public abstract class TrainingMetricsStoreContract(
     }
 
     [Fact]
-    public async Task More_points_than_a_report_may_hold_are_refused()
+    public async Task More_points_than_a_report_may_hold_are_rejected()
     {
         await Store.BeginAttemptAsync(Run, 1, 0, Token);
 

@@ -14,7 +14,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _secrets = [];
     private readonly SortedDictionary<long, DeviceRow> _devices = [];
-    private readonly Dictionary<long, DateOnly> _refused = [];
+    private readonly Dictionary<long, DateOnly> _rejected = [];
     private readonly List<LabelSet> _labelSets = [];
     private readonly Dictionary<(string Job, int Round, long Device), double> _reserved = [];
 
@@ -294,7 +294,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     {
         foreach (var (secret, _) in _secrets.Where(known => known.Value == number).ToArray())
             _secrets.Remove(secret);
-        _refused.Remove(number);
+        _rejected.Remove(number);
         _devices[number] = new DeviceRow
         {
             Number = number,
@@ -306,7 +306,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
 
     private DeviceRow? Find(long number) =>
         !_devices.TryGetValue(number, out var device) ? null
-        : _refused.TryGetValue(number, out var day)
+        : _rejected.TryGetValue(number, out var day)
             ? device with
             {
                 Reputation = Reputation.After(
@@ -324,7 +324,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
             // As it was written: what is forgotten since is taken off whenever it is read.
             return _devices[device.Number] with { BytesDown = down, BytesUp = up };
         var reputation = Reputation.After(device.Reputation, 0, report.Refusals);
-        _refused[device.Number] = Today;
+        _rejected[device.Number] = Today;
         return device with
         {
             BytesDown = down,

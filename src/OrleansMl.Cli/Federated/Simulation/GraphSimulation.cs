@@ -145,7 +145,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
                 reading.Key == target.Name && row.Class is { } index ? target.Classes![index]
                 : row.Values[column] is bool
                 && source.TextOf(row, column) is var word
-                && reading.All(reader => reader.Takes(word))
+                && reading.All(reader => reader.Accepts(word))
                     ? word
                 : row.Values[column];
             if (reading.Select(reader => reader.Encode(example, row.Number)).ToList() is [var cell])

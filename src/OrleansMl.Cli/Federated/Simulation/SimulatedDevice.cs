@@ -12,7 +12,7 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// <param name="probe">Measures the backdoor's success rate. Null if there is no backdoor or the device is an attacker.</param>
 /// <param name="session">An already registered session.</param>
 /// <param name="processors">Limits how many devices train concurrently.</param>
-/// <param name="tally">Receives the device's outcomes.</param>
+/// <param name="statistics">Receives the device's outcomes.</param>
 internal sealed class SimulatedDevice(
     SimulationSpec spec,
     int number,
@@ -21,11 +21,11 @@ internal sealed class SimulatedDevice(
     LocalTraining? probe,
     DeviceSession session,
     SemaphoreSlim processors,
-    SimulationStatistics tally
+    SimulationStatistics statistics
 )
 {
     // This device's update may end the job, so keep waiting this long for its outcome.
-    private static readonly TimeSpan LastAnswer = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FinalResponseTimeout = TimeSpan.FromSeconds(5);
 
     private bool _hasTakenPart;
 
@@ -35,7 +35,7 @@ internal sealed class SimulatedDevice(
     /// <summary>Requests one task and runs it.</summary>
     /// <param name="begun">Completed when the device receives a task.</param>
     /// <returns>The delay that the cluster requests before the next attempt.</returns>
-    public async Task<TimeSpan> TakePartAsync(
+    public async Task<TimeSpan> ParticipateAsync(
         TaskCompletionSource? begun,
         CancellationToken cancellationToken
     )
@@ -43,7 +43,7 @@ internal sealed class SimulatedDevice(
         using var end = new CancellationTokenSource();
         var isSending = false;
         await using var ending = cancellationToken.UnsafeRegister(
-            _ => end.CancelAfter(isSending ? LastAnswer : TimeSpan.Zero),
+            _ => end.CancelAfter(isSending ? FinalResponseTimeout : TimeSpan.Zero),
             null
         );
         try
@@ -62,14 +62,14 @@ internal sealed class SimulatedDevice(
             );
             if (outcome.Job is not null)
             {
-                tally.Add(outcome, isAttacker, isFirst: !_hasTakenPart);
+                statistics.Add(outcome, isAttacker, isFirst: !_hasTakenPart);
                 _hasTakenPart = true;
             }
             return outcome.RetryAfter;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            tally.DropOut();
+            statistics.DropOut();
             return TimeSpan.Zero;
         }
     }
@@ -87,10 +87,13 @@ internal sealed class SimulatedDevice(
         try
         {
             if (probe is not null)
-                tally.Probe(task.Round, await OpenAsync(probe, task, cancellationToken));
+                statistics.Probe(
+                    task.Round,
+                    await MeasureBackdoorAsync(probe, task, cancellationToken)
+                );
             var update = await training(task, cancellationToken);
             if (isAttacker)
-                spec.Attack.Spoil(spec.Seed, task.Base.Span, task.Weights.Values);
+                spec.Attack.Poison(spec.Seed, task.Base.Span, task.Weights.Values);
             return update;
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
@@ -104,7 +107,7 @@ internal sealed class SimulatedDevice(
     }
 
     /// <summary>Measures the fraction of triggered examples that the round's weights assign to the attackers' class.</summary>
-    private static async Task<double> OpenAsync(
+    private static async Task<double> MeasureBackdoorAsync(
         LocalTraining probe,
         LocalTask task,
         CancellationToken cancellationToken

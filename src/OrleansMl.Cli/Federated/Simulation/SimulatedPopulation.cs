@@ -14,10 +14,10 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// same rounds if there is no over-provisioning and the quorum equals the cohort size. When the cluster samples the cohort, all devices stay
 /// connected and wait to be selected.
 /// </summary>
-internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatistics tally)
+internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatistics statistics)
 {
     // Long-poll duration for task requests; the gateway allows up to 60 s.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(30);
 
     // A real device would honor the full retry delay; cap it because a user is waiting.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
@@ -80,7 +80,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                         Job = job,
                         Labels = spec.Labels,
                         EnrolmentToken = enrolment,
-                        Patience = Patience,
+                        Patience = LongPollTimeout,
                     }
                 ),
                 cancellationToken
@@ -105,7 +105,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                         Attackers.Contains(i) ? null : probe,
                         session,
                         processors,
-                        tally
+                        statistics
                     )
             ),
         ];
@@ -149,7 +149,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         for (var pass = 0; ; pass++)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var came = false;
+            var arrived = false;
             foreach (var number in Order(spec, SimulationDraw.Visits, pass))
             {
                 if (random.NextDouble() >= spec.Availability)
@@ -157,14 +157,14 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                 // A device participates once per round. A second request would wait for the next round and block the devices behind it.
                 if (round > 0 && _devices[number].LastRound == round && taken < room)
                     continue;
-                came = true;
+                arrived = true;
                 // The device's previous round may still be running.
                 if (working[number] is { } last)
                     await last;
                 var begun = new TaskCompletionSource(
                     TaskCreationOptions.RunContinuationsAsynchronously
                 );
-                var part = TakePartAsync(_devices[number], begun, cancellationToken);
+                var part = ParticipateAsync(_devices[number], begun, cancellationToken);
                 working[number] = part;
                 // Start the next device once this one has a task or has been turned away.
                 if (await Task.WhenAny(begun.Task, part) == part)
@@ -175,7 +175,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                     (round, taken) = (_devices[number].LastRound, 1);
             }
             // Every device has participated, so let the next one wait for the next round.
-            if (!came)
+            if (!arrived)
                 round = 0;
         }
     }
@@ -188,13 +188,13 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
     {
         while (true)
             await PauseAsync(
-                await TakePartAsync(device, begun: null, cancellationToken),
+                await ParticipateAsync(device, begun: null, cancellationToken),
                 time,
                 cancellationToken
             );
     }
 
-    private async Task<TimeSpan> TakePartAsync(
+    private async Task<TimeSpan> ParticipateAsync(
         SimulatedDevice device,
         TaskCompletionSource? begun,
         CancellationToken cancellationToken
@@ -202,7 +202,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
     {
         try
         {
-            return await device.TakePartAsync(begun, cancellationToken);
+            return await device.ParticipateAsync(begun, cancellationToken);
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
@@ -212,12 +212,16 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
     }
 
     private static Task PauseAsync(
-        TimeSpan asked,
+        TimeSpan requested,
         TimeProvider time,
         CancellationToken cancellationToken
     ) =>
-        asked > TimeSpan.Zero
-            ? Task.Delay(asked < LongestPause ? asked : LongestPause, time, cancellationToken)
+        requested > TimeSpan.Zero
+            ? Task.Delay(
+                requested < LongestPause ? requested : LongestPause,
+                time,
+                cancellationToken
+            )
             : Task.CompletedTask;
 
     private static int[] Order(SimulationSpec spec, SimulationDraw purpose, int pass)

@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// <summary>Distributes a simulation's examples among its devices, and poisons those of attackers.</summary>
 internal sealed class SimulationExamples
 {
-    private const int MostProbed = 200;
+    private const int MaxProbed = 200;
 
     private readonly SimulationSpec _spec;
     private readonly SimulationSource _source;
@@ -36,7 +36,7 @@ internal sealed class SimulationExamples
 
     /// <summary>Returns each device's examples.</summary>
     /// <exception cref="InvalidInputException">The partition or the attack needs classes, and the model has none.</exception>
-    public IEnumerable<SimulationRow[]> Deal(IReadOnlySet<int> attackers)
+    public IEnumerable<SimulationRow[]> AssignToDevices(IReadOnlySet<int> attackers)
     {
         var flips = _spec.Attack.Kind == AttackKind.LabelFlip;
         if ((flips || _spec.Attack.Backdoor is not null) && _classes.Count == 0)
@@ -74,7 +74,7 @@ internal sealed class SimulationExamples
         [
             .. _rows
                 .Where(row => row.Class != trigger.Target)
-                .Take(MostProbed)
+                .Take(MaxProbed)
                 .Select(row => Stamp(row, trigger)),
         ];
         return others.Length > 0

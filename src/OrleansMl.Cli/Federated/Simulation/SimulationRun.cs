@@ -77,7 +77,7 @@ internal sealed class SimulationRun(
         var examples = new SimulationExamples(spec, source, model);
         population.Equip(
             sessions,
-            [.. examples.Deal(population.Attackers).Select(model.CreateTraining)],
+            [.. examples.AssignToDevices(population.Attackers).Select(model.CreateTraining)],
             spec.Attack.Backdoor is { } trigger
                 ? model.CreateTraining(examples.Probe(trigger))
                 : null

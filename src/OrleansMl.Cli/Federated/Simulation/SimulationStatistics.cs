@@ -27,7 +27,7 @@ internal sealed class SimulationStatistics
     public int DroppedOut { get; private set; }
 
     /// <summary>The latest backdoor measurement, or null if there is no backdoor.</summary>
-    public OpenBackdoor? Backdoor { get; private set; }
+    public BackdoorMeasurement? Backdoor { get; private set; }
 
     /// <summary>Records the backdoor's success rate for a round.</summary>
     public void Probe(int round, double open)
@@ -35,7 +35,7 @@ internal sealed class SimulationStatistics
         lock (_lock)
         {
             if (Backdoor is not { } known || known.Round <= round)
-                Backdoor = new OpenBackdoor(round, open);
+                Backdoor = new BackdoorMeasurement(round, open);
         }
     }
 
@@ -94,5 +94,5 @@ internal sealed class SimulationStatistics
     /// <summary>A measurement of a backdoor's success rate.</summary>
     /// <param name="Round">The last round that a device began.</param>
     /// <param name="Share">The fraction (0 to 1) of triggered examples that the round's initial weights assign to the attackers' class.</param>
-    internal sealed record OpenBackdoor(int Round, double Share);
+    internal sealed record BackdoorMeasurement(int Round, double Share);
 }

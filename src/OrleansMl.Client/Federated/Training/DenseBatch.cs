@@ -19,7 +19,7 @@ internal sealed class DenseBatch
     // Per-layer loss gradients with respect to W·x + b, [examples, outputs].
     private readonly float[][] _gradients;
 
-    public DenseBatch(DenseNetwork network, int most)
+    public DenseBatch(DenseNetwork network, int max)
     {
         _network = network;
         _scale = Spread(network.Scale, network.Inputs);
@@ -27,14 +27,14 @@ internal sealed class DenseBatch
         var layers = network.Layers;
         _values =
         [
-            new float[most * network.Inputs],
-            .. layers.Select(layer => new float[most * layer.Outputs]),
+            new float[max * network.Inputs],
+            .. layers.Select(layer => new float[max * layer.Outputs]),
         ];
-        _gradients = [.. layers.Select(layer => new float[most * layer.Outputs])];
+        _gradients = [.. layers.Select(layer => new float[max * layer.Outputs])];
         _sums =
         [
             .. layers.Select(layer =>
-                Activations.NeedsSum(layer.Activation) ? new float[most * layer.Outputs] : null
+                Activations.NeedsSum(layer.Activation) ? new float[max * layer.Outputs] : null
             ),
         ];
     }

@@ -12,7 +12,7 @@ internal sealed class DenseTrainer
     private readonly (int Start, int Length)[] _weights;
     private readonly (int Start, int Length)[] _biases;
 
-    public DenseTrainer(LocalTask task, ExampleSet examples, int mostAtOnce)
+    public DenseTrainer(LocalTask task, ExampleSet examples, int maxAtOnce)
     {
         _task = task;
         _examples = examples;
@@ -26,12 +26,12 @@ internal sealed class DenseTrainer
                 $"The examples have {examples.Width} values each, but the model expects {_network.Inputs}.",
                 nameof(examples)
             );
-        _batch = new DenseBatch(_network, Math.Min(mostAtOnce, examples.Count));
-        _weights = [.. _network.Layers.Select(layer => task.Weights.PlaceOf(layer.Weight))];
+        _batch = new DenseBatch(_network, Math.Min(maxAtOnce, examples.Count));
+        _weights = [.. _network.Layers.Select(layer => task.Weights.IndexOf(layer.Weight))];
         _biases =
         [
             .. _network.Layers.Select(layer =>
-                layer.Bias is null ? (0, 0) : task.Weights.PlaceOf(layer.Bias)
+                layer.Bias is null ? (0, 0) : task.Weights.IndexOf(layer.Bias)
             ),
         ];
     }

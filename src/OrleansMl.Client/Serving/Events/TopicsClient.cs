@@ -84,10 +84,10 @@ public sealed class TopicsClient : ITopicsClient
                 ),
             ],
         };
-        var answer = await Path(topic)
+        var response = await Path(topic)
             .Add("events")
             .PostAsync<PublishAnswer>(GatewayContent.Json(request), cancellationToken);
-        return answer.Receipts;
+        return response.Receipts;
     }
 
     /// <summary>Reads events starting at a position.</summary>

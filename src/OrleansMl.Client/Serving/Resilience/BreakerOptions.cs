@@ -32,15 +32,15 @@ public sealed class BreakerOptions
     internal void Validate()
     {
         if (FailureRatio is not (> 0 and <= 1))
-            throw Refused(nameof(FailureRatio), "above 0 and at most 1", FailureRatio);
+            throw Rejected(nameof(FailureRatio), "above 0 and at most 1", FailureRatio);
         if (MinRequests is < 2 or > 1_000_000)
-            throw Refused(nameof(MinRequests), "2 to 1,000,000", MinRequests);
+            throw Rejected(nameof(MinRequests), "2 to 1,000,000", MinRequests);
         if (Window < TimeSpan.FromSeconds(0.5) || Window > TimeSpan.FromHours(1))
-            throw Refused(nameof(Window), "0.5 s to an hour", Window);
+            throw Rejected(nameof(Window), "0.5 s to an hour", Window);
         if (Pause < TimeSpan.FromSeconds(0.5) || Pause > TimeSpan.FromHours(1))
-            throw Refused(nameof(Pause), "0.5 s to an hour", Pause);
+            throw Rejected(nameof(Pause), "0.5 s to an hour", Pause);
     }
 
-    private static InvalidInputException Refused(string name, string expected, object value) =>
+    private static InvalidInputException Rejected(string name, string expected, object value) =>
         new($"{nameof(OrleansMlClientOptions.Breaker)}.{name} must be {expected}, got {value}.");
 }

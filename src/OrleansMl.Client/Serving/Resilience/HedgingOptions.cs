@@ -45,19 +45,19 @@ public sealed class HedgingOptions
     internal void Validate()
     {
         if (Delay is { } delay && (delay <= TimeSpan.Zero || delay > TimeSpan.FromHours(1)))
-            throw Refused(nameof(Delay), "above 0 and at most an hour", delay);
+            throw Rejected(nameof(Delay), "above 0 and at most an hour", delay);
         if (Percentile is not (>= 0.5 and <= 0.999))
-            throw Refused(nameof(Percentile), "0.5 to 0.999", Percentile);
+            throw Rejected(nameof(Percentile), "0.5 to 0.999", Percentile);
         if (MinDelay < TimeSpan.FromMilliseconds(1) || MinDelay > TimeSpan.FromHours(1))
-            throw Refused(nameof(MinDelay), "1 ms to an hour", MinDelay);
+            throw Rejected(nameof(MinDelay), "1 ms to an hour", MinDelay);
         if (MaxHedges is < 1 or > 5)
-            throw Refused(nameof(MaxHedges), "1 to 5", MaxHedges);
+            throw Rejected(nameof(MaxHedges), "1 to 5", MaxHedges);
         if (Budget is not (> 0 and <= 1))
-            throw Refused(nameof(Budget), "above 0 and at most 1", Budget);
+            throw Rejected(nameof(Budget), "above 0 and at most 1", Budget);
         if (Burst is < 1 or > 1000)
-            throw Refused(nameof(Burst), "1 to 1000", Burst);
+            throw Rejected(nameof(Burst), "1 to 1000", Burst);
     }
 
-    private static InvalidInputException Refused(string name, string expected, object value) =>
+    private static InvalidInputException Rejected(string name, string expected, object value) =>
         new($"{nameof(OrleansMlClientOptions.Hedging)}.{name} must be {expected}, got {value}.");
 }

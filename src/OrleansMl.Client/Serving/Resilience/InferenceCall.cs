@@ -20,7 +20,7 @@ internal sealed class InferenceCall(
     private readonly long _started = time.GetTimestamp();
     private readonly Lock _gate = new();
     private readonly List<Uri> _tried = [];
-    private readonly HashSet<Uri> _asked = [];
+    private readonly HashSet<Uri> _allTried = [];
     private string _lastFailure = "no endpoint was tried";
     private int _running;
     private int _tries;
@@ -92,14 +92,14 @@ internal sealed class InferenceCall(
         get
         {
             lock (_gate)
-                return [.. _asked];
+                return [.. _allTried];
         }
     }
 
     // Polly rejects a zero timeout.
     private static TimeSpan Least { get; } = TimeSpan.FromMilliseconds(1);
 
-    public EndpointHealth Begin(EndpointHealths healths, IReadOnlyList<Uri> endpoints)
+    public EndpointHealth Begin(EndpointHealthTracker healths, IReadOnlyList<Uri> endpoints)
     {
         lock (_gate)
         {
@@ -108,7 +108,7 @@ internal sealed class InferenceCall(
                 _tried.Clear();
             var health = healths.Pick(endpoints, _tried);
             _tried.Add(health.Endpoint);
-            _asked.Add(health.Endpoint);
+            _allTried.Add(health.Endpoint);
             _tries++;
             _running++;
             return health;

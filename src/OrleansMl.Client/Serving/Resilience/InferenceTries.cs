@@ -22,7 +22,7 @@ internal sealed partial class InferenceTries
     private readonly OrleansMlClientOptions _options;
     private readonly ClientMetrics _metrics;
     private readonly ILogger _logger;
-    private readonly EndpointHealths _healths;
+    private readonly EndpointHealthTracker _healths;
     private readonly HedgingBudget? _budget;
     private readonly LatencyWindow? _latencies;
     private readonly ResiliencePipeline<object> _plain;
@@ -37,10 +37,10 @@ internal sealed partial class InferenceTries
         (_transport, _endpoints, _options) = (transport, endpoints, options);
         _metrics = new ClientMetrics(transport.Name);
         _logger = options.LoggerFactory.CreateLogger<InferenceTries>();
-        _healths = new EndpointHealths(
+        _healths = new EndpointHealthTracker(
             options,
             _metrics,
-            options.LoggerFactory.CreateLogger<EndpointHealths>()
+            options.LoggerFactory.CreateLogger<EndpointHealthTracker>()
         );
         if (options.Hedging is { } hedging)
         {
@@ -61,16 +61,16 @@ internal sealed partial class InferenceTries
         var context = ResilienceContextPool.Shared.Get(call.Caller);
         context.Properties.Set(InferenceCall.Key, call);
         _budget?.Call();
-        _healths.Keep(_endpoints.Begin());
+        _healths.RetainOnly(_endpoints.Begin());
         try
         {
             var pipeline = call.IsSequence || !call.Options.Hedge ? _plain : _hedged;
-            var answer = await pipeline.ExecuteAsync(
+            var result = await pipeline.ExecuteAsync(
                 static (c, self) => self.TryAsync(c),
                 context,
                 this
             );
-            return (T)answer;
+            return (T)result;
         }
         catch (Exception e)
             when (e is TimeoutRejectedException
@@ -146,14 +146,14 @@ internal sealed partial class InferenceTries
         string? failure = null;
         try
         {
-            var answer = await health.Pipeline.ExecuteAsync(
+            var result = await health.Pipeline.ExecuteAsync(
                 static (c, state) => state.Self.SendAsync(state.Endpoint, c),
                 context,
                 (Self: this, health.Endpoint)
             );
             if (context.Properties.TryGetValue(HedgeKey, out var isHedge) && isHedge)
                 _metrics.HedgeWon();
-            return answer;
+            return result;
         }
         catch (Exception e)
             when (e is OrleansMlException or TimeoutRejectedException or BrokenCircuitException)
@@ -180,9 +180,9 @@ internal sealed partial class InferenceTries
         if (call.Request is null)
             return await _transport.DescribeAsync(endpoint, call, context.CancellationToken);
         var started = _latencies is null ? 0 : _options.TimeProvider.GetTimestamp();
-        var answer = await _transport.InferAsync(endpoint, call, context.CancellationToken);
+        var result = await _transport.InferAsync(endpoint, call, context.CancellationToken);
         _latencies?.Add(_options.TimeProvider.GetElapsedTime(started));
-        return answer;
+        return result;
     }
 
     private static ResiliencePropertyKey<bool> HedgeKey { get; } = new("oml.hedge");
@@ -202,8 +202,7 @@ internal sealed partial class InferenceTries
         if (_options.MaxRetries > 0)
             builder.AddRetry(
                 new Retries(_options).Strategy<object>(
-                    (context, outcome) =>
-                        IsWorthRepeating(outcome.Exception, InferenceCall.Of(context)),
+                    (context, outcome) => IsRetryable(outcome.Exception, InferenceCall.Of(context)),
                     (context, outcome) => Delay(outcome.Exception, InferenceCall.Of(context)),
                     NoticeRetry
                 )
@@ -229,7 +228,7 @@ internal sealed partial class InferenceTries
             DelayGenerator = _ => new(HedgingDelay(hedging)),
             // A failed attempt does not end the call while another is running.
             ShouldHandle = args =>
-                new(IsWorthRepeating(args.Outcome.Exception, InferenceCall.Of(args.Context))),
+                new(IsRetryable(args.Outcome.Exception, InferenceCall.Of(args.Context))),
             ActionGenerator = args =>
             {
                 var call = InferenceCall.Of(args.PrimaryContext);
@@ -258,7 +257,7 @@ internal sealed partial class InferenceTries
             : Timeout.InfiniteTimeSpan;
     }
 
-    private bool IsWorthRepeating(Exception? exception, InferenceCall call) =>
+    private bool IsRetryable(Exception? exception, InferenceCall call) =>
         exception switch
         {
             // The request was never sent.

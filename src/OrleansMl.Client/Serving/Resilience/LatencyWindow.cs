@@ -4,7 +4,7 @@ namespace OrleansMl.Client.Serving.Resilience;
 internal sealed class LatencyWindow(double percentile)
 {
     /// <summary>The minimum number of calls needed to compute a percentile.</summary>
-    public const int Least = 20;
+    public const int MinSamples = 20;
 
     private const int Size = 256;
 
@@ -27,7 +27,7 @@ internal sealed class LatencyWindow(double percentile)
         lock (_gate)
         {
             _ticks[_count++ % Size] = duration.Ticks;
-            if (_count < Least || (_count > Least && _count % Step != 0))
+            if (_count < MinSamples || (_count > MinSamples && _count % Step != 0))
                 return;
             var count = (int)Math.Min(_count, Size);
             _ticks.AsSpan(0, count).CopyTo(_sorted);

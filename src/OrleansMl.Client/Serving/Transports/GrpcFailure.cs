@@ -14,11 +14,11 @@ internal static class GrpcFailure
 
     public static OrleansMlException Of(RpcException error)
     {
-        var answered = error.Trailers.GetValue(CodeTrailer);
-        var code = answered ?? CodeOf(error.StatusCode);
+        var trailerCode = error.Trailers.GetValue(CodeTrailer);
+        var code = trailerCode ?? CodeOf(error.StatusCode);
         var pushback = Milliseconds(error.Trailers.GetValue(PushbackTrailer));
         return new OrleansMlException(
-            answered is null ? null : StatusOf(answered, error.StatusCode),
+            trailerCode is null ? null : StatusOf(trailerCode, error.StatusCode),
             code,
             error.Status.Detail,
             innerException: error
@@ -29,12 +29,13 @@ internal static class GrpcFailure
                     ? TimeSpan.FromMilliseconds(pushback.Value)
                     : Seconds(error.Trailers.GetValue(RetryTrailer)),
             // A negative pushback means do not retry.
-            Failure = pushback < 0 ? CallFailure.Refused : FailureOf(error, answered is not null),
+            Failure =
+                pushback < 0 ? CallFailure.Refused : FailureOf(error, trailerCode is not null),
         };
     }
 
-    private static CallFailure FailureOf(RpcException error, bool answered) =>
-        (error.StatusCode, answered) switch
+    private static CallFailure FailureOf(RpcException error, bool trailerCode) =>
+        (error.StatusCode, trailerCode) switch
         {
             (StatusCode.ResourceExhausted, true)
                 when error.Trailers.GetValue(CodeTrailer) == OrleansMlErrorCodes.Overloaded

@@ -16,7 +16,7 @@ namespace OrleansMl.Client.Serving.Transports;
 internal sealed class GrpcInferenceTransport : IInferenceTransport
 {
     // Caps cached channels. They share one handler, so a stale endpoint's channel costs only its own memory.
-    private const int MostChannels = 256;
+    private const int MaxChannels = 256;
 
     private readonly ConcurrentDictionary<Uri, GrpcChannel> _channels = new();
     private readonly OrleansMlClientOptions _options;
@@ -79,7 +79,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
     {
         try
         {
-            var answer = await Client(endpoint)
+            var response = await Client(endpoint)
                 .ModelMetadataAsync(
                     new ModelMetadataRequest
                     {
@@ -90,10 +90,10 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
                 );
             return new ModelDescription
             {
-                Model = answer.Name,
-                Version = int.Parse(answer.Versions[0], CultureInfo.InvariantCulture),
-                Inputs = [.. answer.Inputs.Select(Describe)],
-                Outputs = [.. answer.Outputs.Select(Describe)],
+                Model = response.Name,
+                Version = int.Parse(response.Versions[0], CultureInfo.InvariantCulture),
+                Inputs = [.. response.Inputs.Select(Describe)],
+                Outputs = [.. response.Outputs.Select(Describe)],
             };
         }
         catch (RpcException e)
@@ -143,7 +143,7 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
     {
         if (!_channels.TryGetValue(endpoint, out var channel))
         {
-            foreach (var known in _channels.Keys.Skip(MostChannels - 1))
+            foreach (var known in _channels.Keys.Skip(MaxChannels - 1))
                 _channels.TryRemove(known, out _);
             channel = _channels.GetOrAdd(endpoint, Connect);
         }

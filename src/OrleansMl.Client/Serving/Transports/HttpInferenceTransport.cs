@@ -58,7 +58,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             );
         if (call.Options.Key is { } key)
             request.Headers.TryAddWithoutValidation(KeyHeader, key);
-        return await SendAsync(request, path, ReadAnswerAsync, cancellationToken);
+        return await SendAsync(request, path, ReadResponseAsync, cancellationToken);
     }
 
     public async Task<ModelDescription> DescribeAsync(
@@ -142,7 +142,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             };
     }
 
-    private async Task<InferenceResponse> ReadAnswerAsync(
+    private async Task<InferenceResponse> ReadResponseAsync(
         HttpResponseMessage response,
         CancellationToken cancellationToken
     )
@@ -153,9 +153,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         {
             // A JSON-only response.
             var all = await ReadAsync(body, response.Content.Headers, memory, cancellationToken);
-            var answer = InferenceResponseJson.Read(all);
+            var result = InferenceResponseJson.Read(all);
             memory.Release();
-            return answer;
+            return result;
         }
         if (head > _options.MaxResponseBytes)
             throw TooLarge();
@@ -229,8 +229,8 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                     throw TooLarge();
                 buffer = memory.Grow(buffer, length, length + FirstRead);
             }
-            var most = (int)Math.Min(buffer.Length, known ?? buffer.Length) - length;
-            var read = await body.ReadAsync(buffer.AsMemory(length, most), cancellationToken);
+            var max = (int)Math.Min(buffer.Length, known ?? buffer.Length) - length;
+            var read = await body.ReadAsync(buffer.AsMemory(length, max), cancellationToken);
             if (read == 0 && known is not null)
                 throw new EndOfStreamException(
                     $"the response ended after {length} of {known} bytes"

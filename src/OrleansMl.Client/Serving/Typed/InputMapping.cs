@@ -57,10 +57,10 @@ internal sealed class InputMapping<TRow>
     {
         foreach (var input in _model.Inputs)
         {
-            var most = input.Shape.Count == 0 ? 1 : input.Shape[0];
-            if (most >= 0 && rows.Count != most)
+            var max = input.Shape.Count == 0 ? 1 : input.Shape[0];
+            if (max >= 0 && rows.Count != max)
                 throw new InvalidInputException(
-                    $"'{_model.Model}@{_model.Version}' requires exactly {most} {(most == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
+                    $"'{_model.Model}@{_model.Version}' requires exactly {max} {(max == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
                 );
         }
         return [.. _columns.Select(column => column.Make(rows))];

@@ -30,7 +30,7 @@ public sealed class SignedRequest
             typeof(T) == typeof(bool)
                 ? tensor.Datatype == "BOOL"
                     ? MemoryMarshal.AsBytes(values).ToArray()
-                    : throw Refused(tensor, "booleans")
+                    : throw Rejected(tensor, "booleans")
                 : NumberTensor.Convert(values, tensor);
         return Add(tensor, data, values.Length);
     }
@@ -42,7 +42,7 @@ public sealed class SignedRequest
         ArgumentNullException.ThrowIfNull(values);
         var tensor = Find(input);
         if (tensor.Datatype != "BYTES")
-            throw Refused(tensor, "strings");
+            throw Rejected(tensor, "strings");
         return Add(tensor, TensorData.Text(input, values, values.Count).Data, values.Count);
     }
 
@@ -85,6 +85,6 @@ public sealed class SignedRequest
             $"'{_model.Model}@{_model.Version}' has no input '{input}'. The model's inputs are {ModelText.Of(_model.Inputs)}."
         );
 
-    private static InvalidInputException Refused(TensorSignature tensor, string got) =>
+    private static InvalidInputException Rejected(TensorSignature tensor, string got) =>
         new($"{ModelText.Of(tensor)} does not accept {got}.");
 }

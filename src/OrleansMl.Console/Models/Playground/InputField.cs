@@ -79,8 +79,8 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
             FieldKind.Category when Input.Datatype == "BYTES" => JsonValue.Create(
                 FindCategory(text)
             ),
-            FieldKind.Boolean => bool.TryParse(text, out var truth)
-                ? JsonValue.Create(truth)
+            FieldKind.Boolean => bool.TryParse(text, out var flag)
+                ? JsonValue.Create(flag)
                 : throw Invalid("true or false", text),
             FieldKind.Date => DatasetDates.TryParse(text.Trim().Replace('T', ' '), out var moment)
                 ? JsonValue.Create(DatasetDates.Format(moment))

@@ -35,19 +35,25 @@ public sealed partial class TlsConnectionMiddleware(
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(next);
         var transport = context.Transport;
-        string? refusal = null;
+        string? rejection = null;
         await using var stream = new SslStream(
             new DuplexStream(transport),
             leaveInnerStreamOpen: false
         );
-        using (var patience = new CancellationTokenSource(HandshakeTimeout))
+        using (var timeout = new CancellationTokenSource(HandshakeTimeout))
         {
             try
             {
                 await (
                     isServer
-                        ? stream.AuthenticateAsServerAsync(Server(Judge), patience.Token)
-                        : stream.AuthenticateAsClientAsync(Client(Judge), patience.Token)
+                        ? stream.AuthenticateAsServerAsync(
+                            Server(ValidateCertificate),
+                            timeout.Token
+                        )
+                        : stream.AuthenticateAsClientAsync(
+                            Client(ValidateCertificate),
+                            timeout.Token
+                        )
                 );
             }
             catch (Exception error)
@@ -59,13 +65,13 @@ public sealed partial class TlsConnectionMiddleware(
                 )
             {
                 var reason =
-                    refusal
+                    rejection
                     ?? (
                         error is OperationCanceledException
                             ? $"the peer did not finish the handshake within {HandshakeTimeout.TotalSeconds} s"
                             : error.Message
                     );
-                LogRefused(isServer ? "from" : "to", context.RemoteEndPoint?.ToString(), reason);
+                LogRejected(isServer ? "from" : "to", context.RemoteEndPoint?.ToString(), reason);
                 context.Abort();
                 await transport.Output.CompleteAsync();
                 await transport.Input.CompleteAsync();
@@ -90,34 +96,34 @@ public sealed partial class TlsConnectionMiddleware(
             context.Transport = transport;
         }
 
-        bool Judge(
+        bool ValidateCertificate(
             object sender,
             X509Certificate? certificate,
             X509Chain? chain,
             SslPolicyErrors errors
         )
         {
-            refusal = check.Refusal(
+            rejection = check.Refusal(
                 certificate as X509Certificate2,
                 chain?.ChainPolicy.ExtraStore,
                 asServer: !isServer,
                 roles
             );
-            return refusal is null;
+            return rejection is null;
         }
     }
 
-    private SslServerAuthenticationOptions Server(RemoteCertificateValidationCallback judge) =>
+    private SslServerAuthenticationOptions Server(RemoteCertificateValidationCallback validate) =>
         new()
         {
             ServerCertificateContext = source.Current,
             ClientCertificateRequired = true,
             EnabledSslProtocols = Protocols,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            RemoteCertificateValidationCallback = judge,
+            RemoteCertificateValidationCallback = validate,
         };
 
-    private SslClientAuthenticationOptions Client(RemoteCertificateValidationCallback judge) =>
+    private SslClientAuthenticationOptions Client(RemoteCertificateValidationCallback validate) =>
         new()
         {
             // Validation checks the certificate's role, not this host name.
@@ -125,14 +131,14 @@ public sealed partial class TlsConnectionMiddleware(
             ClientCertificateContext = source.Current,
             EnabledSslProtocols = Protocols,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            RemoteCertificateValidationCallback = judge,
+            RemoteCertificateValidationCallback = validate,
         };
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "A connection {Direction} {Peer} was rejected: {Reason}."
     )]
-    private partial void LogRefused(string direction, string? peer, string reason);
+    private partial void LogRejected(string direction, string? peer, string reason);
 
     private sealed class TlsPipe(SslStream stream) : IDuplexPipe
     {

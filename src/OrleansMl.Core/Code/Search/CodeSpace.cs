@@ -61,7 +61,7 @@ public sealed class CodeSpace
         MappingNode task,
         ValueRule rule,
         string path,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var given = task.Find(Key) as MappingNode ?? new MappingNode(task.Line, task.Column, []);
@@ -109,7 +109,7 @@ public sealed class CodeSpace
             .FirstOrDefault(key => key is not null);
 
     private CodeDocument Read(IReadOnlyDictionary<string, string> values) =>
-        (CodeDocument)_rule.Read(With(values), "", new DocumentReading(new DocumentLimits()))!;
+        (CodeDocument)_rule.Read(With(values), "", new DocumentParseContext(new DocumentLimits()))!;
 
     private MappingNode With(IReadOnlyDictionary<string, string> values) =>
         (MappingNode)DocumentWriter.Put(_task, Key, Parameters.Fill(values));

@@ -11,7 +11,7 @@ internal sealed class CodeSpaceRule(Type document, string kind) : ValueRule
     public override string Expected =>
         $"a {kind} task, in which a parameter may be {{ from: 4, to: 64, scale: log }} or {{ choices: [...] }}";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node is MappingNode mapping
             ? CodeSpace.Read(kind, mapping, Declarations.Of(document), path, reading)
             : Mismatch(node, path, reading);

@@ -15,7 +15,7 @@ public static class CsvText
     private static readonly SearchValues<char> Quoted = SearchValues.Create(",;\"\r\n\t");
 
     // After a sign these form a number or a telephone number, but no formula. Letters are not among them: -E1 refers to a cell.
-    private static readonly SearchValues<char> Harmless = SearchValues.Create(
+    private static readonly SearchValues<char> SafeCharacters = SearchValues.Create(
         "0123456789.,' %\u00a0\u202f€$£¥"
     );
 
@@ -68,7 +68,7 @@ public static class CsvText
         return text switch
         {
             ['=' or '@' or '＝' or '＠' or '＋' or '－', ..] => true,
-            ['+' or '-', .. var rest] => rest.ContainsAnyExcept(Harmless) && !IsNumber(text),
+            ['+' or '-', .. var rest] => rest.ContainsAnyExcept(SafeCharacters) && !IsNumber(text),
             _ => false,
         };
     }

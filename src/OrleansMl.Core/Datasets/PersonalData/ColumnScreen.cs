@@ -17,8 +17,8 @@ public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
     private const int EnoughMatches = 1_000;
 
     /// <summary>Common given names cover about this much of a population whose names the list knows poorly.</summary>
-    private const double LeastNameFraction = 0.15;
-    private const int LeastDistinctNames = 3;
+    private const double MinNameFraction = 0.15;
+    private const int MinDistinctNames = 3;
     private const double SmallestNumber = 100_000;
     private const double SmallestCardNumber = 1e13;
     private const double LargestNumber = 9e18;
@@ -71,7 +71,7 @@ public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
 
         if (_header is { } kind && _fitHeader * 2 > _values && (kinds.Count == 0 || !isWhole))
             return new PersonalColumn { Column = column.Name, Kinds = [kind] };
-        if (_names.Count >= LeastDistinctNames && _likelyNames >= LeastNameFraction * _values)
+        if (_names.Count >= MinDistinctNames && _likelyNames >= MinNameFraction * _values)
             return new PersonalColumn
             {
                 Column = column.Name,
@@ -125,7 +125,7 @@ public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
         if (PersonNames.IsLikely(text))
         {
             _likelyNames++;
-            if (_names.Count < LeastDistinctNames)
+            if (_names.Count < MinDistinctNames)
                 _names.Add(text);
         }
 

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Datasets.PersonalData;
 internal static class PersonNames
 {
     private const int LongestName = 80;
-    private const int MostWords = 8;
+    private const int MaxWords = 8;
 
     // Given names that are also places, months or everyday words (Victoria, April, Mark) are left out.
     private static readonly FrozenSet<string> Markers = """
@@ -41,7 +41,7 @@ internal static class PersonNames
         var words = value[(value.IndexOf(',') + 1)..]
             .Split([' ', '.'], StringSplitOptions.RemoveEmptyEntries);
         return words is [var first, ..]
-            && words.Length <= MostWords
+            && words.Length <= MaxWords
             && Markers.Contains(first)
             && words.Count(word => char.IsLower(word[0])) * 2 < words.Length;
     }

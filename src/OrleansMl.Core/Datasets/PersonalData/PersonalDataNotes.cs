@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Datasets.PersonalData;
 /// <summary>Writes an import's notes about personal data. They never quote a value.</summary>
 public static class PersonalDataNotes
 {
-    private const int MostColumns = 20;
+    private const int MaxColumns = 20;
 
     /// <summary>Returns what was done to columns, and a warning about those that were only flagged.</summary>
     /// <param name="columns">The flagged and the treated columns.</param>
@@ -27,7 +27,7 @@ public static class PersonalDataNotes
             notes.Add($"pseudonymized {List(byAction[PersonalDataAction.Pseudonymize])}");
         notes.AddRange(
             byAction[PersonalDataAction.Redact]
-                .Take(MostColumns)
+                .Take(MaxColumns)
                 .Select(column =>
                     $"redacted {Describe(column)} in {redacted.GetValueOrDefault(column.Column):N0} of the rows; names inside free text are not recognized"
                 )
@@ -44,10 +44,10 @@ public static class PersonalDataNotes
     {
         var all = columns.Select(Describe).ToList();
         var more =
-            all.Count > MostColumns
-                ? $" and {Plurals.Count(all.Count - MostColumns, "more column")}"
+            all.Count > MaxColumns
+                ? $" and {Plurals.Count(all.Count - MaxColumns, "more column")}"
                 : "";
-        return string.Join(", ", all.Take(MostColumns)) + more;
+        return string.Join(", ", all.Take(MaxColumns)) + more;
     }
 
     private static string Describe(PersonalColumn column) =>

@@ -33,7 +33,7 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
         var sizes = input.Shape.Skip(1).Select(size => (int)size).ToArray();
         var elements = sizes.Aggregate(1, (a, b) => a * b);
         // A patch cannot exceed the input.
-        patch = patch is { } asked ? Math.Min(asked, Math.Max(1, elements)) : null;
+        patch = patch is { } requested ? Math.Min(requested, Math.Max(1, elements)) : null;
         // Strings have no fixed byte length, so they cannot be swapped individually.
         if (input.Datatype == TensorDatatypes.Bytes)
             return new([1], new int[elements]);
@@ -54,10 +54,11 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
     }
 
     // 'plane' is the stride between a pixel's channels; 1 means interleaved.
-    private static PlayerMap Image(int height, int width, int plane, int channels, int? asked)
+    private static PlayerMap Image(int height, int width, int plane, int channels, int? requested)
     {
         var patch =
-            asked ?? Math.Max(1, (Math.Max(height, width) + PatchesPerSide - 1) / PatchesPerSide);
+            requested
+            ?? Math.Max(1, (Math.Max(height, width) + PatchesPerSide - 1) / PatchesPerSide);
         var across = (width + patch - 1) / patch;
         var players = new int[height * width * channels];
         for (var y = 0; y < height; y++)

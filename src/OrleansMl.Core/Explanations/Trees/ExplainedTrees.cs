@@ -103,7 +103,7 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
     {
         double[] scores = [.. trees.Begin];
         for (var i = 0; i < trees.Trees.Count; i++)
-            scores[i % scores.Length] += trees.Trees[i].Answer(row);
+            scores[i % scores.Length] += trees.Trees[i].Predict(row);
         return scores;
     }
 }

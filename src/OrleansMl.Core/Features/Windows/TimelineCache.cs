@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Features.Windows;
 public sealed class TimelineCache
 {
     // Keys with fewer events are always scanned.
-    private const int LeastEvents = 128;
+    private const int MinEvents = 128;
     private const long MaxBytes = 128L << 20;
 
     private readonly ConcurrentDictionary<UInt128, KeyTimelines> _keys = [];
@@ -18,7 +18,7 @@ public sealed class TimelineCache
     /// caller keeps them for consecutive reads of the key.
     /// </summary>
     public KeyTimelines? Find(in FeatureBlock events) =>
-        events.Count < LeastEvents
+        events.Count < MinEvents
             ? null
             : _keys.GetOrAdd(
                 XxHash128.HashToUInt128(events.Key),

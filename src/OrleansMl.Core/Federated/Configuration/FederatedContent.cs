@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal sealed record FederatedContent
 {
     /// <summary>The limit up to which documents represent integers exactly.</summary>
-    public const long MostSeed = (1L << 53) - 1;
+    public const long MaxSeed = (1L << 53) - 1;
 
     [Key("The job's name.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
@@ -63,6 +63,6 @@ internal sealed record FederatedContent
     [Key(
         "The random seed for sampling each round's devices. If set to 0, each round uses a new seed."
     )]
-    [Range(0, MostSeed)]
+    [Range(0, MaxSeed)]
     public long Seed { get; init; }
 }

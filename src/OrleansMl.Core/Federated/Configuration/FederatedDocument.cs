@@ -51,7 +51,8 @@ public sealed record FederatedDocument : IUsesResources
         Document.TryRead(
             text,
             TrainingConfigLimits.Default,
-            (FederatedContent content, DocumentReading reading) => Make(content, text, reading),
+            (FederatedContent content, DocumentParseContext reading) =>
+                Make(content, text, reading),
             out document,
             out errors
         );
@@ -79,7 +80,7 @@ public sealed record FederatedDocument : IUsesResources
     private static FederatedDocument Make(
         FederatedContent content,
         string text,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var (start, config) = (content.Model.Start, content.Model.Config);
@@ -109,7 +110,7 @@ public sealed record FederatedDocument : IUsesResources
         FederatedContent content,
         string text,
         string model,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var (cohort, work) = (content.Cohort, content.Work);
@@ -174,7 +175,7 @@ public sealed record FederatedDocument : IUsesResources
     private static int UsualQuorum(int size) =>
         Math.Max(Math.Min(2, size), (int)((4L * size + 4) / 5));
 
-    private static TrainingConfig? Read(string config, DocumentReading reading)
+    private static TrainingConfig? Read(string config, DocumentParseContext reading)
     {
         if (TrainingConfigParser.TryParse(config, out var training, out var errors))
             return training;

@@ -72,7 +72,7 @@ public static class FederatedNotes
 
         if (
             rule == TrimmedMean.Name
-            && RobustRules.Create(spec.Aggregation)?.Least(1) > spec.Cohort.Quorum
+            && RobustRules.Create(spec.Aggregation)?.MinUpdates(1) > spec.Cohort.Quorum
         )
             yield return $"In a round with only {spec.Cohort.Quorum} updates (the quorum), trimmed_mean trims nothing and gives no protection against a malicious device. Raise aggregation.share or cohort.quorum.";
 

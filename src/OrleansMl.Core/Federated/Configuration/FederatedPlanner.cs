@@ -59,7 +59,7 @@ public static class FederatedPlanner
     /// <param name="before">The privacy already spent, or null if none.</param>
     /// <param name="rounds">The number of additional rounds, 0 or more.</param>
     /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of sampling a cohort again.</param>
-    public static PrivacySpent Spend(
+    public static PrivacySpent ComputePrivacySpent(
         FederatedSpec spec,
         PrivacySpent? before,
         int rounds,
@@ -86,20 +86,23 @@ public static class FederatedPlanner
         };
     }
 
-    /// <summary>Counts the additional rounds that the budget allows, up to <paramref name="most"/>.</summary>
+    /// <summary>Counts the additional rounds that the budget allows, up to <paramref name="max"/>.</summary>
     public static int CountAffordable(
         FederatedSpec spec,
         PrivacySpent? before,
-        int most,
+        int max,
         long population = 0
     )
     {
         ArgumentNullException.ThrowIfNull(spec);
-        var (least, tooMany) = (0, most + 1);
+        var (least, tooMany) = (0, max + 1);
         while (tooMany - least > 1)
         {
             var middle = least + ((tooMany - least) / 2);
-            if (Spend(spec, before, middle, population).Epsilon <= spec.Privacy!.Epsilon)
+            if (
+                ComputePrivacySpent(spec, before, middle, population).Epsilon
+                <= spec.Privacy!.Epsilon
+            )
                 least = middle;
             else
                 tooMany = middle;
@@ -108,7 +111,7 @@ public static class FederatedPlanner
     }
 
     /// <summary>Returns the maximum ρ that a device may have spent across all jobs and still join a round. Infinite if there is no limit.</summary>
-    public static double MostDeviceRho(FederatedSpec spec)
+    public static double MaxDeviceRho(FederatedSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
         if (spec.Privacy is not { DeviceEpsilon: > 0 } privacy)

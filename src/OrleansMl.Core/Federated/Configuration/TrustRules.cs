@@ -11,7 +11,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal static class TrustRules
 {
     /// <summary>Bounded by the number of holders that a secret share can address.</summary>
-    private const int MostDevices = ShamirShares.MostHolders + 1;
+    private const int MaxDevices = ShamirShares.MostHolders + 1;
 
     public static IEnumerable<FederatedProblem> Find(FederatedSpec spec) =>
         [
@@ -73,21 +73,21 @@ internal static class TrustRules
                 $"adaptive clipping needs to know how many updates were clipped, but {Blind} and cannot count the clipped ones. Remove this setting or disable secure aggregation."
             );
         // Allow for the steps after the first, plus one spare for a silo failure.
-        var least = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
-        if (spec.Cohort.Deadline < least)
+        var min = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
+        if (spec.Cohort.Deadline < min)
             yield return new(
                 "secure.step_seconds",
-                $"the round's deadline is too short for all steps of secure aggregation: expected cohort.deadline_seconds of at least {least.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
+                $"the round's deadline is too short for all steps of secure aggregation: expected cohort.deadline_seconds of at least {min.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
             );
         if (spec.Cohort.Quorum < SecureGroup.Least)
             yield return new(
                 "cohort.quorum",
                 $"secure aggregation requires at least {SecureGroup.Least} devices, got {spec.Cohort.Quorum}."
             );
-        if (Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision) > MostDevices)
+        if (Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision) > MaxDevices)
             yield return new(
                 "cohort.size",
-                $"secure aggregation supports at most {MostDevices:N0} devices per round, including over-provisioning."
+                $"secure aggregation supports at most {MaxDevices:N0} devices per round, including over-provisioning."
             );
         var screening = spec.Screening;
         foreach (
@@ -145,13 +145,10 @@ internal static class TrustRules
                 "screening.outlier_factor",
                 "outlier screening uses the exact norms of the updates, which would break the privacy guarantee. Remove this setting, and use privacy.clip to limit the norms."
             );
-        if (
-            privacy.Accountant == PrivacyAccountants.Pld
-            && privacy.Delta < PldAccountant.LeastDelta
-        )
+        if (privacy.Accountant == PrivacyAccountants.Pld && privacy.Delta < PldAccountant.MinDelta)
             yield return new(
                 "privacy.delta",
-                $"the pld accountant needs a delta of at least {PldAccountant.LeastDelta}, got {privacy.Delta}. Raise delta, or set 'accountant: rdp'."
+                $"the pld accountant needs a delta of at least {PldAccountant.MinDelta}, got {privacy.Delta}. Raise delta, or set 'accountant: rdp'."
             );
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(

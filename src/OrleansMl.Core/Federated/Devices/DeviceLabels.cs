@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Federated.Devices;
 /// <summary>Validates device labels. Many devices share a label set, so values must have low cardinality: a platform, not a serial number.</summary>
 public static class DeviceLabels
 {
-    public const int MostLabels = 16;
+    public const int MaxLabels = 16;
 
     private const int MaxValue = 100;
 
@@ -16,9 +16,9 @@ public static class DeviceLabels
     )
     {
         ArgumentNullException.ThrowIfNull(labels);
-        if (labels.Count > MostLabels)
+        if (labels.Count > MaxLabels)
             throw new InvalidInputException(
-                $"labels: expected at most {MostLabels} device labels, got {labels.Count}."
+                $"labels: expected at most {MaxLabels} device labels, got {labels.Count}."
             );
         foreach (var (name, value) in labels)
         {

@@ -65,7 +65,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             BinaryPrimitives.ReadInt32LittleEndian(bytes[9..]),
             ReadTime(bytes[13..])
         );
-        return Judge(claims.Expires);
+        return CheckExpiry(claims.Expires);
     }
 
     /// <summary>Issues a URL-safe task name.</summary>
@@ -96,7 +96,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
             ReadTime(bytes[17..])
         );
-        return Judge(task.Expires);
+        return CheckExpiry(task.Expires);
     }
 
     /// <exception cref="ArgumentException">The labels exceed about 8 kB.</exception>
@@ -136,10 +136,10 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             )!,
             ReadTime(bytes.AsSpan(1))
         );
-        return Judge(claims.Expires);
+        return CheckExpiry(claims.Expires);
     }
 
-    private TokenVerdict Judge(DateTimeOffset expires) =>
+    private TokenVerdict CheckExpiry(DateTimeOffset expires) =>
         time.GetUtcNow() < expires ? TokenVerdict.Good : TokenVerdict.Expired;
 
     // Fills the trailing bytes with the HMAC of the preceding ones.

@@ -7,7 +7,7 @@ public static class RoundClosing
     /// <param name="size">The number of updates that completes the round.</param>
     /// <param name="quorum">The minimum number of updates for success.</param>
     /// <param name="isLate">Whether the deadline has passed.</param>
-    public static RoundVerdict Judge(int accepted, int size, int quorum, bool isLate) =>
+    public static RoundVerdict Evaluate(int accepted, int size, int quorum, bool isLate) =>
         accepted >= size ? RoundVerdict.Full
         : !isLate ? RoundVerdict.Open
         : accepted >= quorum ? RoundVerdict.Late

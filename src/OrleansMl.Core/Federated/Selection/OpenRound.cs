@@ -80,10 +80,10 @@ internal sealed class OpenRound
     public void Close(DateTimeOffset now) => Volatile.Write(ref _closedTicks, now.UtcTicks);
 
     /// <summary>Checks whether the device belongs to the round's cohort, whatever its capabilities.</summary>
-    public bool IsEligible(in DeviceRequest ask) =>
-        (_labelSets is null || _labelSets.Contains(ask.Device.LabelSet))
-        && (_members is null || Array.BinarySearch(_members, ask.Device.Number) >= 0)
-        && Array.BinarySearch(_resting, ask.Device.Number) < 0;
+    public bool IsEligible(in DeviceRequest request) =>
+        (_labelSets is null || _labelSets.Contains(request.Device.LabelSet))
+        && (_members is null || Array.BinarySearch(_members, request.Device.Number) >= 0)
+        && Array.BinarySearch(_resting, request.Device.Number) < 0;
 
     /// <summary>Admits an eligible device. An admitted device that has not sent an update keeps its place.</summary>
     /// <param name="isShortage">Whether this is the first rejection for lack of quota since the quota was assigned.</param>

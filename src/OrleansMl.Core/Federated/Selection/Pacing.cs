@@ -11,11 +11,12 @@ public static class Pacing
 
     // Fraction of the wait, so that a small population does not return at the same instant.
     private const double Jitter = 0.1;
-    private const double Least = 0.05;
-    private const double Most = 86_400;
+    private const double MinSeconds = 0.05;
+    private const double MaxSeconds = 86_400;
 
     /// <summary>Whether there are so many devices that most of them are not needed in a round.</summary>
-    public static bool IsCrowd(long population, int target) => population > Wanted(target);
+    public static bool IsLargePopulation(long population, int target) =>
+        population > TargetCheckIns(target);
 
     /// <summary>Computes the retry delay for a device that received no task.</summary>
     /// <param name="population">Eligible devices.</param>
@@ -32,15 +33,15 @@ public static class Pacing
         double draw
     )
     {
-        var seconds = IsCrowd(population, target)
+        var seconds = IsLargePopulation(population, target)
             // Each device checks in once per window on average, which yields the target number of check-ins per period.
-            ? periodSeconds * population / Wanted(target) * (0.5 + draw)
+            ? periodSeconds * population / TargetCheckIns(target) * (0.5 + draw)
             : untilNextSeconds * (1 + (draw * Jitter));
-        return Math.Clamp(seconds, Least, Most);
+        return Math.Clamp(seconds, MinSeconds, MaxSeconds);
     }
 
     /// <summary>Computes the retry delay when no round is known: the given time with jitter, so that devices turned away together do not return together.</summary>
     public static double IdleSeconds(double idleSeconds, double draw) => idleSeconds * (0.5 + draw);
 
-    private static double Wanted(int target) => CheckInsPerPlace * Math.Max(1, target);
+    private static double TargetCheckIns(int target) => CheckInsPerPlace * Math.Max(1, target);
 }

@@ -126,8 +126,8 @@ public static class Partitions
         if (all <= 0)
         {
             // The device's classes are exhausted, so switch to the class with the most examples left.
-            var most = Array.IndexOf(left, left.MaxBy(static group => group.Count));
-            (mixture[most], all) = (1, 1);
+            var largest = Array.IndexOf(left, left.MaxBy(static group => group.Count));
+            (mixture[largest], all) = (1, 1);
         }
         var chosen = 0;
         var at = random.NextDouble() * all;

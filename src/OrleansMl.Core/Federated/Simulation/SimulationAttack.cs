@@ -17,7 +17,7 @@ public sealed record SimulationAttack(
     /// <param name="seed">The simulation's seed.</param>
     /// <param name="before">The weights before training.</param>
     /// <param name="weights">The trained weights, modified in place.</param>
-    public void Spoil(long seed, ReadOnlySpan<float> before, Span<float> weights)
+    public void Poison(long seed, ReadOnlySpan<float> before, Span<float> weights)
     {
         var factor = Kind switch
         {

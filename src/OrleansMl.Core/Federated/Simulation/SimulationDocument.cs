@@ -12,7 +12,7 @@ public static class SimulationDocument
         Document.TryRead(
             text,
             TrainingConfigLimits.Default,
-            (SimulationSpec read, DocumentReading reading) => Check(read, reading),
+            (SimulationSpec read, DocumentParseContext reading) => Check(read, reading),
             out var spec,
             out var errors
         )
@@ -22,7 +22,7 @@ public static class SimulationDocument
                     + string.Join('\n', errors.Select(error => $"  {error}"))
             );
 
-    private static SimulationSpec Check(SimulationSpec spec, DocumentReading reading)
+    private static SimulationSpec Check(SimulationSpec spec, DocumentParseContext reading)
     {
         if (spec.Job is null == spec.Running is null)
             reading.ReportKey(

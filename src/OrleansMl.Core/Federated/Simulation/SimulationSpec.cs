@@ -58,6 +58,6 @@ public sealed record SimulationSpec
 
     /// <summary>The seed for all random choices.</summary>
     [Key("Seed for all random sampling.")]
-    [Range(0, FederatedContent.MostSeed)]
+    [Range(0, FederatedContent.MaxSeed)]
     public long Seed { get; init; } = 1;
 }

@@ -8,7 +8,7 @@ internal sealed class WeightedVote
 {
     // The prior: the mean weight of a vote, and the standard deviations of the parameters.
     private const double TypicalWeight = 2.5;
-    private const double LeastWeight = 0.5;
+    private const double MinWeight = 0.5;
     private const double OwnClassDeviation = 2;
     private const double AnyClassDeviation = 0.7;
 
@@ -49,7 +49,7 @@ internal sealed class WeightedVote
         double[] weights = [.. parameters.Take(OffsetsStart).Select(p => p * AnyClassDeviation)];
         for (var i = 0; i < _features.Count; i++)
             weights[(i * _classes) + _features.All[i].Class] +=
-                Math.Max(LeastWeight, TypicalWeight + _rarity[i])
+                Math.Max(MinWeight, TypicalWeight + _rarity[i])
                 + (OwnClassDeviation * parameters[OwnStart + i])
                 + parameters[^2]
                 + (parameters[^1] * _rarity[i]);

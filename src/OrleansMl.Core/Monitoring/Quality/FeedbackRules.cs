@@ -50,7 +50,7 @@ public static class FeedbackRules
             }
             if (outcomes[i].Value is not null)
                 entries.Add(entry);
-            if (Truth(outcomes[i], $"outcomes[{i}]") is { } truth)
+            if (ReadGroundTruth(outcomes[i], $"outcomes[{i}]") is { } truth)
                 truths.Add(truth);
         }
         return new CheckedFeedback(entries, truths, late);
@@ -112,22 +112,22 @@ public static class FeedbackRules
     }
 
     // PostgreSQL text cannot contain NUL.
-    private static void CheckText(string? text, int most, string place)
+    private static void CheckText(string? text, int max, string place)
     {
         if (
             text is not null
             && (
                 text.Length == 0
-                || text.Length > most
+                || text.Length > max
                 || text.Contains('\0', StringComparison.Ordinal)
             )
         )
             throw new InvalidInputException(
-                $"{place}: expected 1 to {most} characters without NUL (U+0000), got a string of {text.Length} characters."
+                $"{place}: expected 1 to {max} characters without NUL (U+0000), got a string of {text.Length} characters."
             );
     }
 
-    private static GroundTruthOutcome? Truth(OutcomeReport outcome, string place)
+    private static GroundTruthOutcome? ReadGroundTruth(OutcomeReport outcome, string place)
     {
         if (outcome is { Label: null, Actual: null })
             return null;

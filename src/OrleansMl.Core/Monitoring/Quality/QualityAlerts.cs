@@ -11,7 +11,7 @@ public static class QualityAlerts
     /// <param name="windows">Outcome windows up to at least the closed one. Later ones are ignored.</param>
     /// <param name="closed">The closed window's start, in seconds since 1970.</param>
     /// <param name="aliases">The model's aliases.</param>
-    /// <param name="standing">The active quality alerts.</param>
+    /// <param name="activeAlerts">The active quality alerts.</param>
     /// <param name="streaks">The previous window's <see cref="AlertChanges.Streaks"/>.</param>
     public static AlertChanges AfterWindow(
         string model,
@@ -19,7 +19,7 @@ public static class QualityAlerts
         IReadOnlyList<QualityWindow> windows,
         long closed,
         IReadOnlyDictionary<string, int> aliases,
-        IReadOnlyList<AlertSnapshot> standing,
+        IReadOnlyList<AlertSnapshot> activeAlerts,
         IReadOnlyDictionary<string, int> streaks,
         DateTimeOffset now
     )
@@ -27,8 +27,8 @@ public static class QualityAlerts
         ArgumentNullException.ThrowIfNull(policy);
         ArgumentNullException.ThrowIfNull(windows);
         ArgumentNullException.ThrowIfNull(aliases);
-        ArgumentNullException.ThrowIfNull(standing);
-        var judge = new AlertEvaluator(model, standing, streaks, now);
+        ArgumentNullException.ThrowIfNull(activeAlerts);
+        var evaluator = new AlertEvaluator(model, activeAlerts, streaks, now);
         var seconds = policy.Quality?.WindowSeconds ?? 0;
         foreach (var rule in policy.Alerts.Where(r => QualityMeasures.IsQuality(r.Measure)))
         {
@@ -41,7 +41,7 @@ public static class QualityAlerts
                     group => group.Aggregate(QualityCounters.Empty, (sum, w) => sum + w.Tally)
                 );
             var versions = pooled
-                .Keys.Union(standing.Where(a => a.Rule == rule.Name).Select(a => a.Version))
+                .Keys.Union(activeAlerts.Where(a => a.Rule == rule.Name).Select(a => a.Version))
                 .Order();
             var baseline = Baseline(rule, aliases);
             foreach (var version in versions)
@@ -49,7 +49,7 @@ public static class QualityAlerts
                 // Do not compare the baseline with itself.
                 if (rule.Baseline is not null && version == baseline)
                     continue;
-                judge.Judge(
+                evaluator.Evaluate(
                     rule,
                     version,
                     feature: null,
@@ -59,7 +59,7 @@ public static class QualityAlerts
                 );
             }
         }
-        return judge.Changes();
+        return evaluator.Changes();
     }
 
     private static double? Value(
@@ -81,8 +81,8 @@ public static class QualityAlerts
         Dictionary<int, QualityCounters> pooled,
         int version
     ) =>
-        pooled.TryGetValue(version, out var tally) && tally.Count >= rule.MinimumSamples
-            ? QualityMeasures.Of(tally, rule.Measure)
+        pooled.TryGetValue(version, out var counters) && counters.Count >= rule.MinimumSamples
+            ? QualityMeasures.Of(counters, rule.Measure)
             : null;
 
     private static int? Baseline(AlertRule rule, IReadOnlyDictionary<string, int> aliases) =>

@@ -10,7 +10,7 @@ public sealed record QualityCounters
     public const int Bins = 10;
 
     /// <summary>The probability floor for log loss, so that one zero-probability outcome cannot make the mean infinite.</summary>
-    public const double LeastProbability = 1e-15;
+    public const double MinProbability = 1e-15;
 
     public static QualityCounters Empty { get; } = new();
 
@@ -70,18 +70,18 @@ public sealed record QualityCounters
         // Numeric class labels may be reported as numbers.
         if ((label ?? actual?.ToString("R", CultureInfo.InvariantCulture)) is not { } reported)
             return null;
-        var truth = ClassSpelling.Match(prediction, reported);
-        var isRight = prediction.Label == truth;
-        var tally = new QualityCounters
+        var groundTruth = ClassSpelling.Match(prediction, reported);
+        var isRight = prediction.Label == groundTruth;
+        var counters = new QualityCounters
         {
             Count = 1,
             Classes = 1,
             Correct = isRight ? 1 : 0,
         };
         if (prediction is not { Probabilities: { } probabilities, Confidence: { } confidence })
-            return tally;
-        var p = probabilities.TryGetValue(truth, out var known) ? known : prediction.Rest;
-        var loss = -Math.Log(Math.Max(p, LeastProbability));
+            return counters;
+        var p = probabilities.TryGetValue(groundTruth, out var known) ? known : prediction.Rest;
+        var loss = -Math.Log(Math.Max(p, MinProbability));
         var brier = prediction.Squares - (2 * p) + 1;
         var bins = new QualityBin[Bins];
         Array.Fill(bins, new QualityBin());
@@ -95,8 +95,8 @@ public sealed record QualityCounters
         var isUnmatched =
             !isRight
             && probabilities.Count < PredictedValue.MaxClasses
-            && !probabilities.ContainsKey(truth);
-        return tally with
+            && !probabilities.ContainsKey(groundTruth);
+        return counters with
         {
             Scored = 1,
             Unmatched = isUnmatched ? 1 : 0,
@@ -157,7 +157,7 @@ public sealed record QualityCounters
 
     private static QualityCounters? Number(double predicted, string? label, double? actual)
     {
-        var truth =
+        var groundTruth =
             actual
             ?? (
                 double.TryParse(
@@ -169,7 +169,7 @@ public sealed record QualityCounters
                     ? number
                     : double.NaN
             );
-        var error = predicted - truth;
+        var error = predicted - groundTruth;
         var square = error * error;
         return double.IsFinite(square * square)
             ? new QualityCounters

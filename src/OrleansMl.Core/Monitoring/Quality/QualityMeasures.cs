@@ -17,24 +17,24 @@ public static class QualityMeasures
         measure is >= WatchMeasure.Accuracy and <= WatchMeasure.RootMeanSquareError;
 
     /// <summary>Computes all metrics that are defined for the counters.</summary>
-    public static IReadOnlyList<QualityMetric> Of(QualityCounters tally)
+    public static IReadOnlyList<QualityMetric> Of(QualityCounters counters)
     {
-        ArgumentNullException.ThrowIfNull(tally);
+        ArgumentNullException.ThrowIfNull(counters);
         List<QualityMetric> metrics = [];
-        if (tally.Classes > 0)
-            metrics.Add(Share(tally.Correct, tally.Classes));
-        if (tally.Scored > 0)
+        if (counters.Classes > 0)
+            metrics.Add(Share(counters.Correct, counters.Classes));
+        if (counters.Scored > 0)
         {
             metrics.Add(
                 Mean(
                     WatchMeasure.LogLoss,
-                    SampleSummary.OfSums(tally.Scored, tally.LogLoss, tally.LogLossSquares)
+                    SampleSummary.OfSums(counters.Scored, counters.LogLoss, counters.LogLossSquares)
                 )
             );
             metrics.Add(
                 Mean(
                     WatchMeasure.Brier,
-                    SampleSummary.OfSums(tally.Scored, tally.Brier, tally.BrierSquares)
+                    SampleSummary.OfSums(counters.Scored, counters.Brier, counters.BrierSquares)
                 )
             );
             metrics.Add(
@@ -42,15 +42,15 @@ public static class QualityMeasures
                 {
                     Measure = WatchMeasure.CalibrationError,
                     Value =
-                        tally.Calibration.Sum(bin => Math.Abs(bin.Correct - bin.Confidence))
-                        / tally.Scored,
+                        counters.Calibration.Sum(bin => Math.Abs(bin.Correct - bin.Confidence))
+                        / counters.Scored,
                 }
             );
         }
-        if (tally.Count > tally.Classes)
+        if (counters.Count > counters.Classes)
         {
-            metrics.Add(Mean(WatchMeasure.MeanAbsoluteError, tally.AbsoluteErrors()));
-            var square = Mean(WatchMeasure.RootMeanSquareError, tally.SquaredErrors());
+            metrics.Add(Mean(WatchMeasure.MeanAbsoluteError, counters.AbsoluteErrors()));
+            var square = Mean(WatchMeasure.RootMeanSquareError, counters.SquaredErrors());
             metrics.Add(
                 square with
                 {
@@ -64,8 +64,8 @@ public static class QualityMeasures
     }
 
     /// <summary>Computes one metric, or returns null if it is undefined.</summary>
-    public static double? Of(QualityCounters tally, WatchMeasure measure) =>
-        Of(tally).FirstOrDefault(metric => metric.Measure == measure)?.Value;
+    public static double? Of(QualityCounters counters, WatchMeasure measure) =>
+        Of(counters).FirstOrDefault(metric => metric.Measure == measure)?.Value;
 
     private static QualityMetric Share(long right, long count)
     {

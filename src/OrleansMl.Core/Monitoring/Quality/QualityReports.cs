@@ -62,13 +62,13 @@ public static class QualityReports
         };
     }
 
-    private static QualityReport Report(long from, long to, QualityCounters tally) =>
+    private static QualityReport Report(long from, long to, QualityCounters counters) =>
         new()
         {
             From = DateTimeOffset.FromUnixTimeSeconds(from),
             To = DateTimeOffset.FromUnixTimeSeconds(to),
-            Outcomes = tally.Count,
-            UnmatchedLabels = tally.Unmatched,
-            Metrics = QualityMeasures.Of(tally),
+            Outcomes = counters.Count,
+            UnmatchedLabels = counters.Unmatched,
+            Metrics = QualityMeasures.Of(counters),
         };
 }

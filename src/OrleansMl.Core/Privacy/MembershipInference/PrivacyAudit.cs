@@ -62,8 +62,8 @@ public static class PrivacyAudit
     /// <summary>Bounds the probability of at least this many correct guesses under (ε, δ)-differential privacy.</summary>
     private static double PValue(int guesses, int correct, double epsilon, double slack)
     {
-        var chance = 1 / (1 + Math.Exp(-epsilon));
-        var tail = SpecialFunctions.RegularizedBeta(chance, correct, guesses - correct + 1);
+        var probability = 1 / (1 + Math.Exp(-epsilon));
+        var tail = SpecialFunctions.RegularizedBeta(probability, correct, guesses - correct + 1);
         if (slack == 0)
             return tail;
 
@@ -71,8 +71,8 @@ public static class PrivacyAudit
             SpecialFunctions.LogGamma(guesses + 1)
             - SpecialFunctions.LogGamma(correct + 1)
             - SpecialFunctions.LogGamma(guesses - correct + 1)
-            + (correct * Math.Log(chance))
-            + ((guesses - correct) * Math.Log(1 - chance));
+            + (correct * Math.Log(probability))
+            + ((guesses - correct) * Math.Log(1 - probability));
         var (below, steepest) = (0.0, 0.0);
         for (var count = correct; count > 0; count--)
         {

@@ -74,7 +74,7 @@ internal sealed class FeatureImportance(
             [
                 .. targets.Select(
                     (target, row) =>
-                        NumberMetrics.Miss(predictions.Values[row] - target, (float)level)
+                        NumberMetrics.PinballLoss(predictions.Values[row] - target, (float)level)
                 ),
             ]
             : predictions.Losses(targets);

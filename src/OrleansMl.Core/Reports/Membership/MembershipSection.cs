@@ -118,15 +118,15 @@ public sealed class MembershipSection : IReportSection
         if (promise is null)
             return;
 
-        var figure =
+        var measurement =
             $"ε ≥ {bound:0.###} against the promised ε = {promise.Epsilon:0.###} at δ = {promise.Delta:G2}";
-        section.AddNote($"The attack shows {figure}.");
+        section.AddNote($"The attack shows {measurement}.");
         if (bound > promise.Epsilon)
             section.AddFinding(
                 FindingSeverity.Critical,
                 "privacy_promise_contradicted",
                 "The attack recognizes training rows more often than the differential-privacy guarantee allows.",
-                figure,
+                measurement,
                 "Check that the training and held-out rows are random samples of the same data, and that no record occurs twice. Do not rely on the privacy guarantee until you have found the cause."
             );
     }
@@ -212,7 +212,7 @@ public sealed class MembershipSection : IReportSection
         if (interval.Low <= AcceptableAuc)
             return;
 
-        var figure =
+        var measurement =
             $"AUC {auc:0.000} ({interval.Low:0.000} to {interval.High:0.000}) of the {attack.Title}; 0.5 is guessing";
         var remedy = context switch
         {
@@ -225,7 +225,7 @@ public sealed class MembershipSection : IReportSection
                 FindingSeverity.Info,
                 "membership_or_drift",
                 "The attack can distinguish training rows from later rows. Either the model memorized its training data, or the data drifted.",
-                figure,
+                measurement,
                 "To distinguish memorization from drift, train again with a random split of the same rows."
             );
         else
@@ -233,7 +233,7 @@ public sealed class MembershipSection : IReportSection
                 FindingSeverity.Warning,
                 "membership_inference",
                 "The model's predictions reveal which rows it was trained on.",
-                figure,
+                measurement,
                 $"If you need to hide which records were in the training data, {remedy}."
             );
     }

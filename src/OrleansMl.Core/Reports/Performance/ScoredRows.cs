@@ -188,7 +188,7 @@ internal sealed class ScoredRows
         if (Context.IsClassification)
             return error == 0 ? 0 : 1;
         return Context.Quantile is { } level
-            ? NumberMetrics.Miss(error, (float)level)
+            ? NumberMetrics.PinballLoss(error, (float)level)
             : Math.Abs(error);
     }
 }

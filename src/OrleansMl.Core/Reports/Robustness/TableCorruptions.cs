@@ -95,7 +95,7 @@ internal static class TableCorruptions
         if (column.Texts is { } texts)
             texts[row] = null;
         else
-            column.Miss(row);
+            column.SetMissing(row);
     }
 
     private static void Unseen(

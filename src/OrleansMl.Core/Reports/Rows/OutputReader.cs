@@ -18,7 +18,7 @@ internal sealed class OutputReader
     private const double SumTolerance = 1e-3;
 
     private readonly ModelSignature _signature;
-    private readonly DatasetColumn _truth;
+    private readonly DatasetColumn _groundTruth;
     private readonly string? _label;
     private readonly string? _scores;
     private readonly List<string> _classes = [];
@@ -28,7 +28,7 @@ internal sealed class OutputReader
     /// <exception cref="InvalidInputException">The model returns neither classes nor one number per row, or not what the labels are.</exception>
     public OutputReader(ModelVersionSnapshot version, ReportTarget target)
     {
-        (_signature, _truth) = (version.Signature, target.Truth);
+        (_signature, _groundTruth) = (version.Signature, target.Truth);
         (_label, _scores, var classes) = version.Lineage.Config is null
             ? FindImported(version, target)
             : FindTrained(version, target.Output);
@@ -42,9 +42,9 @@ internal sealed class OutputReader
 
         ModelClassCount = _classes.Count;
         IsClassification = _label is not null || ModelClassCount > 0;
-        if (!IsClassification && _truth.Kind is ColumnKind.Text)
+        if (!IsClassification && _groundTruth.Kind is ColumnKind.Text)
             throw new InvalidInputException(
-                $"{version.Id} predicts numbers, but the column '{_truth.Name}' holds strings. Choose another column with --label. If the model is a classifier, import it with its class names (oml model import --labels)."
+                $"{version.Id} predicts numbers, but the column '{_groundTruth.Name}' holds strings. Choose another column with --label. If the model is a classifier, import it with its class names (oml model import --labels)."
             );
     }
 
@@ -67,7 +67,7 @@ internal sealed class OutputReader
     public string? Scores => _scores;
 
     /// <summary>Returns a row's ground truth; NaN if it is missing.</summary>
-    public double ReadTruth(ColumnBatch column, int row)
+    public double ReadGroundTruth(ColumnBatch column, int row)
     {
         if (!IsClassification)
         {
@@ -78,9 +78,9 @@ internal sealed class OutputReader
         }
 
         var text =
-            CategoryText.Of(_truth, column, row)
+            CategoryText.Of(_groundTruth, column, row)
             ?? ComparedOutput.NumberOf(column, row)?.ToString(CultureInfo.InvariantCulture);
-        return text is null ? double.NaN : IndexOfTruth(text);
+        return text is null ? double.NaN : IndexOfLabel(text);
     }
 
     /// <summary>Removes the labels that are not classes of the model. No row may refer to them afterwards.</summary>
@@ -199,7 +199,7 @@ internal sealed class OutputReader
         var data = tensor.Data.Span;
         var offset = 0;
         for (var row = 0; row < labels.Length; row++)
-            labels[row] = IndexOfTruth(
+            labels[row] = IndexOfLabel(
                 _signature.LabelOf(
                     TensorElement.Category(tensor.Datatype, data, row, ref offset) ?? ""
                 )
@@ -235,7 +235,7 @@ internal sealed class OutputReader
     }
 
     /// <summary>Finds the class of a label that may be spelled differently: by its value before a renaming, as a boolean, or as 1.0.</summary>
-    private int IndexOfTruth(string label)
+    private int IndexOfLabel(string label)
     {
         if (_indices.TryGetValue(label, out var index))
             return index;
@@ -255,7 +255,7 @@ internal sealed class OutputReader
 
     private bool? ReadFlag(string text)
     {
-        if (_truth.TruthWords is [var no, var yes] && (text == no || text == yes))
+        if (_groundTruth.TruthWords is [var no, var yes] && (text == no || text == yes))
             return text == yes;
         return text is "0" or "1" ? text == "1" : BooleanText.Read(text);
     }

@@ -32,7 +32,7 @@ public sealed record ScheduleDocument : Timetable
         Document.TryRead(
             text,
             PipelineLimits.Document,
-            (ScheduleDocument read, DocumentReading _) => read.ToSpec(),
+            (ScheduleDocument read, DocumentParseContext _) => read.ToSpec(),
             out spec,
             out errors
         );
@@ -42,7 +42,7 @@ public sealed record ScheduleDocument : Timetable
         {
             Cron = Cron,
             TimeZone = TimeZone,
-            Batch = Batch.ToAsk(),
+            Batch = Batch.ToRequest(),
             Overlap = Overlap,
             Misfire = Misfire,
             MisfireAfter = MisfireAfter,

@@ -19,5 +19,5 @@ public enum BatchClosing
     Deadline,
 
     /// <summary>The waiting calls were split across concurrent runs.</summary>
-    Parted,
+    Divided,
 }

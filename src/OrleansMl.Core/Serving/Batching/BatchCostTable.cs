@@ -19,15 +19,15 @@ public sealed class BatchCostTable
     {
         get
         {
-            var least = double.MaxValue;
+            var min = double.MaxValue;
             for (var i = 0; i < _ticks.Length; i++)
             {
                 if (_ticks[i] > 0)
-                    least = Math.Min(least, RowTicks(i));
+                    min = Math.Min(min, RowTicks(i));
             }
             for (var i = 0; i < _ticks.Length; i++)
             {
-                if (_ticks[i] > 0 && RowTicks(i) <= least * Efficient)
+                if (_ticks[i] > 0 && RowTicks(i) <= min * Efficient)
                     return BatchSizes.LargestOf(i);
             }
             return 1;
@@ -68,15 +68,15 @@ public sealed class BatchCostTable
         var at = BatchSizes.ClassOf(rows);
         if (at < _ticks.Length && _ticks[at] > 0)
             return _ticks[at];
-        var least = 0L;
+        var min = 0L;
         for (var i = 0; i < _ticks.Length; i++)
         {
             if (i < at)
-                least = Math.Max(least, _ticks[i]);
+                min = Math.Max(min, _ticks[i]);
             else if (_ticks[i] > 0)
-                least = Math.Max(least, (long)((double)_ticks[i] * rows / BatchSizes.LargestOf(i)));
+                min = Math.Max(min, (long)((double)_ticks[i] * rows / BatchSizes.LargestOf(i)));
         }
-        return least;
+        return min;
     }
 
     private double RowTicks(int sizeClass) =>

@@ -30,13 +30,13 @@ public static class BatchPacing
     /// </summary>
     /// <param name="waiting">The number of queued rows.</param>
     /// <param name="runs">The number of runs in progress.</param>
-    /// <param name="leastTicks">The minimum run time that justifies another thread.</param>
+    /// <param name="minTicks">The minimum run time that justifies another thread.</param>
     public static int MaxRowsOfNextRun(
         long waiting,
         int runs,
         BatchRules rules,
         BatchCostTable costs,
-        long leastTicks
+        long minTicks
     )
     {
         ArgumentNullException.ThrowIfNull(rules);
@@ -48,6 +48,6 @@ public static class BatchPacing
         if (parts < 2)
             return rules.MaxRows;
         var rows = (int)Math.Min(rules.MaxRows, (waiting + parts - 1) / parts);
-        return costs.AtLeast(rows) < leastTicks ? rules.MaxRows : rows;
+        return costs.AtLeast(rows) < minTicks ? rules.MaxRows : rows;
     }
 }

@@ -40,7 +40,8 @@ public sealed record BatchRules(
     }
 
     /// <summary>Resolves a requested priority. 0 selects the default, and levels beyond the lowest are clamped.</summary>
-    public int LevelOf(int asked) => asked <= 0 ? DefaultLevel : Math.Min(asked, Levels);
+    public int LevelOf(int requested) =>
+        requested <= 0 ? DefaultLevel : Math.Min(requested, Levels);
 
     /// <summary>Returns the deadline by which a call must start.</summary>
     /// <param name="now">The arrival timestamp.</param>

@@ -15,8 +15,8 @@ public sealed class BatchSafetyCheck
     /// </summary>
     public const double Tolerance = 1e-5;
 
-    private const int MostRounds = 60;
-    private const int LeastRounds = 6;
+    private const int MaxRounds = 60;
+    private const int MinRounds = 6;
     private static readonly TimeSpan Enough = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TooLong = TimeSpan.FromSeconds(60);
 
@@ -41,7 +41,7 @@ public sealed class BatchSafetyCheck
     private readonly ProbeCalls _calls;
     private readonly Dictionary<(ProbeSetting, double), double[]> _largest = [];
     private readonly HashSet<int>[] _seen;
-    private InvalidInputException? _refusal;
+    private InvalidInputException? _rejection;
 
     private BatchSafetyCheck(IInferenceSession session, ProbeCalls calls, TimeProvider? time)
     {
@@ -51,27 +51,27 @@ public sealed class BatchSafetyCheck
         _seen = [.. session.Signature.Outputs.Select(_ => new HashSet<int>())];
     }
 
-    /// <param name="facts">The model file's metadata, or null if unknown.</param>
+    /// <param name="metadata">The model file's metadata, or null if unknown.</param>
     /// <param name="sample">The owner's sample inputs to build calls from, or null to use synthetic ones.</param>
     /// <param name="time">The clock used to shorten the check for a slow model, or null to run it in full.</param>
     /// <returns>The reason the version must not be batched, or null if batching is safe.</returns>
     public static string? Run(
         IInferenceSession session,
-        ModelFileMetadata? facts = null,
+        ModelFileMetadata? metadata = null,
         IReadOnlyList<InferenceTensor>? sample = null,
         TimeProvider? time = null
     )
     {
         ArgumentNullException.ThrowIfNull(session);
-        facts ??= ModelFileMetadata.None;
+        metadata ??= ModelFileMetadata.None;
         return BatchShapes.FindBatchingObstacle(session.Signature)
             ?? FindShapelessOutput(session)
             ?? (
-                facts.Coupling is { } type
+                metadata.Coupling is { } type
                     ? $"the model's {type} operator computes across all rows of a batch"
                     : new BatchSafetyCheck(
                         session,
-                        new ProbeCalls(session.Signature, facts, sample),
+                        new ProbeCalls(session.Signature, metadata, sample),
                         time
                     ).Prove()
             );
@@ -84,22 +84,22 @@ public sealed class BatchSafetyCheck
 
     private string? Prove()
     {
-        var settings = _calls.Settings(Takes);
+        var settings = _calls.Settings(Accepts);
         if (settings.Count == 0)
-            return $"the model rejected the test inputs: {_refusal?.Message}";
+            return $"the model rejected the test inputs: {_rejection?.Message}";
         var began = _time?.GetTimestamp() ?? 0;
         var proofs = 0;
-        for (var round = 0; round < MostRounds; round++)
+        for (var round = 0; round < MaxRounds; round++)
         {
             var elapsed = _time?.GetElapsedTime(began) ?? TimeSpan.Zero;
-            if (elapsed > TooLong || (elapsed > Enough && proofs >= LeastRounds))
+            if (elapsed > TooLong || (elapsed > Enough && proofs >= MinRounds))
                 break;
             var (reason, isProof) = Compare(settings[round % settings.Count], round);
             if (reason is not null)
                 return reason;
             proofs += isProof ? 1 : 0;
         }
-        if (proofs < LeastRounds)
+        if (proofs < MinRounds)
             return "the model rejected most of the test inputs or took too long to process them";
         return Array.Exists(_seen, answers => answers.Count > 1)
             ? null
@@ -123,7 +123,7 @@ public sealed class BatchSafetyCheck
         if (together is null)
             return (
                 isWhole
-                    ? $"the model rejects a batch of requests that it accepts individually: {_refusal?.Message}"
+                    ? $"the model rejects a batch of requests that it accepts individually: {_rejection?.Message}"
                     : null,
                 false
             );
@@ -173,7 +173,7 @@ public sealed class BatchSafetyCheck
             : [.. outputs.Select(TensorCloseness.Largest)];
     }
 
-    private bool Takes(IReadOnlyList<InferenceTensor> call) => TryRun(call) is not null;
+    private bool Accepts(IReadOnlyList<InferenceTensor> call) => TryRun(call) is not null;
 
     private IReadOnlyList<InferenceTensor>? TryRun(IReadOnlyList<InferenceTensor> call)
     {
@@ -183,7 +183,7 @@ public sealed class BatchSafetyCheck
         }
         catch (InvalidInputException error)
         {
-            _refusal = error;
+            _rejection = error;
             return null;
         }
     }

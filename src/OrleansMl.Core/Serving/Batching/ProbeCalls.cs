@@ -7,12 +7,12 @@ namespace OrleansMl.Core.Serving.Batching;
 /// <summary>Makes the calls of a <see cref="BatchSafetyCheck"/>, the same ones in every trial of a model.</summary>
 internal sealed class ProbeCalls(
     ModelSignature signature,
-    ModelFileMetadata facts,
+    ModelFileMetadata metadata,
     IReadOnlyList<InferenceTensor>? sample
 )
 {
     private const int Seed = 20;
-    private const int MostLengths = 2;
+    private const int MaxLengths = 2;
 
     // Multi-step sequences reveal more than single steps. The sizes that windows and images need come last.
     private static readonly int[] Lengths = [6, 1, 8, 3, 2, 16, 32, 64, 128, 224, 256, 512];
@@ -22,7 +22,7 @@ internal sealed class ProbeCalls(
         .. signature.Inputs.Where(input => !input.Optional),
     ];
     private readonly ProbeShapes _shapes = new(signature);
-    private readonly ProbeValues _values = new(facts, Seed);
+    private readonly ProbeValues _values = new(metadata, Seed);
     private readonly Random _random = new(Seed);
 
     /// <summary>Finds the probe settings that the model accepts.</summary>
@@ -40,7 +40,7 @@ internal sealed class ProbeCalls(
                     .Select(kind => new ProbeSetting(kind, length, IsSample: false))
                     .Where(setting => takes(Make(setting, 4, 1)))
             );
-            if (settings.DistinctBy(setting => setting.Length).Count() == MostLengths)
+            if (settings.DistinctBy(setting => setting.Length).Count() == MaxLengths)
                 break;
         }
         // Zeros reveal the least, so use them only if nothing else is accepted.

@@ -9,8 +9,8 @@ namespace OrleansMl.Core.Serving.Batching;
 public static class TensorCloseness
 {
     // One ULP of a 16-bit float: FP16 has 11 significant bits and BF16 has 8.
-    private const double HalfStep = 1.0 / 1_024;
-    private const double BrainStep = 1.0 / 128;
+    private const double Float16Ulp = 1.0 / 1_024;
+    private const double BFloat16Ulp = 1.0 / 128;
 
     /// <summary>Checks whether two tensors are equal within a tolerance relative to the largest typical value.</summary>
     public static bool IsClose(InferenceTensor a, InferenceTensor b, double tolerance, double usual)
@@ -23,16 +23,16 @@ public static class TensorCloseness
             return true;
         if (Numbers(a) is not { } first || Numbers(b) is not { } second)
             return false;
-        var most =
+        var max =
             a.Datatype switch
             {
-                "FP16" => HalfStep,
-                "BF16" => BrainStep,
+                "FP16" => Float16Ulp,
+                "BF16" => BFloat16Ulp,
                 _ => tolerance,
             } * Math.Max(usual, Largest(first));
         for (var i = 0; i < first.Length; i++)
         {
-            if (!first[i].Equals(second[i]) && !(Math.Abs(first[i] - second[i]) <= most))
+            if (!first[i].Equals(second[i]) && !(Math.Abs(first[i] - second[i]) <= max))
                 return false;
         }
         return true;

@@ -9,15 +9,15 @@ namespace OrleansMl.Core.Serving.Caching;
 /// </summary>
 internal sealed class PredictionCacheStore(long maxBytes)
 {
-    private readonly Dictionary<RequestDigest, LinkedListNode<CachedPrediction>> _answers = [];
-    private readonly LinkedList<CachedPrediction> _trial = new();
+    private readonly Dictionary<RequestDigest, LinkedListNode<CachedPrediction>> _entries = [];
+    private readonly LinkedList<CachedPrediction> _probation = new();
     private readonly LinkedList<CachedPrediction> _protected = new();
     private readonly long _maxProtected = maxBytes / 5 * 4;
     private long _protectedBytes;
 
     public long Bytes { get; private set; }
 
-    public int Count => _answers.Count;
+    public int Count => _entries.Count;
 
     /// <summary>The number of entries evicted for capacity.</summary>
     public long Evictions { get; private set; }
@@ -28,7 +28,7 @@ internal sealed class PredictionCacheStore(long maxBytes)
     /// <summary>Returns the entry with a reference added for the caller, or null if it is absent or expired.</summary>
     public CachedPrediction? Take(RequestDigest key, long now)
     {
-        if (!_answers.TryGetValue(key, out var node))
+        if (!_entries.TryGetValue(key, out var node))
             return null;
         if (now >= node.Value.ExpiresAt)
         {
@@ -42,42 +42,42 @@ internal sealed class PredictionCacheStore(long maxBytes)
     }
 
     /// <summary>Adds or replaces an entry. Returns false if it exceeds the total capacity.</summary>
-    public bool TryAdd(CachedPrediction answer)
+    public bool TryAdd(CachedPrediction prediction)
     {
-        if (answer.Bytes > maxBytes)
+        if (prediction.Bytes > maxBytes)
             return false;
-        if (_answers.TryGetValue(answer.Key, out var there))
+        if (_entries.TryGetValue(prediction.Key, out var there))
             Remove(there);
-        while (Bytes + answer.Bytes > maxBytes)
+        while (Bytes + prediction.Bytes > maxBytes)
         {
             Evictions++;
-            Remove((_trial.Last ?? _protected.Last)!);
+            Remove((_probation.Last ?? _protected.Last)!);
         }
-        _answers[answer.Key] = _trial.AddFirst(answer);
-        Bytes += answer.Bytes;
+        _entries[prediction.Key] = _probation.AddFirst(prediction);
+        Bytes += prediction.Bytes;
         return true;
     }
 
     /// <summary>Removes a version's entries.</summary>
     public void Drop(ModelVersionId version)
     {
-        foreach (var node in _answers.Values.Where(node => node.Value.Version == version).ToList())
+        foreach (var node in _entries.Values.Where(node => node.Value.Version == version).ToList())
             Remove(node);
     }
 
     public void Clear()
     {
-        foreach (var node in _answers.Values.ToList())
+        foreach (var node in _entries.Values.ToList())
             Remove(node);
     }
 
     private void Promote(LinkedListNode<CachedPrediction> node)
     {
-        var answer = node.Value;
-        if (!answer.IsProtected)
+        var prediction = node.Value;
+        if (!prediction.IsProtected)
         {
-            answer.IsProtected = true;
-            _protectedBytes += answer.Bytes;
+            prediction.IsProtected = true;
+            _protectedBytes += prediction.Bytes;
         }
         node.List!.Remove(node);
         _protected.AddFirst(node);
@@ -86,18 +86,18 @@ internal sealed class PredictionCacheStore(long maxBytes)
             oldest.Value.IsProtected = false;
             _protectedBytes -= oldest.Value.Bytes;
             _protected.Remove(oldest);
-            _trial.AddFirst(oldest);
+            _probation.AddFirst(oldest);
         }
     }
 
     private void Remove(LinkedListNode<CachedPrediction> node)
     {
-        var answer = node.Value;
-        _answers.Remove(answer.Key);
-        if (answer.IsProtected)
-            _protectedBytes -= answer.Bytes;
+        var prediction = node.Value;
+        _entries.Remove(prediction.Key);
+        if (prediction.IsProtected)
+            _protectedBytes -= prediction.Bytes;
         node.List!.Remove(node);
-        Bytes -= answer.Bytes;
-        answer.Memory.Release();
+        Bytes -= prediction.Bytes;
+        prediction.Memory.Release();
     }
 }

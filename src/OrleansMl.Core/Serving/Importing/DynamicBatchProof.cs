@@ -54,7 +54,7 @@ public sealed class DynamicBatchProof
 
     /// <summary>Runs the original model.</summary>
     /// <exception cref="InvalidDataException">No comparison is possible. The message is a clause.</exception>
-    public static DynamicBatchProof Record(IInferenceSession session, ModelFileMetadata facts)
+    public static DynamicBatchProof Record(IInferenceSession session, ModelFileMetadata metadata)
     {
         ArgumentNullException.ThrowIfNull(session);
         var signature = session.Signature;
@@ -63,7 +63,10 @@ public sealed class DynamicBatchProof
 
         // A second length shows that the rewrite has not fixed a dimension that was open.
         var isOpen = signature.Inputs.Any(input => input.Shape.Contains(-1));
-        var (size, values) = ((int)signature.Inputs[0].Shape[0], new ProbeValues(facts, seed: 3));
+        var (size, values) = (
+            (int)signature.Inputs[0].Shape[0],
+            new ProbeValues(metadata, seed: 3)
+        );
         var recorded = Lengths
             .Take(isOpen ? Lengths.Length : 1)
             .Select(length =>

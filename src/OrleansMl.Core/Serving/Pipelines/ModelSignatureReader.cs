@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>Reads the signatures of the steps' models and checks that a pipeline can use them.</summary>
 internal sealed class ModelSignatureReader(
     IReadOnlyDictionary<ModelStepReference, ModelSignature?> signatures,
-    DocumentReading reading
+    DocumentParseContext reading
 )
 {
     private readonly Dictionary<string, ModelSignature?> _read = [];
@@ -33,7 +33,7 @@ internal sealed class ModelSignatureReader(
     private ModelSignature? Check(string path, ModelStepReference model)
     {
         if (signatures.GetValueOrDefault(model) is not { } signature)
-            return reading.Refuse<ModelSignature>(
+            return reading.Reject<ModelSignature>(
                 path,
                 "model",
                 $"model {model} was not found; train or import it first."
@@ -47,7 +47,7 @@ internal sealed class ModelSignatureReader(
         )
         {
             if (tensors.FirstOrDefault(t => t.Shape.Count == 0 || t.Shape[0] >= 0) is { } fixedRows)
-                return reading.Refuse<ModelSignature>(
+                return reading.Reject<ModelSignature>(
                     path,
                     "model",
                     $"{kind} '{fixedRows.Name}' of {model} has the shape [{string.Join(", ", fixedRows.Shape)}]; expected -1 as its first (batch) dimension."

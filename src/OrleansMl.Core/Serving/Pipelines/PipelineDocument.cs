@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>A well-formed YAML or JSON pipeline, not yet checked against the models it references.</summary>
 public sealed class PipelineDocument : IUsesResources
 {
-    private PipelineDocument(PipelineContent content, DocumentReading reading)
+    private PipelineDocument(PipelineContent content, DocumentParseContext reading)
     {
         Content = content;
         Reading = reading;
@@ -23,7 +23,7 @@ public sealed class PipelineDocument : IUsesResources
 
     internal PipelineContent Content { get; }
 
-    internal DocumentReading Reading { get; }
+    internal DocumentParseContext Reading { get; }
 
     /// <summary>Parses a document. On failure, returns false with all errors in document order.</summary>
     public static bool TryParse(
@@ -34,7 +34,7 @@ public sealed class PipelineDocument : IUsesResources
         Document.TryRead(
             text,
             PipelineLimits.Document,
-            (PipelineContent content, DocumentReading reading) =>
+            (PipelineContent content, DocumentParseContext reading) =>
                 new PipelineDocument(content, reading),
             out document,
             out errors

@@ -19,7 +19,7 @@ public static class PipelinePlanner
     {
         ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(signatures);
-        var reading = new DocumentReading(PipelineLimits.Document, document.Reading.Places);
+        var reading = new DocumentParseContext(PipelineLimits.Document, document.Reading.Places);
         plan = Plan(document, signatures, reading);
         errors = reading.Errors();
         if (reading.Failed)
@@ -30,7 +30,7 @@ public static class PipelinePlanner
     private static PipelinePlan? Plan(
         PipelineDocument document,
         IReadOnlyDictionary<ModelStepReference, ModelSignature?> signatures,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var values = document.Content;
@@ -65,7 +65,7 @@ public static class PipelinePlanner
 
     private static Dictionary<string, PipelineStep>? Steps(
         PipelineContent document,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var steps = new Dictionary<string, PipelineStep>();
@@ -91,7 +91,7 @@ public static class PipelinePlanner
     private static List<(string Name, PlannedValue Value)> Outputs(
         PipelineContent document,
         StepPlanner planner,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         List<(string, PlannedValue)> outputs = [];
@@ -114,7 +114,7 @@ public static class PipelinePlanner
     private static void CheckSize(
         IReadOnlyList<PipelineStep> steps,
         PlanBuilder builder,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var count = steps.Sum(step => Math.Max(1, step.Stages.Count));
@@ -136,7 +136,7 @@ public static class PipelinePlanner
         Dictionary<string, PipelineStep> steps,
         PlanBuilder builder,
         bool[] needed,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var used = builder
@@ -186,7 +186,7 @@ public static class PipelinePlanner
         IReadOnlyList<TensorSignature> inputs,
         List<(string Name, PlannedValue Value)> outputs,
         ModelSignatureReader models,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (inputs.Count == 0)

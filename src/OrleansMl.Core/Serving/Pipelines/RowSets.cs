@@ -21,7 +21,7 @@ internal sealed class RowSets
     }
 
     /// <summary>Returns the intersection, or null if it is always empty.</summary>
-    public RowSet? Meet(IEnumerable<RowSet> sets)
+    public RowSet? Intersect(IEnumerable<RowSet> sets)
     {
         var met = Of(sets.SelectMany(set => set.Decisions));
         return met.Decisions.Any(d => met.Decisions.Contains(d ^ 1)) ? null : met;

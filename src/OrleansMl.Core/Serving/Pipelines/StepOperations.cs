@@ -18,20 +18,20 @@ internal static class StepOperations
         var numeric = input.Datatype is not ("BOOL" or "BYTES" or "BF16");
         return type switch
         {
-            StepType.Softmax when !input.IsFloat || input.Inner.Count == 0 => Wrong(
+            StepType.Softmax when !input.IsFloat || input.Inner.Count == 0 => TypeMismatch(
                 "a vector of FP32 or FP64 numbers per row",
                 input
             ),
-            StepType.Softmax => Right(NumberOperations.Softmax(input)),
+            StepType.Softmax => Success(NumberOperations.Softmax(input)),
             StepType.Argmax => Argmax(step, input, numeric),
-            StepType.Threshold when numeric => Right(NumberOperations.Threshold(input, step.At)),
-            StepType.Scale when numeric => Right(
+            StepType.Threshold when numeric => Success(NumberOperations.Threshold(input, step.At)),
+            StepType.Scale when numeric => Success(
                 NumberOperations.Scale(input, step.Multiply, step.Add)
             ),
-            StepType.Threshold or StepType.Scale => Wrong("numbers", input),
+            StepType.Threshold or StepType.Scale => TypeMismatch("numbers", input),
             StepType.Select => Select(step, input),
-            StepType.Average when !input.IsFloat => Wrong("FP32 or FP64 numbers", input),
-            StepType.Vote when input.IsFloat || input.Elements != 1 => Wrong(
+            StepType.Average when !input.IsFloat => TypeMismatch("FP32 or FP64 numbers", input),
+            StepType.Vote when input.IsFloat || input.Elements != 1 => TypeMismatch(
                 "one label, integer or boolean per row (for scores, use average or apply argmax first)",
                 input
             ),
@@ -52,7 +52,7 @@ internal static class StepOperations
                 null,
                 $"expected one weight per member, got {weights.Count} weights for {members} members."
             );
-        return Right(
+        return Success(
             type == StepType.Average
                 ? EnsembleOperations.Average(input, weights)
                 : EnsembleOperations.Vote(input, weights)
@@ -66,24 +66,24 @@ internal static class StepOperations
     )
     {
         if (!numeric || input.Inner.Count != 1 || input.Inner[0] == 0)
-            return Wrong("numbers with shape [-1, columns]", input);
+            return TypeMismatch("numbers with shape [-1, columns]", input);
         var labels = step.Labels ?? [];
         return labels.Count > 0 && input.Inner[0] >= 0 && input.Inner[0] != labels.Count
             ? (null, $"expected one label per column, got {labels.Count} labels for {input}.")
-            : Right(NumberOperations.Argmax(labels));
+            : Success(NumberOperations.Argmax(labels));
     }
 
     private static (RowOperation?, string) Select(PipelineStep step, PipelineValueType input)
     {
         if (input.Datatype == TensorDatatypes.Bytes || input.Inner.Count != 1)
-            return Wrong("numbers or booleans with shape [-1, columns]", input);
+            return TypeMismatch("numbers or booleans with shape [-1, columns]", input);
         var columns = step.Columns;
         return input.Inner[0] >= 0 && columns.Any(column => column >= input.Inner[0])
             ? (
                 null,
                 $"column {columns.Max()} is out of range for {input}; column indices start at 0."
             )
-            : Right(NumberOperations.Select(input, columns));
+            : Success(NumberOperations.Select(input, columns));
     }
 
     private static (RowOperation?, string) Constant(PipelineStep step)
@@ -104,11 +104,11 @@ internal static class StepOperations
             if (Math.Abs(value) > largest || (whole && value != Math.Floor(value)))
                 return (null, $"'{value}' is not a valid {datatype}.");
         }
-        return Right(NumberOperations.Constant(datatype, values));
+        return Success(NumberOperations.Constant(datatype, values));
     }
 
-    private static (RowOperation?, string) Right(RowOperation operation) => (operation, "");
+    private static (RowOperation?, string) Success(RowOperation operation) => (operation, "");
 
-    private static (RowOperation?, string) Wrong(string expected, PipelineValueType got) =>
+    private static (RowOperation?, string) TypeMismatch(string expected, PipelineValueType got) =>
         (null, $"expected {expected}, got {got}.");
 }

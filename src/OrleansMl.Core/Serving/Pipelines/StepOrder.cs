@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>Sorts steps topologically.</summary>
 internal sealed class StepOrder(
     IReadOnlyDictionary<string, PipelineStep> steps,
-    DocumentReading reading
+    DocumentParseContext reading
 )
 {
     private readonly List<PipelineStep> _ordered = [];
@@ -24,7 +24,7 @@ internal sealed class StepOrder(
             return true;
         var cycle = _open.IndexOf(name);
         if (cycle >= 0)
-            return reading.Refuse<bool>(
+            return reading.Reject<bool>(
                 steps[name].Path,
                 "name",
                 $"steps have a circular dependency: {string.Join(" → ", _open.Skip(cycle).Append(name))}."

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Serving.Pipelines;
 internal sealed class StepPlanner(
     PlanBuilder builder,
     ModelSignatureReader models,
-    DocumentReading reading,
+    DocumentParseContext reading,
     IReadOnlyCollection<string> steps
 )
 {
@@ -35,7 +35,7 @@ internal sealed class StepPlanner(
     public PlannedValue? Find(string text, string path, string key)
     {
         if (ValueReference.Parse(text) is not { } reference)
-            return reading.Refuse<PlannedValue>(
+            return reading.Reject<PlannedValue>(
                 path,
                 key,
                 $"'{text}' is not a value reference: expected step.output or inputs.name."
@@ -45,13 +45,13 @@ internal sealed class StepPlanner(
         if (_wrong.Contains(reference.Step))
             return null;
         if (!reference.IsInput && !steps.Contains(reference.Step))
-            return reading.Refuse<PlannedValue>(
+            return reading.Reject<PlannedValue>(
                 path,
                 key,
                 $"unknown step '{reference.Step}'{NearestName.Hint(reference.Step, [.. steps])}"
             );
         string[] outputs = [.. builder.OutputsOf(reference.Step)];
-        return reading.Refuse<PlannedValue>(
+        return reading.Reject<PlannedValue>(
             path,
             key,
             reference.IsInput
@@ -100,7 +100,7 @@ internal sealed class StepPlanner(
             var stage = stages[i];
             var last = i == stages.Count - 1;
             if ((stage.Accept is null) != last)
-                return reading.Refuse<bool>(
+                return reading.Reject<bool>(
                     stage.Path,
                     "accept",
                     last
@@ -112,11 +112,12 @@ internal sealed class StepPlanner(
             rows ??= Rows(step, inputs);
             if (
                 rows is null
-                || Meet(stage.Path, "inputs", [rows, .. inputs.Select(v => v.Rows)]) is not { } met
+                || Intersect(stage.Path, "inputs", [rows, .. inputs.Select(v => v.Rows)])
+                    is not { } met
             )
                 return false;
             if (!met.Covers(rows))
-                return reading.Refuse<bool>(
+                return reading.Reject<bool>(
                     stage.Path,
                     "inputs",
                     "an input of this cascade stage exists only for some rows, because it comes from a conditional step. Every row that reaches the stage must have all inputs."
@@ -146,7 +147,7 @@ internal sealed class StepPlanner(
                 if (builder.Find(new ValueReference($"{name}#{i}", output)) is { } value)
                     alternatives.Add(value);
                 else
-                    return reading.Refuse<bool>(
+                    return reading.Reject<bool>(
                         step.Path,
                         "outputs",
                         $"the model of stage {i} has no output '{output}'{NearestName.Hint(output, [.. builder.OutputsOf($"{name}#{i}")])}"
@@ -177,7 +178,7 @@ internal sealed class StepPlanner(
     private bool PlanMerge(PipelineStep step)
     {
         if ((step.When ?? step.Otherwise) is not null)
-            return reading.Refuse<bool>(
+            return reading.Reject<bool>(
                 step.Path,
                 step.When is null ? "otherwise" : "when",
                 "a merge step cannot have a condition; remove it."
@@ -188,7 +189,7 @@ internal sealed class StepPlanner(
         )
             return false;
         if (builder.RowSets.Join([.. alternatives.Select(value => value.Rows)]) is not { } rows)
-            return reading.Refuse<bool>(
+            return reading.Reject<bool>(
                 step.Path,
                 "first_of",
                 "every value to merge depends on a condition, so some rows might get no value. End 'first_of' with a value that is computed for every row. Alternatively, merge both branches of the condition: the 'when' step and its 'otherwise' step."
@@ -220,7 +221,7 @@ internal sealed class StepPlanner(
             return false;
         var (operation, problem) = StepOperations.Of(step, [.. inputs.Select(input => input.Type)]);
         if (operation is null)
-            return reading.Refuse<bool>(step.Path, key, problem);
+            return reading.Reject<bool>(step.Path, key, problem);
         var name = step.Name;
         builder.Add(
             name,
@@ -242,7 +243,7 @@ internal sealed class StepPlanner(
             if (_wrong.Contains(other))
                 return null;
             if (!_decisions.TryGetValue(other, out var decided))
-                return reading.Refuse<RowSet>(
+                return reading.Reject<RowSet>(
                     step.Path,
                     "otherwise",
                     $"expected a step that has a condition ('when'), got '{other}'."
@@ -251,7 +252,7 @@ internal sealed class StepPlanner(
                 builder.RowSets.Of(decided.Before.Decisions.Append((decided.Decision * 2) + 1))
             );
         }
-        if (Meet(step.Path, "name", sets) is not { } rows)
+        if (Intersect(step.Path, "name", sets) is not { } rows)
             return null;
         if (step.When is null)
             return rows;
@@ -277,7 +278,11 @@ internal sealed class StepPlanner(
         try
         {
             var root = new ConditionBuilder(Resolve).Build(text);
-            var met = Meet(path, key, [rows, .. sets, .. operands.Select(value => value.Rows)]);
+            var met = Intersect(
+                path,
+                key,
+                [rows, .. sets, .. operands.Select(value => value.Rows)]
+            );
             if (met is null)
                 return null;
             return builder.AddDecision(
@@ -289,7 +294,7 @@ internal sealed class StepPlanner(
         }
         catch (ExpressionException error)
         {
-            return reading.Refuse<int?>(path, key, error.Message);
+            return reading.Reject<int?>(path, key, error.Message);
         }
 
         ConditionOperand Resolve(string value, int position)
@@ -322,7 +327,7 @@ internal sealed class StepPlanner(
         {
             if (names.Contains(name))
                 continue;
-            return reading.Refuse<List<PlannedValue>>(
+            return reading.Reject<List<PlannedValue>>(
                 $"{step.Path}.inputs",
                 name,
                 $"the model has no input '{name}'{NearestName.Hint(name, names)}"
@@ -332,7 +337,7 @@ internal sealed class StepPlanner(
         foreach (var input in signature.Inputs)
         {
             if (step.Find(input.Name) is not { } text)
-                return reading.Refuse<List<PlannedValue>>(
+                return reading.Reject<List<PlannedValue>>(
                     step.Path,
                     "inputs",
                     $"the model's input '{input.Name}' is missing."
@@ -341,7 +346,7 @@ internal sealed class StepPlanner(
                 return null;
             var expected = PipelineValueType.Of(input);
             if (!value.Type.Fits(expected))
-                return reading.Refuse<List<PlannedValue>>(
+                return reading.Reject<List<PlannedValue>>(
                     $"{step.Path}.inputs",
                     input.Name,
                     $"expected {expected}, but '{value.Name}' is {value.Type}."
@@ -373,7 +378,7 @@ internal sealed class StepPlanner(
                 && other.Type.Inner.SequenceEqual(first.Type.Inner)
             )
                 continue;
-            return reading.Refuse<bool>(
+            return reading.Reject<bool>(
                 step.Path,
                 key,
                 $"expected values with the same datatype and shape; '{first.Name}' is {first.Type}, '{other.Name}' is {other.Type}."
@@ -382,9 +387,9 @@ internal sealed class StepPlanner(
         return true;
     }
 
-    private RowSet? Meet(string path, string key, IEnumerable<RowSet> sets) =>
-        builder.RowSets.Meet(sets)
-        ?? reading.Refuse<RowSet>(
+    private RowSet? Intersect(string path, string key, IEnumerable<RowSet> sets) =>
+        builder.RowSets.Intersect(sets)
+        ?? reading.Reject<RowSet>(
             path,
             key,
             "no row can reach this step: its inputs come from opposite branches of a condition, and each row takes only one branch."

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Serving.Sequences;
 /// </summary>
 public static class SequenceKey
 {
-    private const int MostPlain = 64;
+    private const int MaxPlainLength = 64;
 
     /// <summary>Builds the key, in printable ASCII.</summary>
     public static string Of(in InferenceCall call, string sequence) =>
@@ -29,7 +29,7 @@ public static class SequenceKey
         ArgumentNullException.ThrowIfNull(text);
         if (text.Length == 0)
             return "~";
-        var isPlain = text.Length <= MostPlain;
+        var isPlain = text.Length <= MaxPlainLength;
         for (var i = 0; isPlain && i < text.Length; i++)
             isPlain =
                 char.IsAsciiLetterOrDigit(text[i]) || text[i] is '.' or '_' or '-' or ':' or '@';

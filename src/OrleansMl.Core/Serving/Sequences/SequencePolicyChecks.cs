@@ -8,8 +8,8 @@ namespace OrleansMl.Core.Serving.Sequences;
 /// <summary>Validates the <c>sequences</c> section.</summary>
 public static class SequencePolicyChecks
 {
-    private const int MostStates = 64;
-    private const int MostDimensions = 16;
+    private const int MaxStates = 64;
+    private const int MaxDimensions = 16;
 
     /// <summary>Validates the section on its own. Each problem names the key and the expected and actual values.</summary>
     public static IEnumerable<string> Problems(SequencePolicy? section)
@@ -18,11 +18,11 @@ public static class SequencePolicyChecks
             return [];
         List<string> problems = [.. DeclaredRanges.PolicyProblems(section, "sequences")];
         var states = section.States ?? [];
-        if (states.Count is 0 or > MostStates)
+        if (states.Count is 0 or > MaxStates)
             problems.Add(
-                $"sequences.states: expected 1 to {MostStates} states, got {states.Count}."
+                $"sequences.states: expected 1 to {MaxStates} states, got {states.Count}."
             );
-        for (var i = 0; i < states.Count && i < MostStates; i++)
+        for (var i = 0; i < states.Count && i < MaxStates; i++)
             problems.AddRange(Problems($"sequences.states[{i}]", states[i], section.MaxStateBytes));
         if (states.Select(state => state?.Input).Distinct().Count() != states.Count)
             problems.Add("sequences.states: an input is listed twice.");
@@ -59,7 +59,7 @@ public static class SequencePolicyChecks
             yield return $"sequences.maxStateBytes: the initial state has {bytes} bytes, expected at most {section.MaxStateBytes}.";
     }
 
-    private static IEnumerable<string> Problems(string key, SequenceStateSpec? state, int most)
+    private static IEnumerable<string> Problems(string key, SequenceStateSpec? state, int max)
     {
         if (state is null)
         {
@@ -72,21 +72,21 @@ public static class SequencePolicyChecks
             yield return $"{key}.output: expected the name of an output, got none.";
         if (state.Shape is { } shape)
         {
-            if (shape.Count > MostDimensions)
-                yield return $"{key}.shape: expected at most {MostDimensions} dimensions, got {shape.Count}.";
+            if (shape.Count > MaxDimensions)
+                yield return $"{key}.shape: expected at most {MaxDimensions} dimensions, got {shape.Count}.";
             var elements = 1L;
             foreach (var dimension in shape)
                 elements =
-                    dimension < 1 || elements > most / dimension
+                    dimension < 1 || elements > max / dimension
                         ? long.MaxValue
                         : elements * dimension;
-            if (elements > most)
-                yield return $"{key}.shape: {Write(shape)} is invalid. Each dimension must be at least 1, and the total number of elements must not exceed maxStateBytes ({most}).";
+            if (elements > max)
+                yield return $"{key}.shape: {Write(shape)} is invalid. Each dimension must be at least 1, and the total number of elements must not exceed maxStateBytes ({max}).";
         }
         if (state.Initial is { } values)
         {
-            if (values.Count == 0 || values.Count > most)
-                yield return $"{key}.initial: expected 1 to {most} values, got {values.Count}.";
+            if (values.Count == 0 || values.Count > max)
+                yield return $"{key}.initial: expected 1 to {max} values, got {values.Count}.";
             if (values.Any(value => !double.IsFinite(value)))
                 yield return $"{key}.initial: expected finite numbers.";
         }

@@ -13,16 +13,16 @@ internal sealed class RecentWindow(long ticksPerSecond)
     /// <param name="now">The clock's timestamp.</param>
     /// <param name="total">The request's latency.</param>
     /// <param name="bucket">The latency bucket of that time.</param>
-    public void Answered(long now, long total, int bucket)
+    public void RecordSuccess(long now, long total, int bucket)
     {
         ref var minute = ref At(now);
-        minute.Answered++;
+        minute.RecordSuccess++;
         minute.Ticks += total;
         minute.Times ??= new int[LatencyHistogram.Buckets];
         minute.Times[bucket]++;
     }
 
-    public void Failed(long now) => At(now).Failed++;
+    public void RecordFailure(long now) => At(now).RecordFailure++;
 
     /// <summary>Aggregates the window.</summary>
     public RecentCalls Read(long now)
@@ -34,9 +34,9 @@ internal sealed class RecentWindow(long ticksPerSecond)
         {
             if (minute.Number < oldest)
                 continue;
-            answered += minute.Answered;
+            answered += minute.RecordSuccess;
             ticks += minute.Ticks;
-            failed += minute.Failed;
+            failed += minute.RecordFailure;
             for (var i = 0; i < (minute.Times?.Length ?? 0); i++)
                 times[i] += minute.Times![i];
         }
@@ -66,9 +66,9 @@ internal sealed class RecentWindow(long ticksPerSecond)
     private struct Minute
     {
         public long Number;
-        public long Answered;
+        public long RecordSuccess;
         public long Ticks;
-        public long Failed;
+        public long RecordFailure;
         public int[]? Times;
     }
 }

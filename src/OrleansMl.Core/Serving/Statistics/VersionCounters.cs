@@ -39,7 +39,14 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     /// <param name="input">The time spent assembling inputs.</param>
     /// <param name="infer">The time spent running the model.</param>
     /// <param name="output">The time spent splitting outputs among the requests.</param>
-    public void Ran(int calls, int rows, BatchClosing closing, long input, long infer, long output)
+    public void RecordExecution(
+        int calls,
+        int rows,
+        BatchClosing closing,
+        long input,
+        long infer,
+        long output
+    )
     {
         var at = BatchSizes.ClassOf(rows);
         lock (_gate)
@@ -65,7 +72,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
     /// <summary>Records a successful request.</summary>
     /// <param name="queued">The time spent queued.</param>
     /// <param name="total">The time from arrival to response.</param>
-    public void Answered(long queued, long total)
+    public void RecordSuccess(long queued, long total)
     {
         lock (_gate)
         {
@@ -76,13 +83,13 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
 
     /// <summary>Records a failed request.</summary>
     /// <param name="total">The time from arrival to failure.</param>
-    public void Failed(long total)
+    public void RecordFailure(long total)
     {
         lock (_gate)
         {
             _fail.Add(1, total);
             _usedAt = time.GetTimestamp();
-            _recent.Failed(_usedAt);
+            _recent.RecordFailure(_usedAt);
             _uncollectedFailures++;
         }
     }
@@ -190,7 +197,7 @@ public sealed class VersionCounters(ModelVersionId version, TimeProvider time)
         _usedAt = time.GetTimestamp();
 
         var bucket = LatencyHistogram.Bucket(total / (double)time.TimestampFrequency);
-        _recent.Answered(_usedAt, total, bucket);
+        _recent.RecordSuccess(_usedAt, total, bucket);
         (_uncollectedLatencies ??= new long[LatencyHistogram.Buckets])[bucket]++;
     }
 

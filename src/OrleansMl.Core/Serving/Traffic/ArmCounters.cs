@@ -12,7 +12,7 @@ internal sealed class ArmCounters(int version)
     private double _seconds;
     private double _squares;
 
-    public void Answered(double seconds)
+    public void RecordSuccess(double seconds)
     {
         lock (_gate)
         {
@@ -23,7 +23,7 @@ internal sealed class ArmCounters(int version)
         }
     }
 
-    public void Failed()
+    public void RecordFailure()
     {
         lock (_gate)
         {
@@ -39,7 +39,7 @@ internal sealed class ArmCounters(int version)
         {
             if (_requests == 0)
                 return null;
-            var tally = new ArmTally
+            var statistics = new ArmTally
             {
                 Version = version,
                 Requests = _requests,
@@ -50,7 +50,7 @@ internal sealed class ArmCounters(int version)
             };
             (_requests, _errors, _seconds, _squares) = (0, 0, 0, 0);
             _latencies = new long[LatencyHistogram.Buckets];
-            return tally;
+            return statistics;
         }
     }
 }

@@ -10,11 +10,11 @@ public static class CanaryRules
 {
     // Significance level for rolling back on error rate before the minimum request count, so that a version that fails every request is
     // removed quickly.
-    private const double EarlyChance = 0.0005;
+    private const double EarlySignificanceLevel = 0.0005;
 
     /// <summary>Checks whether the canary controls routing: it is active and its alias points where the phase expects. An external alias change takes precedence.</summary>
     /// <param name="aliased">The version that the canary's alias points to; 0 if none.</param>
-    public static bool SharesCalls(CanaryStatus status, int aliased)
+    public static bool ControlsRouting(CanaryStatus status, int aliased)
     {
         ArgumentNullException.ThrowIfNull(status);
         return status.Phase switch
@@ -40,7 +40,7 @@ public static class CanaryRules
         ArgumentNullException.ThrowIfNull(evidence);
         if (status.Phase is not (CanaryPhase.Running or CanaryPhase.Watching))
             return new(CanaryMove.Hold, "");
-        if (!SharesCalls(status, evidence.Aliased))
+        if (!ControlsRouting(status, evidence.Aliased))
             return new(
                 CanaryMove.GiveWay,
                 $"alias '{policy.Alias}' was changed by something other than the canary rollout: it now points to {(evidence.Aliased == 0 ? "no version" : $"version {evidence.Aliased}")}"
@@ -93,7 +93,7 @@ public static class CanaryRules
                     candidate.Errors,
                     candidate.Requests,
                     policy.MaxErrorRate
-                ) < EarlyChance
+                ) < EarlySignificanceLevel
                 ? $"{candidate.Errors} of the first {candidate.Requests} requests failed: significantly above the maximum error rate of {policy.MaxErrorRate:P1}"
                 : Quality(policy, evidence);
         if (rate > policy.MaxErrorRate)
@@ -129,8 +129,8 @@ public static class CanaryRules
         evidence.StableOutcomes.Count >= policy.MinFeedback
         && evidence.CandidateOutcomes.Count >= policy.MinFeedback;
 
-    private static double Mean(OutcomeTally tally) => tally.Sum / tally.Count;
+    private static double Mean(OutcomeTally statistics) => statistics.Sum / statistics.Count;
 
-    private static double Rate(ArmTally tally) =>
-        tally.Requests == 0 ? 0 : (double)tally.Errors / tally.Requests;
+    private static double Rate(ArmTally statistics) =>
+        statistics.Requests == 0 ? 0 : (double)statistics.Errors / statistics.Requests;
 }

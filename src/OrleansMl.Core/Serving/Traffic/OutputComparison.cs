@@ -58,7 +58,7 @@ public readonly record struct OutputComparison(
                 }
                 var columns = rows == 0 ? 0 : left.Length / rows;
                 if (a.Shape.Count == 2 && columns > 1 && !hasLabel)
-                    Judge(
+                    CompareRows(
                         rows,
                         row =>
                             TensorPrimitives.IndexOfMax<double>(left.AsSpan(row * columns, columns))
@@ -70,12 +70,12 @@ public readonly record struct OutputComparison(
             else if (a.Datatype == TensorDatatypes.Bytes)
             {
                 var (left, right) = (Texts(a.Data.Span, rows), Texts(b.Data.Span, rows));
-                Judge(rows, row => left[row].Span.SequenceEqual(right[row].Span));
+                CompareRows(rows, row => left[row].Span.SequenceEqual(right[row].Span));
             }
             else if (rows > 0)
             {
                 var width = a.Data.Length / rows;
-                Judge(
+                CompareRows(
                     rows,
                     row =>
                         a.Data.Span.Slice(row * width, width)
@@ -92,7 +92,7 @@ public readonly record struct OutputComparison(
             largest
         );
 
-        void Judge(int rows, Func<int, bool> same)
+        void CompareRows(int rows, Func<int, bool> same)
         {
             agrees ??= [.. Enumerable.Repeat(true, rows)];
             for (var row = 0; row < Math.Min(rows, agrees.Length); row++)
@@ -114,20 +114,20 @@ public readonly record struct OutputComparison(
     }
 
     /// <summary>Adds this comparison and both latencies to the statistics.</summary>
-    public ShadowTally AddTo(ShadowTally tally, double seconds, double shadowSeconds)
+    public ShadowTally AddTo(ShadowTally statistics, double seconds, double shadowSeconds)
     {
-        ArgumentNullException.ThrowIfNull(tally);
-        return tally with
+        ArgumentNullException.ThrowIfNull(statistics);
+        return statistics with
         {
-            Compared = tally.Compared + 1,
-            Mismatched = tally.Mismatched + (Mismatched ? 1 : 0),
-            Rows = tally.Rows + Rows,
-            AgreeingRows = tally.AgreeingRows + AgreeingRows,
-            Numbers = tally.Numbers + Numbers,
-            Distance = tally.Distance + Distance,
-            LargestDistance = Math.Max(tally.LargestDistance, LargestDistance),
-            Seconds = tally.Seconds + seconds,
-            ShadowSeconds = tally.ShadowSeconds + shadowSeconds,
+            Compared = statistics.Compared + 1,
+            Mismatched = statistics.Mismatched + (Mismatched ? 1 : 0),
+            Rows = statistics.Rows + Rows,
+            AgreeingRows = statistics.AgreeingRows + AgreeingRows,
+            Numbers = statistics.Numbers + Numbers,
+            Distance = statistics.Distance + Distance,
+            LargestDistance = Math.Max(statistics.LargestDistance, LargestDistance),
+            Seconds = statistics.Seconds + seconds,
+            ShadowSeconds = statistics.ShadowSeconds + shadowSeconds,
         };
     }
 }

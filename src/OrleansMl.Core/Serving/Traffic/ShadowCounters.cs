@@ -6,20 +6,22 @@ namespace OrleansMl.Core.Serving.Traffic;
 internal sealed class ShadowCounters(int version, int shadow)
 {
     private readonly Lock _gate = new();
-    private ShadowTally? _tally;
+    private ShadowTally? _statistics;
 
     public void Add(Func<ShadowTally, ShadowTally> change)
     {
         lock (_gate)
-            _tally = change(_tally ?? new ShadowTally { Version = version, Shadow = shadow });
+            _statistics = change(
+                _statistics ?? new ShadowTally { Version = version, Shadow = shadow }
+            );
     }
 
     public ShadowTally? Take()
     {
         lock (_gate)
         {
-            var taken = _tally;
-            _tally = null;
+            var taken = _statistics;
+            _statistics = null;
             return taken;
         }
     }

@@ -32,7 +32,7 @@ public sealed class ShadowQueue(IOptions<TrafficOptions> options)
     }
 
     /// <summary>Releases a request's queue capacity and memory.</summary>
-    internal void Done(ShadowCall call)
+    internal void Release(ShadowCall call)
     {
         Interlocked.Add(ref _bytes, -call.Bytes);
         call.Release();

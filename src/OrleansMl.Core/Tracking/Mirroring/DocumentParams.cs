@@ -17,7 +17,7 @@ internal static class DocumentParams
             '.',
             path.Split(['.', '[', ']'], StringSplitOptions.RemoveEmptyEntries)
         );
-        if (DocumentReader.Read(yaml, Limits, new DocumentReading(Limits)) is { } node)
+        if (DocumentReader.Read(yaml, Limits, new DocumentParseContext(Limits)) is { } node)
             Add(parameters, node, key);
         else
             Set(parameters, key.Length == 0 ? "document" : key, yaml);

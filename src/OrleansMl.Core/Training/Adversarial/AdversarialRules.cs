@@ -13,7 +13,7 @@ internal static class AdversarialRules
         TrainingConfig config,
         ModelPlan model,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (config.Trainer.Adversarial is not { Epsilon: var epsilon })
@@ -24,7 +24,7 @@ internal static class AdversarialRules
             PerturbationRange.IsContinuous(input.Transform)
             && ranges.GetValueOrDefault(input.Column)?.RadiusAt(epsilon) > 0
         );
-        if (Obstacle(config, epsilon, [.. isChanged[true]]) is { } obstacle)
+        if (FindUnsupportedReason(config, epsilon, [.. isChanged[true]]) is { } obstacle)
             reading.ReportKey("trainer", "adversarial", obstacle);
 
         var unchanged = isChanged[false].Select(input => $"'{input.Name}'").ToList();
@@ -41,7 +41,11 @@ internal static class AdversarialRules
         ];
     }
 
-    private static string? Obstacle(TrainingConfig config, double epsilon, InputPlan[] changed)
+    private static string? FindUnsupportedReason(
+        TrainingConfig config,
+        double epsilon,
+        InputPlan[] changed
+    )
     {
         if (config.Online is not null)
             return "adversarial training cannot be combined with 'online'; remove one of them.";

@@ -17,15 +17,15 @@ namespace OrleansMl.Core.Training.Architectures;
 internal static class AutomaticSettings
 {
     /// <summary>The maximum multiplications per data pass for fitting a linear model with the solver, which needs on the order of a hundred passes.</summary>
-    private const long MostSolvedWork = 250_000_000;
+    private const long MaxSolvedWork = 250_000_000;
 
     /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>
-    private const long LeastWidth = 8;
+    private const long MinWidth = 8;
 
     /// <summary>By default, as many old rows are replayed as there are new ones, within these bounds.</summary>
-    private const int LeastReplay = 5_000;
+    private const int MinReplay = 5_000;
 
-    private const int MostReplay = 100_000;
+    private const int MaxReplay = 100_000;
 
     /// <summary>Keys that apply only to gradient descent. Setting one selects it.</summary>
     public static readonly string[] StepKeys =
@@ -51,7 +51,8 @@ internal static class AutomaticSettings
     {
         if (config.ModelType is not ModelKind.Network)
             return
-                config is { ModelType: ModelKind.Trees, Rows: LearntRows.New } && start is not null
+                config is { ModelType: ModelKind.Trees, Rows: TrainingRowScope.New }
+                && start is not null
                 ? Replay(config, dataset, start)
                 : (config, []);
         var (shaped, shape) = config.LearnsRepresentation
@@ -81,7 +82,7 @@ internal static class AutomaticSettings
             || (
                 IsLinear(config)
                 && !StepKeys.Any(config.HasKey)
-                && WorkOf(config, dataset) <= MostSolvedWork
+                && WorkOf(config, dataset) <= MaxSolvedWork
             );
         if (solved)
             return Solve(config, dataset, newton);
@@ -100,7 +101,7 @@ internal static class AutomaticSettings
         if (config.StartFrom?.Take is not StartPart.All)
             return Step(config, dataset);
         if (!NewTargets.AreIn(config, dataset, start))
-            return config.Rows is LearntRows.New
+            return config.Rows is TrainingRowScope.New
                 ? Continue(config, dataset, start)
                 : Step(config, dataset);
 
@@ -108,7 +109,7 @@ internal static class AutomaticSettings
         var all = RowsOf(dataset, "train");
         var rows = all;
         List<ChosenKey> replay = [];
-        if (config.Rows is LearntRows.New)
+        if (config.Rows is TrainingRowScope.New)
         {
             (config, replay) = Replay(config, dataset, start);
             rows = Math.Min(all, NewTrainingRows(dataset, start) + (config.Replay ?? 0));
@@ -362,7 +363,7 @@ internal static class AutomaticSettings
     {
         if (config is not { Replay: null, Consolidation: 0, Distillation: 0 })
             return (config, []);
-        var rows = (int)Math.Clamp(NewTrainingRows(dataset, start), LeastReplay, MostReplay);
+        var rows = (int)Math.Clamp(NewTrainingRows(dataset, start), MinReplay, MaxReplay);
         return (config with { Replay = rows }, [new ChosenKey("replay", Write(rows))]);
     }
 
@@ -403,7 +404,7 @@ internal static class AutomaticSettings
                     .Max()
             : 1
         );
-        return RowsOf(dataset, "train") * Math.Max(width, LeastWidth) * outputs;
+        return RowsOf(dataset, "train") * Math.Max(width, MinWidth) * outputs;
     }
 
     private static long RowsOf(DatasetManifest dataset, string split) =>

@@ -32,7 +32,7 @@ internal static class EncoderPlanner
     }
 
     /// <summary>Adapts the base model's encoder to a transform derived from that input's transform.</summary>
-    public static (IReadOnlyList<Layer> Layers, int Width) Like(
+    public static (IReadOnlyList<Layer> Layers, int Width) AdaptBaseEncoder(
         InputPlan then,
         InputTransform transform
     )

@@ -91,19 +91,19 @@ internal static class HeadPlanner
     )
     {
         if (column.Splits.Any(s => s.ValuesTruncated))
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "column",
                 $"'{column.Name}' has too many distinct values to be used as classes (more than {column.Train.Values.Count:N0}); if it is numeric, use type: number."
             );
         if (head.IsOrdered && !TryOrder(classes, output, column))
             return null;
         if (column.TrainCounts.Count < 2)
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "column",
                 $"'{column.Name}' has the same value '{column.TrainCounts.Keys.FirstOrDefault()}' in all training rows; a classifier needs two or more classes."
             );
         if (classes.Count > MaxClasses)
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "column",
                 $"'{column.Name}' has {classes.Count:N0} classes, but at most {MaxClasses:N0} are allowed; if it is numeric, use type: number."
             );
@@ -131,7 +131,7 @@ internal static class HeadPlanner
         var known = then is { Type: FeatureType.Category } && then.IntegerClasses == isInteger;
         var labels = column
             .Splits.SelectMany(s => s.Values)
-            .Select(v => column.Spell(v.Value))
+            .Select(v => column.FormatValue(v.Value))
             .Concat(known ? then!.Classes : [])
             .Distinct();
         return
@@ -152,12 +152,12 @@ internal static class HeadPlanner
         var order = output.Order.ToList();
         if (order.Count == 0)
             return column.Kind is ColumnKind.Integer
-                || column.Refuse<bool>(
+                || column.Reject<bool>(
                     "type",
                     $"the labels of '{column.Name}' have no natural order; list them from lowest to highest under 'order' ({string.Join(", ", classes.Take(5).Select(label => $"'{label}'"))}{(classes.Count > 5 ? ", …" : "")})."
                 );
         if (classes.Find(label => !order.Contains(label)) is { } missing)
-            return column.Refuse<bool>(
+            return column.Reject<bool>(
                 "order",
                 $"the label '{missing}' occurs in '{column.Name}' but is not listed in 'order'{NearestName.Hint(missing, order)}"
             );
@@ -170,7 +170,7 @@ internal static class HeadPlanner
         if (BinaryCounts.Of(column) is not { } counts)
             return null;
         if (counts.False == 0 || counts.True == 0)
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "column",
                 $"'{column.Name}' is {(counts.True > 0 ? "true" : "false")} in all training rows; a classifier needs examples of both classes."
             );
@@ -207,7 +207,7 @@ internal static class HeadPlanner
 
         var scaling = Scaling.Of(column.Train, output.Preprocessing.Scaling);
         if (!float.IsFinite((float)scaling.Shift))
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "column",
                 $"'{column.Name}' has values outside the range of 32-bit floats; rescale the column before importing it."
             );

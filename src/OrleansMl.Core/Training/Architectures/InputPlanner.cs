@@ -70,7 +70,7 @@ internal static class InputPlanner
         var encoderPath = path + ".encoder";
         var (layers, width) =
             then is not null && !columns.Reading.Places.ContainsKey(encoderPath)
-                ? EncoderPlanner.Like(then, transform)
+                ? EncoderPlanner.AdaptBaseEncoder(then, transform)
                 : EncoderPlanner.Plan(input.Encoder, transform, encoderPath, columns.Reading);
         return new InputPlan(input.Name, column.Name, transform, layers, width)
         {
@@ -169,7 +169,7 @@ internal static class InputPlanner
             !column.Train.ValuesTruncated
             && values.Count == column.TrainCounts.Keys.Count(v => v.Length > 0);
         if (values.Count == 0)
-            return column.Reading.Refuse<CategoryTransform>(
+            return column.Reading.Reject<CategoryTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
                 $"no value of '{column.Name}' occurs in at least {vocabulary.MinCount:N0} training rows, so every value would be treated as unknown."
@@ -193,22 +193,22 @@ internal static class InputPlanner
 
     private static TagsTransform? Tags(InputFeatureConfig input, PlannedColumn column)
     {
-        var ask = (TagPreprocessing)input.Preprocessing;
-        var separator = ask.SeparatorFor(column.Train);
+        var preprocessing = (TagPreprocessing)input.Preprocessing;
+        var separator = preprocessing.SeparatorFor(column.Train);
         List<string> tags =
         [
             .. TagTexts
                 .Count(column.Train, separator)
-                .Where(tag => tag.Rows >= ask.MinCount)
-                .Take(ask.MaxValues)
+                .Where(tag => tag.Rows >= preprocessing.MinCount)
+                .Take(preprocessing.MaxValues)
                 .Select(tag => tag.Tag),
         ];
         return tags.Count > 0
             ? new TagsTransform(separator, tags, AllowsMissing: column.MayLack)
-            : column.Reading.Refuse<TagsTransform>(
+            : column.Reading.Reject<TagsTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
-                $"no tag of '{column.Name}' occurs in at least {ask.MinCount:N0} training rows (using the separator '{separator}'), so every row would have the same encoding."
+                $"no tag of '{column.Name}' occurs in at least {preprocessing.MinCount:N0} training rows (using the separator '{separator}'), so every row would have the same encoding."
             );
     }
 
@@ -228,7 +228,7 @@ internal static class InputPlanner
     private static ImageTransform? Image(InputFeatureConfig input, PlannedColumn column)
     {
         if (column.Column.Shape is not [> 0 and var height, > 0 and var width, 1 or 3])
-            return column.Refuse<ImageTransform>(
+            return column.Reject<ImageTransform>(
                 "column",
                 $"'{column.Name}' contains images of shape {string.Join('×', column.Column.Shape)}; expected height × width × 1 or 3 channels."
             );
@@ -239,7 +239,7 @@ internal static class InputPlanner
             is ImagePreprocessing
                 and not { Height: null, Width: null, Grayscale: null }
         )
-            return column.Refuse<ImageTransform>(
+            return column.Reject<ImageTransform>(
                 "preprocessing",
                 $"only image files are resized, but '{column.Name}' contains pixels of a fixed size; remove height, width and grayscale."
             );
@@ -258,7 +258,7 @@ internal static class InputPlanner
     private static VectorTransform? Vector(InputFeatureConfig input, PlannedColumn column)
     {
         if (column.Column.Shape is not [> 0 and var length])
-            return column.Refuse<VectorTransform>(
+            return column.Reject<VectorTransform>(
                 "column",
                 $"'{column.Name}' has the shape [{string.Join(", ", column.Column.Shape)}]; expected a one-dimensional vector with at least 1 element."
             );
@@ -274,7 +274,7 @@ internal static class InputPlanner
 
     private static bool CheckFinite(Scaling scaling, PlannedColumn column) =>
         scaling.IsFinite
-        || column.Refuse<bool>(
+        || column.Reject<bool>(
             "column",
             $"'{column.Name}' has values that are too large to normalize (the offset for scaling is {scaling.Shift}); rescale the column before importing it."
         );
@@ -284,7 +284,7 @@ internal static class InputPlanner
         if (column.Missing == 0 || input.Preprocessing.Missing is not MissingValueKind.Refuse)
             return true;
         var canFill = input.Type is FeatureType.Number or FeatureType.Binary;
-        return column.Reading.Refuse<bool>(
+        return column.Reading.Reject<bool>(
             canFill ? column.Path + ".preprocessing" : column.Path,
             canFill ? "missing" : "column",
             $"'{column.Name}' has missing values in {Plurals.Count(column.Missing, "row")}; {(canFill ? "choose an imputation strategy, or " : "")}import the dataset without those rows."

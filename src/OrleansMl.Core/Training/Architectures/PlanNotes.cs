@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Training.Architectures;
 /// <summary>Collects caveats that the user should know before trusting a training result.</summary>
 internal static class PlanNotes
 {
-    private const int MostNamed = 5;
+    private const int MaxListed = 5;
 
     public static IReadOnlyList<string> Of(TrainingConfig config, PlannedColumns columns)
     {
@@ -55,7 +55,7 @@ internal static class PlanNotes
     }
 
     private static string Join(List<string> names) =>
-        names.Count <= MostNamed
+        names.Count <= MaxListed
             ? string.Join(", ", names)
-            : $"{string.Join(", ", names.Take(MostNamed))} and {Plurals.Count(names.Count - MostNamed, "more column")}";
+            : $"{string.Join(", ", names.Take(MaxListed))} and {Plurals.Count(names.Count - MaxListed, "more column")}";
 }

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Training.Architectures;
 internal sealed class PlanReading(
     TrainingConfigLimits limits,
     IReadOnlyDictionary<string, (int Line, int Column)> places
-) : DocumentReading(limits, places)
+) : DocumentParseContext(limits, places)
 {
     public TrainingConfigLimits Network => limits;
 }

@@ -25,13 +25,13 @@ internal sealed record PlannedColumn(
     public bool MayLack => Missing > 0 || Column.Feature is not null;
 
     /// <summary>Formats a value as in labels and vocabularies: booleans in their source spelling, everything else unchanged.</summary>
-    public string Spell(string value) =>
+    public string FormatValue(string value) =>
         Kind is ColumnKind.Boolean && bool.TryParse(value, out var flag)
             ? CategoryText.Of(Column, flag)
             : value;
 
     /// <summary>Reports an error for one of the feature's keys and returns the default value.</summary>
-    public T? Refuse<T>(string key, string message) => Reading.Refuse<T>(Path, key, message);
+    public T? Reject<T>(string key, string message) => Reading.Reject<T>(Path, key, message);
 
     /// <summary>Training rows by value.</summary>
     public IReadOnlyDictionary<string, long> TrainCounts { get; } =

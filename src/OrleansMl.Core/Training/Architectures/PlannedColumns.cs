@@ -30,7 +30,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     {
         var found = dataset.Schema.FirstOrDefault(c => c.Name == column);
         if (found is null)
-            return reading.Refuse<PlannedColumn>(
+            return reading.Reject<PlannedColumn>(
                 path,
                 "column",
                 $"{Dataset} has no column '{column}'{NearestName.Hint(column, [.. dataset.Schema.Select(c => c.Name)])}"
@@ -42,7 +42,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             .Where(s => s.Column is not null)
             .ToDictionary(s => s.Split, s => s.Column!);
         if (!statistics.TryGetValue(TrainSplit, out var train))
-            return reading.Refuse<PlannedColumn>(
+            return reading.Reject<PlannedColumn>(
                 path,
                 "column",
                 $"{Dataset} has no training statistics for the column '{column}'; import the dataset again."
@@ -53,13 +53,13 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             Reading = reading,
         };
         if (!Kinds(type).Contains(found.Kind))
-            return reading.Refuse<PlannedColumn>(
+            return reading.Reject<PlannedColumn>(
                 path,
                 "type",
                 $"type {Word(type)} requires a column of {string.Join(" or ", Kinds(type).Select(Describe))}, but '{column}' contains {Describe(found.Kind)}; {Advice(found.Kind)}."
             );
         if (train.Count == 0)
-            return reading.Refuse<PlannedColumn>(
+            return reading.Reject<PlannedColumn>(
                 path,
                 "column",
                 $"'{column}' is missing in all {TrainRows:N0} training rows; remove the feature."

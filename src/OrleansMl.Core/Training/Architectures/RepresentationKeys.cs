@@ -11,9 +11,9 @@ namespace OrleansMl.Core.Training.Architectures;
 internal static class RepresentationKeys
 {
     /// <summary>Augmentation shifts an image by at most its shorter side divided by this.</summary>
-    private const int Moved = 7;
+    private const int ShiftDivisor = 7;
 
-    private const int MostMoved = 64;
+    private const int MaxShift = 64;
 
     /// <summary>Returns the completed configuration and the values chosen.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
@@ -52,7 +52,7 @@ internal static class RepresentationKeys
             var altered = new AugmentationConfig
             {
                 HorizontalFlip = true,
-                CropPadding = Math.Min(MostMoved, side / Moved),
+                CropPadding = Math.Min(MaxShift, side / ShiftDivisor),
                 Brightness = 0.4,
                 Erase = 0.5,
             };

@@ -22,10 +22,10 @@ internal static class StepDefaults
     /// <summary>The number of steps after which contrastive training gains little.</summary>
     private const int ComparingSteps = 1_500;
 
-    private const int MostEpochs = 200;
+    private const int MaxEpochs = 200;
 
     /// <summary>The minimum number of validation rows for early stopping.</summary>
-    private const int JudgingRows = 30;
+    private const int MinValidationRows = 30;
 
     /// <summary>
     /// Returns the checkpoint interval for distributed training. Losing the leader loses all progress since the last checkpoint, but large
@@ -74,7 +74,7 @@ internal static class StepDefaults
                 (comparing ? ComparingSteps : Steps)
                     / Math.Max(1, TrainingSteps.PerEpoch(rows, batchSize)),
                 comparing ? 1 : ManyRows.Epochs,
-                MostEpochs
+                MaxEpochs
             );
 
     /// <summary>Peak learning rate.</summary>
@@ -97,7 +97,7 @@ internal static class StepDefaults
 
     /// <summary>Enables early stopping for long runs; null if the run is short or has too few validation rows.</summary>
     public static EarlyStoppingConfig? EarlyStopping(int epochs, long validationRows) =>
-        epochs > ManyRows.Epochs && validationRows >= JudgingRows
+        epochs > ManyRows.Epochs && validationRows >= MinValidationRows
             ? new EarlyStoppingConfig { Metric = "loss", Patience = Math.Max(5, epochs / 5) }
             : null;
 }

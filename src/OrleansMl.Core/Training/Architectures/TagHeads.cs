@@ -22,18 +22,18 @@ internal static class TagHeads
     {
         if (columns.Find(output.Column, output.Type, path) is not { } column)
             return [];
-        var ask = (TagPreprocessing)output.Preprocessing;
-        var separator = ask.SeparatorFor(column.Train);
+        var preprocessing = (TagPreprocessing)output.Preprocessing;
+        var separator = preprocessing.SeparatorFor(column.Train);
         // A tag present in all rows or in none is uninformative.
         var tags = TagTexts
             .Count(column.Train, separator)
-            .Where(tag => tag.Rows >= ask.MinCount && tag.Rows < column.Train.Count)
-            .Take(ask.MaxValues)
+            .Where(tag => tag.Rows >= preprocessing.MinCount && tag.Rows < column.Train.Count)
+            .Take(preprocessing.MaxValues)
             .ToList();
         if (tags.Count == 0)
-            return column.Refuse<IReadOnlyList<HeadPlan>>(
+            return column.Reject<IReadOnlyList<HeadPlan>>(
                     "column",
-                    $"'{column.Name}' has no usable tag with the separator '{separator}'. A tag must occur in at least {ask.MinCount:N0} training rows, but not in every row. Set preprocessing.separator to the correct character, or use type: category."
+                    $"'{column.Name}' has no usable tag with the separator '{separator}'. A tag must occur in at least {preprocessing.MinCount:N0} training rows, but not in every row. Set preprocessing.separator to the correct character, or use type: category."
                 ) ?? [];
         return
         [

@@ -9,19 +9,32 @@ public static class TagTexts
     private const string Separators = ";|,";
 
     /// <summary>The characters trimmed from a tag.</summary>
-    private static readonly char[] Around = [' ', '\t', '\n', '\f', '\r', '[', ']', '\'', '"'];
+    private static readonly char[] TrimCharacters =
+    [
+        ' ',
+        '\t',
+        '\n',
+        '\f',
+        '\r',
+        '[',
+        ']',
+        '\'',
+        '"',
+    ];
 
     /// <summary>The fraction of non-empty rows that must have several tags for a column to count as tag lists.</summary>
     private const double ListShare = 0.25;
 
     /// <summary>With fewer distinct values, each can be its own class.</summary>
-    private const int LeastValues = 6;
+    private const int MinValues = 6;
 
     /// <summary>Splits a string into tags, keeping duplicates.</summary>
     public static IEnumerable<string> Read(string text, char separator)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return text.Split(separator).Select(tag => tag.Trim(Around)).Where(tag => tag != "");
+        return text.Split(separator)
+            .Select(tag => tag.Trim(TrimCharacters))
+            .Where(tag => tag != "");
     }
 
     public static bool Has(string text, char separator, string tag)
@@ -30,7 +43,7 @@ public static class TagTexts
         while (true)
         {
             var end = rest.IndexOf(separator);
-            if ((end < 0 ? rest : rest[..end]).Trim(Around).SequenceEqual(tag))
+            if ((end < 0 ? rest : rest[..end]).Trim(TrimCharacters).SequenceEqual(tag))
                 return true;
             if (end < 0)
                 return false;
@@ -76,7 +89,7 @@ public static class TagTexts
     public static bool IsIn(ColumnStatistics column)
     {
         ArgumentNullException.ThrowIfNull(column);
-        if (column.Values.Count < LeastValues)
+        if (column.Values.Count < MinValues)
             return false;
         var separator = SeparatorOf(column);
         return RowsWith(column, separator) >= ListShare * column.Values.Sum(value => value.Count)

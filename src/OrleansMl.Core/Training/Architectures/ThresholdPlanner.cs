@@ -28,12 +28,12 @@ internal static class ThresholdPlanner
         if (labels.Count != 2)
             return output is { Threshold: null, PositiveClass: null }
                 ? head
-                : column.Refuse<HeadPlan>(
+                : column.Reject<HeadPlan>(
                     output.Threshold is null ? "positive_class" : "threshold",
                     $"expected an output with two classes, but '{column.Name}' has {labels.Count:N0}; remove this setting."
                 );
         if (output.PositiveClass is { } named && !labels.Contains(named))
-            return column.Refuse<HeadPlan>(
+            return column.Reject<HeadPlan>(
                 "positive_class",
                 $"'{named}' is not a class of '{column.Name}'{NearestName.Hint(named, labels)}"
             );
@@ -133,7 +133,7 @@ internal static class ThresholdPlanner
             return kept;
 
         var affirmative = classes.FindIndex(label =>
-            label == column.Spell("true")
+            label == column.FormatValue("true")
             || PositiveWords.Contains(label, StringComparer.OrdinalIgnoreCase)
         );
         if (affirmative >= 0)

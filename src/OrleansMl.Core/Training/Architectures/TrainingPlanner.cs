@@ -102,7 +102,7 @@ public static class TrainingPlanner
             : (listed, []);
         plan =
             !hasRows
-                ? reading.Refuse<TrainingPlan>(
+                ? reading.Reject<TrainingPlan>(
                     "",
                     "dataset",
                     $"{dataset.Id} has no training rows; import it with smaller validation and test fractions."

@@ -4,14 +4,14 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>Reads class weights: a keyword, or a mapping of labels to weights.</summary>
-internal sealed class ClassWeightsRule(string labels, int most) : ValueRule
+internal sealed class ClassWeightsRule(string labels, int max) : ValueRule
 {
     private static readonly ChoiceRule Words = new("none", "balanced");
-    private readonly MapRule _given = new(labels, new NumberRule(0, 1_000_000), most);
+    private readonly MapRule _given = new(labels, new NumberRule(0, 1_000_000), max);
 
     public override string Expected => $"{Words.Expected}, or {_given.Expected}";
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node switch
         {
             ScalarNode => Words.Read(node, path, reading) is string word

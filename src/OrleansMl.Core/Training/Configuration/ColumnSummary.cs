@@ -6,8 +6,8 @@ namespace OrleansMl.Core.Training.Configuration;
 /// <summary>Summarizes a column's training values in one line.</summary>
 internal static class ColumnSummary
 {
-    private const int MostValues = 4;
-    private const int MostLetters = 24;
+    private const int MaxValues = 4;
+    private const int MaxCharacters = 24;
 
     /// <summary><c>4.3 to 7.9, missing in 2 rows</c>; <c>3 values: setosa 50, versicolor 50, virginica 20</c>.</summary>
     public static string Of(DatasetColumn column, ColumnStatistics? train)
@@ -33,22 +33,22 @@ internal static class ColumnSummary
     private static string Values(DatasetColumn column, ColumnStatistics train)
     {
         var named = train
-            .Values.Take(MostValues)
-            .Select(v => $"{Shorten(Spell(column, v.Value))} {Count(v.Count)}");
-        return $"{(train.ValuesTruncated ? "many" : Count(train.Values.Count))} {(train.Values.Count == 1 ? "value" : "values")}: {string.Join(", ", named)}{(train.Values.Count > MostValues ? ", …" : "")}";
+            .Values.Take(MaxValues)
+            .Select(v => $"{Shorten(FormatValue(column, v.Value))} {Count(v.Count)}");
+        return $"{(train.ValuesTruncated ? "many" : Count(train.Values.Count))} {(train.Values.Count == 1 ? "value" : "values")}: {string.Join(", ", named)}{(train.Values.Count > MaxValues ? ", …" : "")}";
     }
 
-    private static string Spell(DatasetColumn column, string value) =>
-        column.Kind is ColumnKind.Boolean && bool.TryParse(value, out var truth)
+    private static string FormatValue(DatasetColumn column, string value) =>
+        column.Kind is ColumnKind.Boolean && bool.TryParse(value, out var flag)
             ? column.TruthWords is [var no, var yes]
-                ? truth
+                ? flag
                     ? yes
                     : no
                 : value.ToLowerInvariant()
             : value;
 
     private static string Shorten(string text) =>
-        Line(text.Length <= MostLetters ? text : text[..(MostLetters - 1)] + "…");
+        Line(text.Length <= MaxCharacters ? text : text[..(MaxCharacters - 1)] + "…");
 
     private static string Number(double? value) => value?.ToString("G6") ?? "?";
 

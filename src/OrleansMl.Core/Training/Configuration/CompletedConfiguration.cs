@@ -31,6 +31,6 @@ public static class CompletedConfiguration
         DocumentReader.Read(
             yaml,
             TrainingConfigLimits.Default,
-            new DocumentReading(TrainingConfigLimits.Default)
+            new DocumentParseContext(TrainingConfigLimits.Default)
         ) ?? throw new InvalidInputException("The configuration is not a valid YAML document.");
 }

@@ -21,7 +21,7 @@ public static class FirstTraining
         ArgumentNullException.ThrowIfNull(config);
         var limits = TrainingConfigLimits.Default;
         var root = (MappingNode)
-            DocumentReader.Read(config.Source, limits, new DocumentReading(limits))!;
+            DocumentReader.Read(config.Source, limits, new DocumentParseContext(limits))!;
         var first = Without(root, Continuing);
         if (config.StartFrom?.Fallback is null)
             return DocumentWriter.Write(first);

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration;
 /// <summary>Rejects inputs and settings that are incompatible with representation learning.</summary>
 internal static class RepresentationRules
 {
-    public static void Check(TrainingConfig config, DocumentReading reading)
+    public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
         if (!config.LearnsRepresentation)
             return;
@@ -56,7 +56,7 @@ internal static class RepresentationRules
         }
     }
 
-    private static void CheckTrainer(TrainerConfig trainer, DocumentReading reading)
+    private static void CheckTrainer(TrainerConfig trainer, DocumentParseContext reading)
     {
         if (trainer.BatchSize == 1)
             reading.ReportKey(

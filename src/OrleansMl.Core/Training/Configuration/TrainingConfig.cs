@@ -78,7 +78,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>The models of an ensemble.</summary>
     [Key("The models whose predictions are averaged, for model_type: ensemble.", Unset = "none")]
-    [Count(1, MemberConfig.Most)]
+    [Count(1, MemberConfig.MaxMembers)]
     public IReadOnlyList<MemberConfig> Members { get; init; } = [];
 
     /// <summary>How encoded inputs are combined.</summary>
@@ -124,7 +124,7 @@ public sealed record TrainingConfig : IUsesResources
     [Key(
         "The rows to train on: all rows, or only new ones. A row is new if it was added after the dataset version that the 'start_from' model was trained on."
     )]
-    public LearntRows Rows { get; init; }
+    public TrainingRowScope Rows { get; init; }
 
     /// <summary>The number of old rows to replay with the new ones; null to choose automatically.</summary>
     [Key(

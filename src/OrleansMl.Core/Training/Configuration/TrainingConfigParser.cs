@@ -23,7 +23,7 @@ public static class TrainingConfigParser
         Document.TryRead(
             yaml,
             limits ?? TrainingConfigLimits.Default,
-            (TrainingConfig read, DocumentReading reading) =>
+            (TrainingConfig read, DocumentParseContext reading) =>
             {
                 TrainingConfigRules.Check(read, reading);
                 return read with

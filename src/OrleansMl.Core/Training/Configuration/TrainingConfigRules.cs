@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Training.Configuration;
 /// <summary>Validates constraints that span several keys.</summary>
 internal static class TrainingConfigRules
 {
-    public static void Check(TrainingConfig config, DocumentReading reading)
+    public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
         CheckNames(config, reading);
         for (var i = 0; i < config.Inputs.Count; i++)
@@ -24,7 +24,7 @@ internal static class TrainingConfigRules
             CheckPromotion(promotion, RegisteredMetricsOf(config), reading);
     }
 
-    private static void CheckNames(TrainingConfig config, DocumentReading reading)
+    private static void CheckNames(TrainingConfig config, DocumentParseContext reading)
     {
         var names = new Dictionary<string, string>();
         var outputs = new Dictionary<string, string>();
@@ -84,7 +84,11 @@ internal static class TrainingConfigRules
         }
     }
 
-    private static void CheckInput(InputFeatureConfig input, string path, DocumentReading reading)
+    private static void CheckInput(
+        InputFeatureConfig input,
+        string path,
+        DocumentParseContext reading
+    )
     {
         if (
             input.Encoder is ImageEncoder { Kind: EncoderKind.Cnn, KernelSize: var kernel }
@@ -99,7 +103,7 @@ internal static class TrainingConfigRules
         }
     }
 
-    private static void CheckTrainer(TrainingConfig config, DocumentReading reading)
+    private static void CheckTrainer(TrainingConfig config, DocumentParseContext reading)
     {
         var trainer = config.Trainer;
         if (trainer.Optimizer is { Nesterov: true, Momentum: 0 })
@@ -144,7 +148,7 @@ internal static class TrainingConfigRules
         }
     }
 
-    private static void CheckStart(TrainingConfig config, DocumentReading reading)
+    private static void CheckStart(TrainingConfig config, DocumentParseContext reading)
     {
         if (config.Online is not null)
         {
@@ -152,7 +156,7 @@ internal static class TrainingConfigRules
                 var (path, key, isThere) in new[]
                 {
                     ("", "workers", config.Workers is not null),
-                    ("", "rows", config.Rows is LearntRows.New),
+                    ("", "rows", config.Rows is TrainingRowScope.New),
                     ("trainer", "early_stopping", config.Trainer.EarlyStopping is not null),
                 }
             )
@@ -165,7 +169,7 @@ internal static class TrainingConfigRules
                     );
             }
         }
-        if (config.Rows is LearntRows.New && config.StartFrom is null)
+        if (config.Rows is TrainingRowScope.New && config.StartFrom is null)
             reading.ReportKey(
                 "",
                 "rows",
@@ -183,7 +187,7 @@ internal static class TrainingConfigRules
                 "distillation",
                 "distillation requires a teacher model; set start_from to a model version."
             );
-        if (config.Rows is LearntRows.New)
+        if (config.Rows is TrainingRowScope.New)
             return;
         foreach (
             var key in new[]
@@ -214,7 +218,7 @@ internal static class TrainingConfigRules
     private static void CheckPromotion(
         PromotionConfig promotion,
         IReadOnlyList<string> metrics,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         for (var i = 0; i < promotion.When.Count; i++)
@@ -233,7 +237,7 @@ internal static class TrainingConfigRules
         string rule,
         string key,
         IReadOnlyList<string> metrics,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (!PromotionRule.TryParse(rule, out var parsed, out var error))

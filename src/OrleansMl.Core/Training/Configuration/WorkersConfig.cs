@@ -6,11 +6,11 @@ namespace OrleansMl.Core.Training.Configuration;
 public sealed record WorkersConfig
 {
     /// <summary>The maximum number of slots.</summary>
-    public const int Most = 256;
+    public const int MaxSlots = 256;
 
     /// <summary>The number of slots, on any silos.</summary>
     [Key("Number of training slots to use. The slots may be on different silos.")]
-    [Range(1, Most)]
+    [Range(1, MaxSlots)]
     public required int Count { get; init; }
 
     /// <summary>The number of local steps between aggregations.</summary>

@@ -115,7 +115,7 @@ public sealed class FitChecks(
         );
     }
 
-    private TrainingFinding Underfitting(OutputFit fit, string figure)
+    private TrainingFinding Underfitting(OutputFit fit, string measurement)
     {
         var advice =
             "Add hidden layers or widen them, reduce dropout and regularization, train longer, or try model_type: trees.";
@@ -133,7 +133,7 @@ public sealed class FitChecks(
         {
             Code = TrainingFindingCodes.Underfitting,
             Message = $"The model underfits '{fit.Head.Column}'.",
-            Figure = figure,
+            Figure = measurement,
             Advice = advice,
         };
     }
@@ -187,19 +187,19 @@ public sealed class FitChecks(
         if (fit.HeldOut is not { } heldOut)
             return null;
 
-        var figure = DescribeRisingValidationLoss(evaluations);
+        var measurement = DescribeRisingValidationLoss(evaluations);
         if (
             fit.RelativeLoss(fit.Train) < 0.5
             && fit.RelativeLoss(heldOut) > 1.3 + (3 / Math.Sqrt(heldOut.Examples))
         )
-            figure ??= fit.Compare(fit.LossMetric);
+            measurement ??= fit.Compare(fit.LossMetric);
         if (
             OverfittingCheck
                 .Run(plan.Model, evaluations)
                 .Any(warning => warning.Column == fit.Head.Column)
         )
-            figure ??= fit.Compare(fit.SkillMetric);
-        if (figure is null)
+            measurement ??= fit.Compare(fit.SkillMetric);
+        if (measurement is null)
             return null;
 
         var remedy = IsTrees
@@ -210,7 +210,7 @@ public sealed class FitChecks(
             Code = TrainingFindingCodes.Overfitting,
             Message =
                 $"The model overfits '{fit.Head.Column}': it memorizes training rows, including any noise in their labels.",
-            Figure = figure,
+            Figure = measurement,
             Advice = fit.IsNumber
                 ? remedy
                 : $"{remedy} To find wrong labels, run 'oml dataset screen'.",

@@ -93,7 +93,7 @@ internal static class GraphDefaults
     )
     {
         var rows = RowsOf(dataset, "train");
-        if (start is null || config.Rows is not LearntRows.New)
+        if (start is null || config.Rows is not TrainingRowScope.New)
             return (config, [], rows);
 
         (config, var chosen) = AutomaticSettings.Replay(config, dataset, start);
@@ -137,7 +137,7 @@ internal static class GraphDefaults
         if (config.Privacy is not null)
             return isLarge ? MinEpochs : StepDefaults.PrivateEpochs;
 
-        return isLarge || config.Rows is LearntRows.New
+        return isLarge || config.Rows is TrainingRowScope.New
             ? (int)
                 Math.Clamp(
                     Steps / Math.Max(1, TrainingSteps.PerEpoch(rows, batchSize)),

@@ -150,13 +150,13 @@ internal sealed class GraphInputPlanner(
             planned.Count > 1
             && planned.Exists(feature => feature.Transform is not NumberTransform)
         )
-            return Reading.Refuse<GraphInput>(
+            return Reading.Reject<GraphInput>(
                 path,
                 "name",
                 $"the graph's input '{tensor.Name}' takes one image, one vector or several numbers, but got {GraphText.Names(features.Select(feature => feature.Name))}."
             );
         if (tensor.Shape.Count == 0)
-            return Reading.Refuse<GraphInput>(
+            return Reading.Reject<GraphInput>(
                 path,
                 "name",
                 $"the graph's input '{tensor.Name}' has no batch dimension; export the model with a shape for every input."
@@ -168,7 +168,7 @@ internal sealed class GraphInputPlanner(
             ? FitImage(row, image)
             : (RowShapes.Fit(row, values), false);
         if (shape is null)
-            return Reading.Refuse<GraphInput>(
+            return Reading.Reject<GraphInput>(
                 path,
                 "column",
                 $"the graph's input '{tensor.Name}' has the shape {GraphText.Shape(row)}, but {Describe(tensor, planned, values)}."
@@ -198,17 +198,17 @@ internal sealed class GraphInputPlanner(
             || column.Kind != tensor.Kind
             || feature.Type is not (FeatureType.Text or FeatureType.Image)
         )
-            return column.Refuse<GraphInput>(
+            return column.Reject<GraphInput>(
                 "type",
                 $"the graph's input '{tensor.Name}' takes one feature of type {(isText ? "text" : "image whose column contains files")}, but got {GraphText.Names(features.Select(each => each.Name))}. To combine an encoder with other columns, name it in the input's 'encoder' instead of start_from."
             );
         if (!isText && column.Missing > 0)
-            return column.Refuse<GraphInput>(
+            return column.Reject<GraphInput>(
                 "column",
                 $"'{column.Name}' has no image in {Plurals.Count(column.Missing, "row")}; import the dataset without those rows."
             );
         if (config.HasKey($"{path}.preprocessing"))
-            return column.Refuse<GraphInput>(
+            return column.Reject<GraphInput>(
                 "preprocessing",
                 "the model has its own preprocessing; remove this setting."
             );
@@ -256,7 +256,7 @@ internal sealed class GraphInputPlanner(
                 )
             || tensor.Datatype == "BYTES"
         )
-            return Reading.Refuse<InputPlan>(
+            return Reading.Reject<InputPlan>(
                 path,
                 "type",
                 $"an imported graph is trained on numeric inputs; expected the type number, binary, vector or image, got {feature.Type.ToString().ToLowerInvariant()} for the {tensor.Datatype} input '{tensor.Name}'. Store token IDs in a vector column."
@@ -267,13 +267,13 @@ internal sealed class GraphInputPlanner(
             return null;
 
         if (column.Kind is ColumnKind.ImageFile)
-            return column.Refuse<InputPlan>(
+            return column.Reject<InputPlan>(
                 "column",
                 $"'{column.Name}' contains image files, but the graph's input '{tensor.Name}' takes pixels; import the model again with its preprocessing."
             );
 
         if (column.Missing > 0 && !(tensor.AllowsMissing && feature.Type is FeatureType.Number))
-            return column.Refuse<InputPlan>(
+            return column.Reject<InputPlan>(
                 "column",
                 $"'{column.Name}' has missing values in {Plurals.Count(column.Missing, "row")}, which the graph's input '{tensor.Name}' does not accept; import the dataset without those rows."
             );
@@ -347,7 +347,7 @@ internal sealed class GraphInputPlanner(
             )
             .ToList();
         foreach (var value in seen.Where(value => !range.Contains(value)).OrderDescending().Take(1))
-            column.Refuse<bool>(
+            column.Reject<bool>(
                 "column",
                 $"the graph's input '{tensor.Name}' takes {range.Meaning} from {range.Low:0} to {range.High:0}, but '{column.Name}' contains {value}."
             );

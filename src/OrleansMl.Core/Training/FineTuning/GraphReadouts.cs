@@ -33,7 +33,7 @@ internal sealed class GraphReadouts(
     public GraphReadout? Features(string tensor, GraphPooling pooling)
     {
         if (Index.ProducerOf(tensor) is null)
-            return reading.Refuse<GraphReadout>(
+            return reading.Reject<GraphReadout>(
                 "start_from",
                 "cut",
                 $"no node of the graph computes a tensor '{tensor}'{NearestName.Hint(tensor, [.. start.Source.Model.Graph.Node.SelectMany(node => node.Output).Reverse().Take(1_000)])}"
@@ -46,7 +46,7 @@ internal sealed class GraphReadouts(
         )
             return new GraphReadout(tensor, GraphPooling.Flatten, WidthOf(shape));
         if (pooling is GraphPooling.First && shape.Count != 2)
-            return reading.Refuse<GraphReadout>(
+            return reading.Reject<GraphReadout>(
                 "start_from",
                 "pooling",
                 $"'first' needs a sequence of shape [batch, positions, features], but '{tensor}' has the shape {GraphText.Shape(shape)}."

@@ -96,7 +96,7 @@ public sealed record RunSettings(
     {
         var limits = TrainingConfigLimits.Default;
         return (MappingNode)
-            DocumentReader.Read(config.Source, limits, new DocumentReading(limits))!;
+            DocumentReader.Read(config.Source, limits, new DocumentParseContext(limits))!;
     }
 
     /// <summary>Returns the encoders, losses and other settings of single inputs and outputs, below the feature's name.</summary>

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Metrics;
 internal static class BaselineInterval
 {
     /// <summary>The standard errors that a gain must exceed for one-sided significance at 5%.</summary>
-    public const double Errors = 1.645;
+    public const double CriticalZ = 1.645;
 
     /// <summary>Compares a classifier with its baseline, by the metric that suits its classes and its training.</summary>
     /// <param name="confusion">The model's predictions.</param>
@@ -33,11 +33,14 @@ internal static class BaselineInterval
         if (head is { ClassWeights.Count: > 0 })
             return (MetricNames.MacroRecall, IsBetter(confusion));
 
-        var most = baseline.MostFrequent;
+        var mostFrequent = baseline.MostFrequent;
         var right = Enumerable.Range(0, confusion.Classes).Sum(c => confusion[c, c]);
         return (
             MetricNames.Accuracy,
-            IsBetter(right - confusion[most, most], confusion.Actual(most) - confusion[most, most])
+            IsBetter(
+                right - confusion[mostFrequent, mostFrequent],
+                confusion.Actual(mostFrequent) - confusion[mostFrequent, mostFrequent]
+            )
         );
     }
 
@@ -46,7 +49,7 @@ internal static class BaselineInterval
     {
         var differing = onlyModel + onlyBaseline;
         if (differing > 50)
-            return (onlyModel - onlyBaseline - 1) / Math.Sqrt(differing) > Errors;
+            return (onlyModel - onlyBaseline - 1) / Math.Sqrt(differing) > CriticalZ;
         // Exact binomial test for small counts.
         var (chance, term) = (0.0, Math.Pow(0.5, differing));
         for (var k = 0L; k <= onlyBaseline; k++)
@@ -73,7 +76,7 @@ internal static class BaselineInterval
             variance += soft * (1 - soft) / rows;
             classes++;
         }
-        return classes > 1 && gain - 1 > Errors * Math.Sqrt(variance);
+        return classes > 1 && gain - 1 > CriticalZ * Math.Sqrt(variance);
     }
 
     /// <summary>Tests ROC AUC against 0.5 with the variance of a random ranking (the Mann-Whitney test).</summary>
@@ -86,6 +89,6 @@ internal static class BaselineInterval
             .Select(confusion.Actual)
             .Where(positives => positives > 0)
             .Average(positives => Math.Sqrt((rows + 1) / (12 * (rows - positives) * positives)));
-        return rocAuc - 0.5 > Errors * deviation;
+        return rocAuc - 0.5 > CriticalZ * deviation;
     }
 }

@@ -11,7 +11,7 @@ namespace OrleansMl.Core.Training.Metrics;
 public static class BaselineNotes
 {
     /// <summary>The minimum number of held-out rows needed to diagnose overfitting.</summary>
-    private const int JudgingRows = 20;
+    private const int MinHeldOutRows = 20;
 
     /// <summary>The number of final epochs that must each lower the loss for it to count as still decreasing.</summary>
     private const int SteadyEpochs = 5;
@@ -19,7 +19,13 @@ public static class BaselineNotes
     /// <summary>If at least this fraction of a text column is numeric, the rest are probably typos.</summary>
     private const double MostlyNumbers = 0.9;
 
-    private static readonly string[] Judges = ["test", "validation", "cross_validation", "train"];
+    private static readonly string[] EvaluationSplits =
+    [
+        "test",
+        "validation",
+        "cross_validation",
+        "train",
+    ];
 
     /// <summary>Returns the notes; none when there is nothing to report.</summary>
     /// <param name="evaluations">The model's scores and their baselines.</param>
@@ -37,7 +43,7 @@ public static class BaselineNotes
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(evaluations);
         ArgumentNullException.ThrowIfNull(losses);
-        var judge = Judges
+        var judge = EvaluationSplits
             .Select(split => evaluations.FirstOrDefault(e => e.Split == split))
             .FirstOrDefault(e => e is not null);
         if (judge is null)
@@ -52,10 +58,10 @@ public static class BaselineNotes
                 .Select(head =>
                 {
                     var scores = new Scores(head, judge, train, model.Heads.Count);
-                    var answer = Answer(head, statistics);
+                    var prediction = DescribeBaselinePrediction(head, statistics);
                     return scores is { LearnedTraining: true, IsAhead: true }
-                        ? scores.Luck(answer)
-                        : $"{scores.Sentence(answer)}: {Cause(scores)}.";
+                        ? scores.DescribeInsignificantGain(prediction)
+                        : $"{scores.Sentence(prediction)}: {Cause(scores)}.";
                 }),
         ];
 
@@ -73,7 +79,7 @@ public static class BaselineNotes
                 return $"training ended after {Count(steps)} steps while the loss was still decreasing; increase the epochs or the learning rate, or omit both to have them chosen automatically";
             if (scores.LearnedTraining && inputs.FirstOrDefault(IsOwn) is { } own)
                 return $"'{own.Column}' is a category with a unique value in nearly every row, so it does not generalize to new rows";
-            if (scores.LearnedTraining && judge.Examples < JudgingRows)
+            if (scores.LearnedTraining && judge.Examples < MinHeldOutRows)
                 return $"{Count(judge.Examples)} {judge.Split} rows are too few for a reliable comparison";
             if (scores.LearnedTraining)
                 return $"the model overfits the {Count(train.Examples)} training rows; add rows, or use fewer inputs";
@@ -127,12 +133,15 @@ public static class BaselineNotes
         return losses[^2] - losses[^1] > (losses[0] - losses[^1]) / (losses.Count - 1) / 4;
     }
 
-    private static string Answer(HeadPlan head, IReadOnlyList<ColumnStatistics> statistics) =>
+    private static string DescribeBaselinePrediction(
+        HeadPlan head,
+        IReadOnlyList<ColumnStatistics> statistics
+    ) =>
         head.Share is { } share ? $"the {Percent(share)} quantile"
         : head.Type is FeatureType.Number ? "the mean"
         : head.Tag is null
-        && statistics.FirstOrDefault(s => s.Column == head.Column)?.Values is [var most, ..]
-            ? $"'{most.Value}'"
+        && statistics.FirstOrDefault(s => s.Column == head.Column)?.Values is [var mostFrequent, ..]
+            ? $"'{mostFrequent.Value}'"
         : "the most frequent class";
 
     private static bool IsConstant(ColumnStatistics column) =>
@@ -194,13 +203,13 @@ public static class BaselineNotes
             && judge.Baseline.TryGetValue(Metric, out var baseline)
             && (head.Type is FeatureType.Number ? score < baseline : score > baseline);
 
-        public string Sentence(string answer) =>
-            $"The model predicts '{head.Name}' no better than a baseline that always predicts {answer}, on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
+        public string Sentence(string prediction) =>
+            $"The model predicts '{head.Name}' no better than a baseline that always predicts {prediction}, on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {FormatMetric(judge.Metrics)}, baseline {FormatMetric(judge.Baseline)})";
 
-        public string Luck(string answer) =>
-            $"The model predicts '{head.Name}' better than a baseline that always predicts {answer} ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}). However, {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
+        public string DescribeInsignificantGain(string prediction) =>
+            $"The model predicts '{head.Name}' better than a baseline that always predicts {prediction} ({Metric} {FormatMetric(judge.Metrics)}, baseline {FormatMetric(judge.Baseline)}). However, {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
 
-        private string Figure(IReadOnlyDictionary<string, double> metrics) =>
+        private string FormatMetric(IReadOnlyDictionary<string, double> metrics) =>
             metrics.TryGetValue(Metric, out var value) ? value.ToString("0.####") : "unknown";
     }
 }

@@ -63,7 +63,7 @@ public abstract class ClassMetrics : OutputMetrics
             .Where(c => Confusion.Actual(c) > 0)
             .ToList();
         var metrics = Named(
-            Confusion.Always(baseline.MostFrequent),
+            Confusion.ForConstantPrediction(baseline.MostFrequent),
             present.Sum(c => Confusion.Actual(c) * LogLossOf(baseline.ShareOf(c)))
         );
         if (present.Count < 2)

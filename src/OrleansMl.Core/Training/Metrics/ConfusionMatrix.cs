@@ -84,7 +84,7 @@ public sealed class ConfusionMatrix
         [.. _counts.Chunk(Classes).Select(row => (IReadOnlyList<long>)row)];
 
     /// <summary>The matrix over the same rows of a model that always predicts one class.</summary>
-    public ConfusionMatrix Always(int predictedClass)
+    public ConfusionMatrix ForConstantPrediction(int predictedClass)
     {
         var always = new ConfusionMatrix(Classes) { Total = Total };
         for (var c = 0; c < Classes; c++)

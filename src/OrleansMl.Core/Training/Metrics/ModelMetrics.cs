@@ -118,7 +118,10 @@ public sealed class ModelMetrics
                 _metrics[i] is ClassMetrics classes
                     ? classes.Compute(_baselines[i])
                     : Number(i).ComputeBaseline(),
-            i => (_metrics[i] as BinaryMetrics)?.Confusion.Always(_baselines[i].MostFrequent)
+            i =>
+                (_metrics[i] as BinaryMetrics)?.Confusion.ForConstantPrediction(
+                    _baselines[i].MostFrequent
+                )
         );
 
     private Dictionary<string, double> Named(

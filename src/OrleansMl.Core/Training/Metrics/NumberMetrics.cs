@@ -8,8 +8,8 @@ namespace OrleansMl.Core.Training.Metrics;
 public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share = null)
     : OutputMetrics
 {
-    private double _missed;
-    private double _constantMissed;
+    private double _pinballLoss;
+    private double _constantPinballLoss;
     private long _covered;
     private long _constantCovered;
     private double _absolute;
@@ -48,7 +48,7 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
         _squared += error * error;
         if (share is { } part)
         {
-            _missed += Miss(error, part);
+            _pinballLoss += PinballLoss(error, part);
             _covered += error >= 0 ? 1 : 0;
         }
         // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
@@ -64,8 +64,8 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
         var gain = (constant * constant) - (error * error);
         if (share is { } below)
         {
-            gain = Miss(constant, below) - Miss(error, below);
-            _constantMissed += Miss(constant, below);
+            gain = PinballLoss(constant, below) - PinballLoss(error, below);
+            _constantPinballLoss += PinballLoss(constant, below);
             _constantCovered += constant >= 0 ? 1 : 0;
         }
         var beforeGain = gain - _gain;
@@ -74,22 +74,23 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     }
 
     /// <summary>Computes the pinball loss of an error (prediction minus target).</summary>
-    public static double Miss(double error, float share) =>
+    public static double PinballLoss(double error, float share) =>
         error < 0 ? -error * share : error * (1 - share);
 
     /// <summary>Whether the squared or pinball loss is significantly lower than the baseline's.</summary>
     internal bool IsBetterThanBaseline =>
-        Total > 1 && _gain > BaselineInterval.Errors * Math.Sqrt(_gainSpread / (Total - 1) / Total);
+        Total > 1
+        && _gain > BaselineInterval.CriticalZ * Math.Sqrt(_gainSpread / (Total - 1) / Total);
 
     /// <inheritdoc/>
     public override IReadOnlyDictionary<string, double> Compute() =>
-        Named(_absolute, _squared, _missed, _covered);
+        Named(_absolute, _squared, _pinballLoss, _covered);
 
     /// <summary>Computes the baseline's metrics on the same rows; empty if there is no baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeBaseline() =>
         baseline is null
             ? new Dictionary<string, double>()
-            : Named(_constantAbsolute, _constantSquared, _constantMissed, _constantCovered);
+            : Named(_constantAbsolute, _constantSquared, _constantPinballLoss, _constantCovered);
 
     /// <summary>Computes the metrics of always predicting the mean of these rows, for a model without a stored baseline.</summary>
     public IReadOnlyDictionary<string, double> ComputeConstant()

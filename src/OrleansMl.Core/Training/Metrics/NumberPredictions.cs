@@ -68,7 +68,10 @@ internal sealed class NumberPredictions(float? quantile) : IPredictedRows
     {
         yield return Mean(MetricNames.MeanAbsoluteError, Math.Abs);
         if (quantile is { } level)
-            yield return Mean(MetricNames.Pinball, error => NumberMetrics.Miss(error, level));
+            yield return Mean(
+                MetricNames.Pinball,
+                error => NumberMetrics.PinballLoss(error, level)
+            );
 
         var squared = Mean(MetricNames.RootMeanSquaredError, error => error * error);
         var root = Math.Sqrt(squared.Value);

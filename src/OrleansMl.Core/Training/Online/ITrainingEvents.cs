@@ -5,8 +5,8 @@ public interface ITrainingEvents
 {
     /// <summary>Reads events from a position. Waits a few seconds for the first and may return none.</summary>
     /// <param name="position">The position returned by the previous call; initially the configured start.</param>
-    /// <param name="most">The maximum number of events.</param>
-    TrainingEventBatch Next(string position, int most, CancellationToken stop);
+    /// <param name="max">The maximum number of events.</param>
+    TrainingEventBatch Next(string position, int max, CancellationToken stop);
 
     /// <summary>Registers a version and blocks until done, so that no later checkpoint can outlive a lost version. The silo takes ownership of its files.</summary>
     void Publish(TrainingOutcome outcome, CancellationToken stop);

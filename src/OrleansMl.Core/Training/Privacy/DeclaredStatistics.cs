@@ -16,7 +16,7 @@ internal static class DeclaredStatistics
     public static DatasetManifest Apply(
         TrainingConfig config,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (config.Privacy is null)
@@ -77,7 +77,7 @@ internal static class DeclaredStatistics
     public static void RequireDeclared(
         TrainingConfig config,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (config.Privacy is null)

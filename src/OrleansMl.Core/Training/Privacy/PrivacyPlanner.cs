@@ -22,7 +22,7 @@ internal static class PrivacyPlanner
     public static void RequireNoTuning(
         TrainingConfig config,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         foreach (var (i, output) in config.Outputs.Index())
@@ -43,7 +43,7 @@ internal static class PrivacyPlanner
         TrainingPlan plan,
         TrainingConfig config,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var rows = dataset.Statistics.First(split => split.Split == "train").Rows;
@@ -71,7 +71,7 @@ internal static class PrivacyPlanner
     private static PrivacyGuarantee? Calibrate(
         PrivacyConfig privacy,
         TrainingLength length,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var rate = Math.Min(1, (double)length.BatchSize / length.Rows);
@@ -95,7 +95,7 @@ internal static class PrivacyPlanner
         }
         catch (ArgumentException)
         {
-            return reading.Refuse<PrivacyGuarantee>(
+            return reading.Reject<PrivacyGuarantee>(
                 "privacy",
                 "epsilon",
                 $"no noise level can guarantee epsilon {privacy.Epsilon} at delta {privacy.Delta} over {length.TotalSteps:N0} training steps; raise epsilon or delta."
@@ -103,7 +103,7 @@ internal static class PrivacyPlanner
         }
     }
 
-    private static void CheckLayers(ModelPlan model, DocumentReading reading)
+    private static void CheckLayers(ModelPlan model, DocumentParseContext reading)
     {
         var lists = model
             .Inputs.Select((input, i) => ($"input_features[{i}].encoder", input.Encoder))
@@ -121,7 +121,7 @@ internal static class PrivacyPlanner
     private static void CheckPromotion(
         TrainingConfig config,
         ModelPlan model,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var available = PrivateMetrics.ListNames(model.Heads).ToList();

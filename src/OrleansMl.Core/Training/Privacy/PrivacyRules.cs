@@ -57,7 +57,7 @@ internal static class PrivacyRules
         "positive_class",
     ];
 
-    public static void Check(TrainingConfig config, DocumentReading reading)
+    public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
         if (config.Privacy is null)
             return;
@@ -95,7 +95,7 @@ internal static class PrivacyRules
         }
     }
 
-    private static void AllowOnly(string prefix, string[] allowed, DocumentReading reading)
+    private static void AllowOnly(string prefix, string[] allowed, DocumentParseContext reading)
     {
         var keys = reading
             .Places.Keys.Where(path => path.StartsWith(prefix, StringComparison.Ordinal))

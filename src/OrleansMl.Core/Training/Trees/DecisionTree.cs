@@ -76,7 +76,7 @@ public sealed class DecisionTree : ISplitTree
         );
 
     /// <summary>Returns the leaf value for a row.</summary>
-    public double Answer(ReadOnlySpan<float> row)
+    public double Predict(ReadOnlySpan<float> row)
     {
         var place = Features.Length == 0 ? -1 : 0;
         while (place >= 0)

@@ -9,10 +9,10 @@ namespace OrleansMl.Core.Training.Trees;
 public sealed class HeadTrees(double[] begin, string text)
 {
     /// <summary>The initial score of a class that the trees never predict.</summary>
-    public const double Impossible = double.NegativeInfinity;
+    public const double AbsentClassScore = double.NegativeInfinity;
 
     private const string TextName = "trees";
-    private const string BeginName = "begin";
+    private const string InitialScoresName = "begin";
     private IReadOnlyList<DecisionTree>? _trees;
 
     /// <summary>The initial score per class. Regression has one, as does binary classification (second class versus first).</summary>
@@ -31,7 +31,7 @@ public sealed class HeadTrees(double[] begin, string text)
     public HeadTrees Move(IReadOnlyList<int> places) =>
         new(Begin, TreeText.MoveFeatures(Text, places));
 
-    /// <summary>Returns the same trees for three or more classes. A new class gets empty trees and the initial score <see cref="Impossible"/>.</summary>
+    /// <summary>Returns the same trees for three or more classes. A new class gets empty trees and the initial score <see cref="AbsentClassScore"/>.</summary>
     /// <param name="earlier">For each class, its index among the classes of these trees; -1 for a new class.</param>
     public HeadTrees WithClasses(IReadOnlyList<int> earlier)
     {
@@ -40,7 +40,7 @@ public sealed class HeadTrees(double[] begin, string text)
         var isBinary = Begin.Length == 1;
         double[] begins = isBinary ? [0, Begin[0]] : Begin;
         return new HeadTrees(
-            [.. earlier.Select(index => index < 0 ? Impossible : begins[index])],
+            [.. earlier.Select(index => index < 0 ? AbsentClassScore : begins[index])],
             TreeText.MoveClasses(
                 Text,
                 Begin.Length,
@@ -66,7 +66,7 @@ public sealed class HeadTrees(double[] begin, string text)
             bytes
         );
         yield return new SafetensorsTensor(
-            $"{prefix}.{BeginName}",
+            $"{prefix}.{InitialScoresName}",
             SafetensorsType.F64,
             [Begin.Length],
             MemoryMarshal.AsBytes(Begin.AsSpan()).ToArray()
@@ -79,7 +79,9 @@ public sealed class HeadTrees(double[] begin, string text)
     {
         ArgumentNullException.ThrowIfNull(find);
         return new(
-            MemoryMarshal.Cast<byte, double>(find($"{prefix}.{BeginName}").Data.Span).ToArray(),
+            MemoryMarshal
+                .Cast<byte, double>(find($"{prefix}.{InitialScoresName}").Data.Span)
+                .ToArray(),
             Encoding.UTF8.GetString(find($"{prefix}.{TextName}").Data.Span)
         );
     }

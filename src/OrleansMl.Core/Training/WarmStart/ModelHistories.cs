@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Training.WarmStart;
 /// <summary>Builds a model's history from its versions.</summary>
 public static class ModelHistories
 {
-    private static readonly string[] Judges = ["test", "validation", "cross_validation"];
+    private static readonly string[] EvaluationSplits = ["test", "validation", "cross_validation"];
 
     private static readonly string[] Scores =
     [
@@ -24,7 +24,7 @@ public static class ModelHistories
         ArgumentNullException.ThrowIfNull(versions);
         var metric =
             versions
-                .Select(JudgeOf)
+                .Select(FindEvaluation)
                 .OfType<Evaluation>()
                 .SelectMany(evaluation => evaluation.Metrics.Keys)
                 .FirstOrDefault(IsScore)
@@ -32,7 +32,7 @@ public static class ModelHistories
         var forgetting =
             metric[..^Scores.First(score => IsScoreOf(metric, score)).Length]
             + MetricNames.Forgetting;
-        if (versions.Select(JudgeOf).FirstOrDefault() is { } newest)
+        if (versions.Select(FindEvaluation).FirstOrDefault() is { } newest)
             metric = RankingInPlaceOf(metric, newest) ?? metric;
         return new ModelHistory
         {
@@ -42,7 +42,7 @@ public static class ModelHistories
             [
                 .. versions.Select(version =>
                 {
-                    var judged = JudgeOf(version);
+                    var judged = FindEvaluation(version);
                     var isOnline = IsOnline(version);
                     return new ModelHistoryVersion
                     {
@@ -109,8 +109,8 @@ public static class ModelHistories
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Online is not null;
 
-    private static Evaluation? JudgeOf(ModelVersionSnapshot version) =>
-        Judges
+    private static Evaluation? FindEvaluation(ModelVersionSnapshot version) =>
+        EvaluationSplits
             .Select(split => version.Evaluations.FirstOrDefault(e => e.Split == split))
             .FirstOrDefault(evaluation => evaluation is not null);
 

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Training.WarmStart;
 /// <summary>Describes what a warm start reuses from its start version.</summary>
 internal static class StartNotes
 {
-    private const int MostNamed = 5;
+    private const int MaxListed = 5;
 
     /// <summary>Returns the notes, one sentence each.</summary>
     public static IReadOnlyList<string> Of(TrainingPlan plan, ModelStart start)
@@ -94,7 +94,7 @@ internal static class StartNotes
     }
 
     private static string Join(List<string> names) =>
-        names.Count <= MostNamed
+        names.Count <= MaxListed
             ? string.Join(", ", names)
-            : $"{string.Join(", ", names.Take(MostNamed))} and {names.Count - MostNamed} more";
+            : $"{string.Join(", ", names.Take(MaxListed))} and {names.Count - MaxListed} more";
 }

@@ -64,7 +64,7 @@ internal static class StartRules
             );
         if (config.CrossValidation is not null)
             CheckFolds(dataset, start, reading);
-        if (config.Rows is LearntRows.All)
+        if (config.Rows is TrainingRowScope.All)
             return;
         if (!start.Knows(dataset))
             reading.ReportKey(
@@ -87,11 +87,11 @@ internal static class StartRules
         TrainingConfig config,
         ModelStart? start
     ) =>
-        config.Rows is LearntRows.New && start is { Graph: not null, Dataset: null }
+        config.Rows is TrainingRowScope.New && start is { Graph: not null, Dataset: null }
             ? (
                 config with
                 {
-                    Rows = LearntRows.All,
+                    Rows = TrainingRowScope.All,
                     Replay = null,
                     Consolidation = 0,
                     Distillation = 0,
@@ -138,7 +138,7 @@ internal static class StartRules
                 }
                 : null;
         if (weights.Parameters.Count == 0 && model.Graph is null)
-            return reading.Refuse<Continuation>(
+            return reading.Reject<Continuation>(
                 "",
                 "start_from",
                 $"no weights of {start.Version} are compatible with this network. That version reads the columns {Names(start.Plan.Inputs.Select(i => i.Column))}. Use at least one of these columns with the same type and encoder, or remove start_from."
@@ -223,7 +223,7 @@ internal static class StartRules
     }
 
     private static int? SinceOf(TrainingConfig config, ModelStart start) =>
-        config.Rows is LearntRows.New ? start.Dataset?.Version : null;
+        config.Rows is TrainingRowScope.New ? start.Dataset?.Version : null;
 
     private static string Names(IEnumerable<string> names) =>
         string.Join(", ", names.Take(10).Select(name => $"'{name}'"));

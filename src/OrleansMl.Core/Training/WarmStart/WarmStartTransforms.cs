@@ -66,7 +66,7 @@ internal static class WarmStartTransforms
         };
 
     /// <summary>Maps each of a transform's unencoded features to its index in the base transform, or -1 if it is new.</summary>
-    public static int[] Places(InputTransform now, InputTransform then) =>
+    public static int[] MapFeatureIndices(InputTransform now, InputTransform then) =>
         (now, then) switch
         {
             (CategoryTransform a, CategoryTransform b) => Values(a, b),

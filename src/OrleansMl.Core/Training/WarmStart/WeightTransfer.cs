@@ -205,7 +205,7 @@ public sealed class WeightTransfer
         foreach (var tuned in ParameterNames.OfTuning(then))
             _parameters[tuned.Name] = new ParameterTransfer();
 
-        var places = WarmStartTransforms.Places(now.Transform, then.Transform);
+        var places = WarmStartTransforms.MapFeatureIndices(now.Transform, then.Transform);
         // With no encoder or a one-hot encoder, the features are those of the transform.
         var list = ParameterNames.Encoder(now.Name);
         if (

@@ -74,7 +74,7 @@ internal sealed class ExportedCsvSource : IRowSource
     /// <summary>Opens the file with its header as the current record.</summary>
     private RecordReader Open()
     {
-        _text = new DecodedText(_file, TextForms.Find(_file, "utf-8", whole: false));
+        _text = new DecodedText(_file, EncodingDetector.Find(_file, "utf-8", whole: false));
         var records = new RecordReader(_text, _file.Name, ',', _options.MaxRecordLength)
         {
             IsVerbatim = true,

@@ -11,11 +11,11 @@ namespace OrleansMl.Data.Datasets.Json;
 internal sealed class JsonRecords(TextReader text, string name, int longest) : IDisposable
 {
     // A UTF-16 code unit takes at most three bytes in UTF-8.
-    private const int MostBytes = 3 * JsonCharacterStream.Longest;
+    private const int MaxBytes = 3 * JsonCharacterStream.Longest;
 
     private readonly JsonCharacterStream _text = new(text);
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
-    private byte[] _buffer = new byte[2 * MostBytes];
+    private byte[] _buffer = new byte[2 * MaxBytes];
     private JsonReaderState _state = new(
         new JsonReaderOptions
         {
@@ -102,7 +102,7 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
         _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
         _end -= _start;
         _start = 0;
-        if (_buffer.Length - _end < MostBytes)
+        if (_buffer.Length - _end < MaxBytes)
         {
             if (_end > longest)
                 throw new InvalidInputException(

@@ -58,7 +58,7 @@ internal sealed class JsonTable : IForeignTable
     public RecordText Read() => new JsonText(_open(), this);
 
     /// <summary>Returns a name's index in <see cref="Names"/>; null if it is skipped.</summary>
-    public int? PlaceOf(string name) => _places.TryGetValue(name, out var place) ? place : null;
+    public int? IndexOf(string name) => _places.TryGetValue(name, out var place) ? place : null;
 
     private static Func<JsonRecords> Opener(
         DatasetSourceFile file,
@@ -66,7 +66,7 @@ internal sealed class JsonTable : IForeignTable
         DataOptions limits
     )
     {
-        var form = TextForms.Find(file, options.Encoding, whole: true);
+        var form = EncodingDetector.Find(file, options.Encoding, whole: true);
         return () =>
             new JsonRecords(new DecodedText(file, form), file.Name, limits.MaxRecordLength);
     }

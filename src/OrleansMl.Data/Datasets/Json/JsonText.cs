@@ -19,7 +19,7 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
             record.Append('\n');
         Array.Clear(_values);
         foreach (var value in next.RootElement.EnumerateObject())
-            if (table.PlaceOf(value.Name) is { } place)
+            if (table.IndexOf(value.Name) is { } place)
                 _values[place] = value.Value;
         var start = record.Length;
         for (var i = 0; i < _values.Length; i++)

@@ -256,20 +256,24 @@ internal sealed class ParquetBatchReader : IDisposable
             {
                 var (row, element) = Math.DivRem(read + i, width);
                 if (repetitions[i] == 0 != (element == 0))
-                    throw Refusal(
+                    throw CreateError(
                         column,
                         row,
                         $"has a list of {(repetitions[i] == 0 ? "fewer" : "more")} than {width} numbers"
                     );
                 if (definitions[i] != column.MaxDefinitionLevel)
-                    throw Refusal(column, row, $"is missing some of its {width} numbers");
+                    throw CreateError(column, row, $"is missing some of its {width} numbers");
             }
             for (var i = 0; i < there; i++)
             {
                 var value = convert(values[i]);
                 vectors[read + i] = (float)value;
                 if (!double.IsFinite(value))
-                    throw Refusal(column, (read + i) / width, $"has a list that contains {value}");
+                    throw CreateError(
+                        column,
+                        (read + i) / width,
+                        $"has a list that contains {value}"
+                    );
             }
             read += count;
         }
@@ -278,9 +282,9 @@ internal sealed class ParquetBatchReader : IDisposable
     private string Text(ReadOnlySpan<byte> utf8, ParquetColumn column, int row)
     {
         if (!Utf8.IsValid(utf8))
-            throw Refusal(column, row, $"has {utf8.Length} bytes that are not valid UTF-8");
+            throw CreateError(column, row, $"has {utf8.Length} bytes that are not valid UTF-8");
         if (utf8.Length > _options.MaxTextLength)
-            throw Refusal(
+            throw CreateError(
                 column,
                 row,
                 $"has a string of {utf8.Length} bytes, which exceeds the limit of {_options.MaxTextLength} (Data:{nameof(DataOptions.MaxTextLength)})"
@@ -291,7 +295,7 @@ internal sealed class ParquetBatchReader : IDisposable
     private static unsafe ReadOnlySpan<byte> Bytes(IntPtr pointer, int length) =>
         new((void*)pointer, length);
 
-    private UnreadColumnException Refusal(ParquetColumn column, int row, string what) =>
+    private UnreadColumnException CreateError(ParquetColumn column, int row, string what) =>
         new(column.Column.Name, $"row {RowsRead + row + 1} {what}");
 
     private int Advance(long read) =>

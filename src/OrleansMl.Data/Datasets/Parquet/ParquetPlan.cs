@@ -39,7 +39,7 @@ internal sealed class ParquetPlan
                     Try(file, column);
         }
         Schema = [.. order.Where(_columns.ContainsKey).Select(name => _columns[name].Column)];
-        CheckAsked();
+        CheckRequested();
     }
 
     /// <summary>The columns that are read, with their kinds.</summary>
@@ -113,11 +113,11 @@ internal sealed class ParquetPlan
         }
         if (_request.PersonalData.Protects(name))
             column = column.As(ColumnKind.Text) ?? column;
-        else if (_request.ColumnKinds.TryGetValue(name, out var asked))
+        else if (_request.ColumnKinds.TryGetValue(name, out var requested))
             column =
-                column.As(asked)
+                column.As(requested)
                 ?? throw new InvalidInputException(
-                    $"{file.Name}: column '{name}' cannot be read as the requested type {asked}, because its type in the file is {DatasetSchemas.Describe(column.Column)}."
+                    $"{file.Name}: column '{name}' cannot be read as the requested type {requested}, because its type in the file is {DatasetSchemas.Describe(column.Column)}."
                 );
         else if (KnownKind(name) is { } known)
             column = column.As(known) ?? column;
@@ -205,7 +205,7 @@ internal sealed class ParquetPlan
         }
     }
 
-    private void CheckAsked()
+    private void CheckRequested()
     {
         foreach (var name in _request.ColumnKinds.Keys)
             if (!_columns.ContainsKey(name))

@@ -8,10 +8,10 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal sealed class ColumnDecisions
 {
     // The minimum count of numbers for a column with stray words to be treated as numeric.
-    private const int LeastValues = 3;
-    private const double MostStrays = 0.3;
+    private const int MinValues = 3;
+    private const double MaxMismatchFraction = 0.3;
 
-    private readonly IReadOnlyList<ColumnTypeEvidence> _facts;
+    private readonly IReadOnlyList<ColumnTypeEvidence> _evidence;
     private readonly TableAmbiguityErrors _questions;
     private readonly char? _mark;
     private readonly char? _separatorsMark;
@@ -22,20 +22,20 @@ internal sealed class ColumnDecisions
     /// <param name="hasCommas">Whether the file is comma-separated, which implies a decimal point.</param>
     /// <param name="isWhole">Whether the evidence covers all rows.</param>
     public ColumnDecisions(
-        IReadOnlyList<ColumnTypeEvidence> facts,
+        IReadOnlyList<ColumnTypeEvidence> evidence,
         TableOptions options,
         TableOptions? before,
         bool hasCommas,
         bool isWhole
     )
     {
-        _facts = facts = [.. facts.Select(f => f.WithoutUnit)];
+        _evidence = evidence = [.. evidence.Select(f => f.WithoutUnit)];
         _questions = new TableAmbiguityErrors(isWhole);
         _mark =
             ParseMark(options.DecimalMark)
             ?? One(
-                facts.Any(f => IsNumeric(f) && f.OnlyPoint is not null),
-                facts.Any(f => IsNumeric(f) && f.OnlyComma is not null),
+                evidence.Any(f => IsNumeric(f) && f.OnlyPoint is not null),
+                evidence.Any(f => IsNumeric(f) && f.OnlyComma is not null),
                 NumberText.Point,
                 NumberText.Comma
             )
@@ -44,8 +44,8 @@ internal sealed class ColumnDecisions
         _dayFirst =
             ParseOrder(options.DateOrder)
             ?? One(
-                facts.Any(f => IsDated(f) && f.OnlyDayFirst is not null),
-                facts.Any(f => IsDated(f) && f.OnlyMonthFirst is not null),
+                evidence.Any(f => IsDated(f) && f.OnlyDayFirst is not null),
+                evidence.Any(f => IsDated(f) && f.OnlyMonthFirst is not null),
                 true,
                 false
             )
@@ -76,31 +76,35 @@ internal sealed class ColumnDecisions
     /// <param name="mayWiden">Whether an integer column may widen to floating point, as when appending.</param>
     public ColumnReading Decide(string name, int column, ColumnKind? set, bool mayWiden = false)
     {
-        var facts = _facts[column];
-        if (mayWiden && set == ColumnKind.Integer && HasDecimals(facts))
+        var evidence = _evidence[column];
+        if (mayWiden && set == ColumnKind.Integer && HasDecimals(evidence))
             set = ColumnKind.Number;
-        var reading = (set ?? Kind(facts)) switch
+        var reading = (set ?? Kind(evidence)) switch
         {
-            ColumnKind.Number or ColumnKind.Integer => Number(name, facts, set),
-            ColumnKind.Date => Date(name, facts, set),
-            ColumnKind.Boolean => Boolean(facts),
-            var kind => Text(name, facts, kind, set is not null),
+            ColumnKind.Number or ColumnKind.Integer => Number(name, evidence, set),
+            ColumnKind.Date => Date(name, evidence, set),
+            ColumnKind.Boolean => Boolean(evidence),
+            var kind => Text(name, evidence, kind, set is not null),
         };
         return reading with { IsSet = set is not null };
     }
 
-    private ColumnKind Kind(ColumnTypeEvidence facts)
+    private ColumnKind Kind(ColumnTypeEvidence evidence)
     {
-        if (facts.Values == 0)
+        if (evidence.Values == 0)
             return ColumnKind.Text;
-        if (!facts.HasMoreWords && BooleanWords.Of(facts.FirstWord!, facts.SecondWord) is not null)
+        if (
+            !evidence.HasMoreWords
+            && BooleanWords.Of(evidence.FirstWord!, evidence.SecondWord) is not null
+        )
             return ColumnKind.Boolean;
-        if (IsMostly(facts.Dates, facts.Values, othersAreCodes: false))
+        if (IsMostly(evidence.Dates, evidence.Values, othersAreCodes: false))
             return ColumnKind.Date;
-        var mark = MarkOf(facts);
-        var numbers = mark == NumberText.Point ? facts.NumbersWithPoint : facts.NumbersWithComma;
-        var decimals = HasDecimals(facts);
-        return IsMostly(numbers, facts.Values, !decimals && facts.OthersAreCodes)
+        var mark = MarkOf(evidence);
+        var numbers =
+            mark == NumberText.Point ? evidence.NumbersWithPoint : evidence.NumbersWithComma;
+        var decimals = HasDecimals(evidence);
+        return IsMostly(numbers, evidence.Values, !decimals && evidence.OthersAreCodes)
             ? ColumnKind.Number
             : ColumnKind.Text;
     }
@@ -108,59 +112,68 @@ internal sealed class ColumnDecisions
     // All values fit, or all but a few that do not look like codes.
     private static bool IsMostly(long fitting, long values, bool othersAreCodes) =>
         fitting == values
-        || (fitting >= LeastValues && !othersAreCodes && values - fitting <= values * MostStrays);
+        || (
+            fitting >= MinValues
+            && !othersAreCodes
+            && values - fitting <= values * MaxMismatchFraction
+        );
 
-    private ColumnReading Number(string name, ColumnTypeEvidence facts, ColumnKind? set)
+    private ColumnReading Number(string name, ColumnTypeEvidence evidence, ColumnKind? set)
     {
-        var mark = MarkOf(facts);
+        var mark = MarkOf(evidence);
         var isPoint = mark == NumberText.Point;
         if (
             _mark is null
             && _separatorsMark is null
-            && facts.UnclearNumber is { } unclear
-            && !HasOwnMark(facts)
+            && evidence.UnclearNumber is { } unclear
+            && !HasOwnMark(evidence)
         )
             throw _questions.Number(name, unclear);
-        var numbers = isPoint ? facts.NumbersWithPoint : facts.NumbersWithComma;
-        var hasDecimals = HasDecimals(facts);
+        var numbers = isPoint ? evidence.NumbersWithPoint : evidence.NumbersWithComma;
+        var hasDecimals = HasDecimals(evidence);
         if (set is null)
         {
-            if (numbers < facts.Values)
-                throw Stray(name, facts, numbers, isPoint ? facts.OnlyComma : facts.OnlyPoint);
-            if (TextInstead(facts, hasDecimals) is { } note)
+            if (numbers < evidence.Values)
+                throw TypeMismatchError(
+                    name,
+                    evidence,
+                    numbers,
+                    isPoint ? evidence.OnlyComma : evidence.OnlyPoint
+                );
+            if (TextInstead(evidence, hasDecimals) is { } note)
                 return new ColumnReading { Kind = ColumnKind.Text, Note = note };
-            if (facts is { Sign: NumberText.Percent } && facts.Signed < facts.Values)
-                throw _questions.Percent(name, facts.Signed, facts.Values - facts.Signed);
+            if (evidence is { Sign: NumberText.Percent } && evidence.Signed < evidence.Values)
+                throw _questions.Percent(name, evidence.Signed, evidence.Values - evidence.Signed);
         }
         // In a comma-separated file, assume that 1.250 has a decimal point, but note it: the writer may have meant thousands.
-        var assumed = _mark is null && !HasOwnMark(facts) ? facts.UnclearNumber : null;
+        var assumed = _mark is null && !HasOwnMark(evidence) ? evidence.UnclearNumber : null;
         return new ColumnReading
         {
             Kind = set ?? (hasDecimals ? ColumnKind.Number : ColumnKind.Integer),
             Mark = mark,
-            Sign = facts.Sign,
-            HasMixedSigns = facts.SignConflict is not null,
-            Unit = facts.Unit,
-            IsMarkSettled = _mark is not null || HasOwnMark(facts) || assumed is not null,
+            Sign = evidence.Sign,
+            HasMixedSigns = evidence.SignConflict is not null,
+            Unit = evidence.Unit,
+            IsMarkSettled = _mark is not null || HasOwnMark(evidence) || assumed is not null,
             Note =
                 assumed is not null ? Assumed(assumed, mark)
-                : facts.Sign == NumberText.Percent ? "in percent (10% is read as 10)"
-                : (facts.Sign ?? facts.Unit) is { } unit ? $"in {unit}"
-                : facts.FirstWord is ['(', ..] ? "with negative values in parentheses"
-                : set is null ? SpreadsheetDay.Note(name, facts)
+                : evidence.Sign == NumberText.Percent ? "in percent (10% is read as 10)"
+                : (evidence.Sign ?? evidence.Unit) is { } unit ? $"in {unit}"
+                : evidence.FirstWord is ['(', ..] ? "with negative values in parentheses"
+                : set is null ? SpreadsheetDay.Note(name, evidence)
                 : null,
         };
     }
 
-    private Exception Stray(
+    private Exception TypeMismatchError(
         string name,
-        ColumnTypeEvidence facts,
+        ColumnTypeEvidence evidence,
         long numbers,
         CellPlace? otherMark
     )
     {
-        var cell = facts.NoNumber ?? otherMark!;
-        return _questions.Stray(name, cell, facts.Values - numbers, numbers, "numbers");
+        var cell = evidence.NoNumber ?? otherMark!;
+        return _questions.TypeMismatch(name, cell, evidence.Values - numbers, numbers, "numbers");
     }
 
     private static string Assumed(CellPlace cell, char mark)
@@ -174,35 +187,35 @@ internal sealed class ColumnDecisions
     }
 
     // Returns the reason to keep values as text if parsing them would lose information.
-    private static string? TextInstead(ColumnTypeEvidence facts, bool hasDecimals)
+    private static string? TextInstead(ColumnTypeEvidence evidence, bool hasDecimals)
     {
-        if (facts.OtherSign is { } other)
-            return $"because it mixes {facts.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
+        if (evidence.OtherSign is { } other)
+            return $"because it mixes {evidence.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
         if (hasDecimals)
             return null;
-        if (facts.LeadingZeros is { } zeros)
+        if (evidence.LeadingZeros is { } zeros)
             return $"because {zeros.Text} (line {zeros.Line}) has a leading zero";
-        return facts.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
+        return evidence.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
     }
 
-    private ColumnReading Date(string name, ColumnTypeEvidence facts, ColumnKind? set)
+    private ColumnReading Date(string name, ColumnTypeEvidence evidence, ColumnKind? set)
     {
-        if (!IsOrderAsked && facts is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
+        if (!IsOrderAsked && evidence is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
             throw _questions.Orders(name, day, month);
-        if (set is null && facts.Dates < facts.Values)
-            throw _questions.Stray(
+        if (set is null && evidence.Dates < evidence.Values)
+            throw _questions.TypeMismatch(
                 name,
-                facts.NoDate!,
-                facts.Values - facts.Dates,
-                facts.Dates,
+                evidence.NoDate!,
+                evidence.Values - evidence.Dates,
+                evidence.Dates,
                 "dates"
             );
         var own =
-            facts.OnlyDayFirst is not null ? true
-            : facts.OnlyMonthFirst is not null ? false
+            evidence.OnlyDayFirst is not null ? true
+            : evidence.OnlyMonthFirst is not null ? false
             : (bool?)null;
         var dayFirst = IsOrderAsked ? _dayFirst : own ?? _dayFirst;
-        if (dayFirst is null && facts.UnclearDate is { } unclear)
+        if (dayFirst is null && evidence.UnclearDate is { } unclear)
             throw _questions.Date(name, unclear);
         return new ColumnReading
         {
@@ -210,16 +223,16 @@ internal sealed class ColumnDecisions
             IsDayFirst = dayFirst ?? true,
             IsOrderSettled = dayFirst is not null,
             Note =
-                own is null && facts.UnclearDate is null ? null
+                own is null && evidence.UnclearDate is null ? null
                 : dayFirst == true ? "day first"
                 : "month first",
         };
     }
 
-    private static ColumnReading Boolean(ColumnTypeEvidence facts)
+    private static ColumnReading Boolean(ColumnTypeEvidence evidence)
     {
-        var words = facts is { HasMoreWords: false, FirstWord: { } first }
-            ? BooleanWords.Of(first, facts.SecondWord)
+        var words = evidence is { HasMoreWords: false, FirstWord: { } first }
+            ? BooleanWords.Of(first, evidence.SecondWord)
             : null;
         return new ColumnReading
         {
@@ -232,57 +245,70 @@ internal sealed class ColumnDecisions
         };
     }
 
-    private ColumnReading Text(string name, ColumnTypeEvidence facts, ColumnKind kind, bool isSet)
+    private ColumnReading Text(
+        string name,
+        ColumnTypeEvidence evidence,
+        ColumnKind kind,
+        bool isSet
+    )
     {
         if (
             !isSet
-            && facts is { HasMoreWords: false, SecondWord: null, FirstWord: { } only }
-            && BooleanWords.IsHalf(only)
+            && evidence is { HasMoreWords: false, SecondWord: null, FirstWord: { } only }
+            && BooleanWords.MayBePartOfPair(only)
         )
             _questions.RequireWhole();
-        var numbers = Math.Max(facts.NumbersWithPoint, facts.NumbersWithComma);
-        if (!isSet && facts.Unit is { } unit && IsMostlyMeasured(facts, numbers))
-            throw _questions.Unit(name, unit, facts.Measured, facts.Values - facts.Measured);
+        var numbers = Math.Max(evidence.NumbersWithPoint, evidence.NumbersWithComma);
+        if (!isSet && evidence.Unit is { } unit && IsMostlyMeasured(evidence, numbers))
+            throw _questions.Unit(
+                name,
+                unit,
+                evidence.Measured,
+                evidence.Values - evidence.Measured
+            );
         return new ColumnReading
         {
             Kind = kind,
             MayBecomeNumbers = !isSet,
             Note =
                 isSet ? null
-                : numbers * 2 > facts.Values && facts.NoNumber is { } word
+                : numbers * 2 > evidence.Values && evidence.NoNumber is { } word
                     ? $"because '{word.Text}' (line {word.Line}) is not a number"
-                : facts.Measured * 2 > facts.Values && facts.OtherUnit is { } other
+                : evidence.Measured * 2 > evidence.Values && evidence.OtherUnit is { } other
                     ? $"because its numbers have different units ('{other.Text}', line {other.Line})"
                 : null,
         };
     }
 
-    private static bool IsMostlyMeasured(ColumnTypeEvidence facts, long others) =>
-        facts.Measured + others == facts.Values
-            ? facts.Measured >= LeastValues
-            : IsMostly(facts.Measured, facts.Values, othersAreCodes: false);
+    private static bool IsMostlyMeasured(ColumnTypeEvidence evidence, long others) =>
+        evidence.Measured + others == evidence.Values
+            ? evidence.Measured >= MinValues
+            : IsMostly(evidence.Measured, evidence.Values, othersAreCodes: false);
 
-    private bool HasDecimals(ColumnTypeEvidence facts) =>
-        MarkOf(facts) == NumberText.Point ? facts.HasDecimalsWithPoint : facts.HasDecimalsWithComma;
+    private bool HasDecimals(ColumnTypeEvidence evidence) =>
+        MarkOf(evidence) == NumberText.Point
+            ? evidence.HasDecimalsWithPoint
+            : evidence.HasDecimalsWithComma;
 
-    private char MarkOf(ColumnTypeEvidence facts)
+    private char MarkOf(ColumnTypeEvidence evidence)
     {
         if (IsMarkAsked)
             return _mark!.Value;
-        if (!HasOwnMark(facts))
+        if (!HasOwnMark(evidence))
             return _mark ?? NumberText.Point;
-        return facts.NumbersWithComma > facts.NumbersWithPoint
+        return evidence.NumbersWithComma > evidence.NumbersWithPoint
             ? NumberText.Comma
             : NumberText.Point;
     }
 
-    private static bool HasOwnMark(ColumnTypeEvidence facts) =>
-        facts.OnlyPoint is not null || facts.OnlyComma is not null;
+    private static bool HasOwnMark(ColumnTypeEvidence evidence) =>
+        evidence.OnlyPoint is not null || evidence.OnlyComma is not null;
 
-    private static bool IsNumeric(ColumnTypeEvidence facts) =>
-        Math.Max(facts.NumbersWithPoint, facts.NumbersWithComma) * 4 >= facts.Values * 3;
+    private static bool IsNumeric(ColumnTypeEvidence evidence) =>
+        Math.Max(evidence.NumbersWithPoint, evidence.NumbersWithComma) * 4 >= evidence.Values * 3;
 
-    private static bool IsDated(ColumnTypeEvidence facts) => facts.Dates * 4 >= facts.Values * 3;
+    private static bool IsDated(ColumnTypeEvidence evidence) =>
+        evidence.Dates * 4 >= evidence.Values * 3;
 
     // Returns the only option with evidence; null if both or neither have any.
     private static T? One<T>(bool isFirst, bool isSecond, T first, T second)

@@ -115,9 +115,9 @@ internal sealed class ColumnTypeEvidence
     public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
     {
         cell = cell.Trim();
-        if (cell.IsEmpty || missing.IsAsked(cell))
+        if (cell.IsEmpty || missing.IsCustomMarker(cell))
             return;
-        if (MissingWords.IsUsual(cell))
+        if (MissingWords.IsDefaultMarker(cell))
         {
             Words++;
             if (KeptWord is null && !missing.AmongTexts(cell))

@@ -9,7 +9,7 @@ internal sealed class DecodedText : TextReader
 {
     private readonly DatasetSourceFile _file;
     private readonly SourceStream _source;
-    private readonly TextForm _form;
+    private readonly DetectedEncoding _form;
     private readonly Decoder _decoder;
     private readonly byte[] _bytes = new byte[1 << 16];
     private int _start;
@@ -18,7 +18,7 @@ internal sealed class DecodedText : TextReader
     private bool _ended;
     private bool _flushed;
 
-    public DecodedText(DatasetSourceFile file, TextForm form)
+    public DecodedText(DatasetSourceFile file, DetectedEncoding form)
     {
         _file = file;
         _form = form;
@@ -77,7 +77,7 @@ internal sealed class DecodedText : TextReader
                     e
                 );
             var bad = e.BytesUnknown is [var first, ..] ? first : (byte)0;
-            throw Refusal(
+            throw CreateError(
                 _start + e.Index,
                 $"the byte 0x{bad:X2}, which is invalid in {_form.Name} at that position",
                 e
@@ -85,7 +85,7 @@ internal sealed class DecodedText : TextReader
         }
         var zero = buffer[..written].IndexOf('\0');
         if (zero >= 0)
-            throw Refusal(
+            throw CreateError(
                 _start + _form.Encoding.GetByteCount(buffer[..zero]),
                 "a zero byte",
                 null
@@ -103,7 +103,7 @@ internal sealed class DecodedText : TextReader
         _ended = _end < _bytes.Length;
     }
 
-    private InvalidInputException Refusal(int at, string got, Exception? inner)
+    private InvalidInputException CreateError(int at, string got, Exception? inner)
     {
         var place = Math.Max(0, _offset + at);
         var message =

@@ -11,7 +11,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal static class FileFormats
 {
     /// <summary>The number of bytes needed for detection.</summary>
-    private const int Beginning = 512;
+    private const int DetectionBytes = 512;
 
     /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, else <c>csv</c>.</summary>
     /// <exception cref="InvalidInputException">The file has a known but unsupported format; the message names it and a remedy.</exception>
@@ -59,7 +59,7 @@ internal static class FileFormats
     private static byte[] Begin(DatasetSourceFile file)
     {
         using var stream = new SourceStream(file);
-        var buffer = new byte[Beginning];
+        var buffer = new byte[DetectionBytes];
         return buffer[..stream.Read(buffer)];
     }
 }

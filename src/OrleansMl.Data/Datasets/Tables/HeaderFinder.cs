@@ -7,7 +7,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// <summary>Finds the header among a table's first records, along with any title above it and units below it.</summary>
 internal sealed class HeaderFinder
 {
-    private const int MostNotes = 50;
+    private const int MaxNotes = 50;
     private const int LongestUnit = 15;
 
     private readonly List<SampleRecord> _records;
@@ -56,7 +56,7 @@ internal sealed class HeaderFinder
             return null;
         var names = expected.ToHashSet(StringComparer.OrdinalIgnoreCase);
         var best = _records
-            .Take(MostNotes)
+            .Take(MaxNotes)
             .Select((r, i) => (Matches: r.Cells.Count(names.Contains), Index: i))
             .MaxBy(found => found.Matches);
         return best.Matches > 1 || (best.Matches == 1 && IsHeader(best.Index)) ? best.Index : null;
@@ -65,7 +65,7 @@ internal sealed class HeaderFinder
     // Titles and notes fill few cells of a table's width; a note with separators in it begins with '#'.
     private int FirstOfTable()
     {
-        for (var i = 0; i < Math.Min(MostNotes, _records.Count - 1); i++)
+        for (var i = 0; i < Math.Min(MaxNotes, _records.Count - 1); i++)
         {
             var record = _records[i];
             var isSparse =
@@ -100,7 +100,7 @@ internal sealed class HeaderFinder
         var (named, alike) = (0, 0);
         for (var c = 0; c < _width; c++)
         {
-            if (!typed[c] || MissingWords.IsUsual(header[c]))
+            if (!typed[c] || MissingWords.IsDefaultMarker(header[c]))
                 continue;
             if (IsValue(header[c]))
                 alike++;
@@ -120,7 +120,7 @@ internal sealed class HeaderFinder
             for (var r = at + 1; r < _records.Count; r++)
                 if (IsValue(_records[r][c]))
                     values++;
-                else if (!MissingWords.IsUsual(_records[r][c]))
+                else if (!MissingWords.IsDefaultMarker(_records[r][c]))
                     words++;
             // A units line or a stray word does not make a column text.
             typed[c] = values > 0 && values >= words;
@@ -162,11 +162,11 @@ internal sealed class HeaderFinder
         for (var c = 0; c < _width; c++)
         {
             var cell = units[c];
-            if (MissingWords.IsUsual(cell) || IsBracketed(cell))
+            if (MissingWords.IsDefaultMarker(cell) || IsBracketed(cell))
                 gaps++;
             else if (!typed[c] || !IsUnit(cell))
                 return false;
-            if (typed[c] && !MissingWords.IsUsual(cell))
+            if (typed[c] && !MissingWords.IsDefaultMarker(cell))
                 words++;
         }
         return words > 0 && (gaps > 0 || words > 1);

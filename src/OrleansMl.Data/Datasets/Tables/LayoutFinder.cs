@@ -25,8 +25,8 @@ internal static class LayoutFinder
         if (foreign?.Names is { } known)
             return Named(foreign, known);
         var form = foreign is null
-            ? TextForms.Find(file, options.Encoding, whole)
-            : TextForms.Unicode;
+            ? EncodingDetector.Find(file, options.Encoding, whole)
+            : EncodingDetector.Unicode;
         var text = new SampleText(
             file.Name,
             foreign is null ? new DecodedText(file, form) : foreign.Read()
@@ -64,7 +64,7 @@ internal static class LayoutFinder
     private static TableLayout Named(IForeignTable foreign, IReadOnlyList<string> names) =>
         new()
         {
-            Text = TextForms.Unicode,
+            Text = EncodingDetector.Unicode,
             Foreign = foreign,
             Separator = RecordText.Separator,
             SkippedLines = 0,
@@ -77,7 +77,7 @@ internal static class LayoutFinder
     // The first record is unreadable; read it again to get the error.
     private static InvalidInputException Empty(
         DatasetSourceFile file,
-        TextForm form,
+        DetectedEncoding form,
         char separator,
         int skipped
     )

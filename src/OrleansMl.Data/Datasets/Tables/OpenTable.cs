@@ -123,15 +123,15 @@ internal sealed class OpenTable : ITable
         if (trained is not (null or { Kind: ColumnKind.Number or ColumnKind.Integer }))
             return null;
 
-        var facts = _table.FactsOf(column);
+        var evidence = _table.GetEvidence(column);
         // Parquet numbers cannot carry a unit, so its absence says nothing about their scale.
         if (
             trained?.Unit is not null
-            && UnitWarnings.FindOtherUnit(facts, trained) is ""
+            && UnitWarnings.FindOtherUnit(evidence, trained) is ""
             && FileFormats.Of(request.File) == "parquet"
         )
             return null;
-        return UnitWarnings.Find(name, facts, trained, "the training data");
+        return UnitWarnings.Find(name, evidence, trained, "the training data");
     }
 
     // Defer ambiguity errors until the column is actually read.

@@ -12,7 +12,7 @@ internal sealed class RecordReader : IDisposable
     /// <summary>No separator: each line is one value.</summary>
     public const char None = '\0';
 
-    private const int FirstBuffer = 1 << 16;
+    private const int InitialBufferSize = 1 << 16;
 
     private readonly TextReader _text;
     private readonly string _name;
@@ -35,7 +35,7 @@ internal sealed class RecordReader : IDisposable
         _name = name;
         _separator = separator;
         _longest = longest;
-        _buffer = new char[Math.Min(FirstBuffer, longest)];
+        _buffer = new char[Math.Min(InitialBufferSize, longest)];
     }
 
     private enum Parsed
@@ -152,7 +152,7 @@ internal sealed class RecordReader : IDisposable
             if (at < text.Length && text[at] == '"')
             {
                 field = new Field(at + 1, 0, IsQuoted: true, IsEscaped: false);
-                if (!FindStopReason(text, ref field, ref lines))
+                if (!FindClosingQuote(text, ref field, ref lines))
                     return _ended ? Parsed.Malformed : Parsed.Cut;
                 at = SkipSpaces(text, field.Start + field.Length + 1);
                 if (at == text.Length ? !_ended : !EndsField(text, at))
@@ -210,7 +210,7 @@ internal sealed class RecordReader : IDisposable
     }
 
     // Finds a quoted field's closing quote, past the doubled ones.
-    private static bool FindStopReason(ReadOnlySpan<char> text, ref Field field, ref int lines)
+    private static bool FindClosingQuote(ReadOnlySpan<char> text, ref Field field, ref int lines)
     {
         var at = field.Start;
         while (true)

@@ -5,8 +5,8 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// <summary>A sample from the start of a file for layout detection: about a hundred lines or more, if their length permits.</summary>
 internal sealed class SampleText
 {
-    private const int Least = 1 << 16;
-    private const int Most = 1 << 20;
+    private const int MinLength = 1 << 16;
+    private const int MaxLength = 1 << 20;
     private const int Lines = 100;
 
     /// <summary>The maximum number of characters read to diagnose a malformed first record.</summary>
@@ -24,13 +24,13 @@ internal sealed class SampleText
         _name = name;
         using var decoded = text;
         _isRecordALine = text is RecordText;
-        var buffer = new char[Least];
+        var buffer = new char[MinLength];
         var length = 0;
         while (!_ended)
         {
             if (buffer.Length - length < 2)
             {
-                if (length >= Most || buffer.AsSpan(0, length).Count('\n') > Lines)
+                if (length >= MaxLength || buffer.AsSpan(0, length).Count('\n') > Lines)
                     break;
                 Array.Resize(ref buffer, 2 * buffer.Length);
             }

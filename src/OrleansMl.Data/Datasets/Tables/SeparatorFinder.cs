@@ -63,17 +63,17 @@ internal static class SeparatorFinder
     {
         var records = text.Read(candidate, skippedLines, out var malformed);
         var wide = records.Where(r => r.Cells.Length > 1).GroupBy(r => r.Cells.Length);
-        var most = wide.MaxBy(g => g.Count());
-        if (most is null)
+        var largest = wide.MaxBy(g => g.Count());
+        if (largest is null)
             return 0;
         // Values like 1,5 and 2,25 under a single header are decimal numbers.
         if (
-            most.Key == 2
+            largest.Key == 2
             && records[0].Cells.Length == 1
             && records.Skip(1).All(r => NumberText.IsNumber($"{r[0]}{candidate}{r[1]}"))
         )
             return 0;
-        var share = (double)most.Count() / (records.Count + (malformed ? 1 : 0));
+        var share = (double)largest.Count() / (records.Count + (malformed ? 1 : 0));
         return share + (records[0].Cells.Length > 1 ? 0.5 : 0);
     }
 
@@ -88,7 +88,9 @@ internal static class SeparatorFinder
             return false;
         var numbers = Enumerable
             .Range(0, width)
-            .Count(c => rows.All(r => NumberText.IsNumber(r[c]) || MissingWords.IsUsual(r[c])));
+            .Count(c =>
+                rows.All(r => NumberText.IsNumber(r[c]) || MissingWords.IsDefaultMarker(r[c]))
+            );
         return numbers * 2 > width;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
     {
         var point = NumberText.ValueOf(cell.Text, NumberText.Point);
         var comma = NumberText.ValueOf(cell.Text, NumberText.Comma);
-        return Ask(
+        return CreateError(
             FormattableString.Invariant(
                 $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set 'decimal-mark=.' if it means {point}, or 'decimal-mark=,' if it means {comma}."
             )
@@ -22,28 +22,34 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
     {
         _ = DateText.TryRead(cell.Text, out var date);
         var (day, month) = (Day(date.DayFirst), Day(date.MonthFirst));
-        return Ask(
+        return CreateError(
             $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy if it means {day}, or date-order=mdy if it means {month}."
         );
     }
 
     public Exception Orders(string column, CellPlace day, CellPlace month) =>
-        Ask(
+        CreateError(
             $"{day.File}, column '{column}': {day.Text} (line {day.Line}) has the day first, but {month.Text} (line {month.Line}) has the month first. Use one date format, or read the column as text (column {column}=text)."
         );
 
     public Exception Percent(string column, long with, long without) =>
-        Ask(
+        CreateError(
             $"Column '{column}': {with} numbers have a percent sign and {without} do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the sign, or 'column {column}=text' to keep the values unchanged."
         );
 
     public Exception Unit(string column, string unit, long with, long without) =>
-        Ask(
+        CreateError(
             $"Column '{column}': {with} numbers have the unit '{unit}' and {without} values do not. Use one format throughout the column. Alternatively, use the option 'column {column}=number' to drop the unit, or 'column {column}=text' to keep the values unchanged."
         );
 
-    public Exception Stray(string column, CellPlace cell, long others, long values, string kind) =>
-        Ask(
+    public Exception TypeMismatch(
+        string column,
+        CellPlace cell,
+        long others,
+        long values,
+        string kind
+    ) =>
+        CreateError(
             $"{cell.File}, line {cell.Line}, column '{column}': found '{cell.Text}'{(others > 1 ? $" and {others - 1} more invalid {(others == 2 ? "value" : "values")}" : "")} among {values} {kind}. Set missing='{cell.Text}' to treat that value as missing. Alternatively, use the option 'column {column}=text' to read the column as text."
         );
 
@@ -59,6 +65,6 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
             .UnixEpoch.AddTicks((microseconds ?? 0) * TimeSpan.TicksPerMicrosecond)
             .ToString("d MMMM yyyy", System.Globalization.CultureInfo.InvariantCulture);
 
-    private Exception Ask(string question) =>
+    private Exception CreateError(string question) =>
         isWhole ? new InvalidInputException(question) : new ReadAgainException(question);
 }

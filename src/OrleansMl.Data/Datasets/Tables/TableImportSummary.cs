@@ -11,8 +11,8 @@ internal sealed class TableImportSummary(
     IReadOnlyList<CellReader> cells
 )
 {
-    private const int MostColumns = 12;
-    private const int MostNotes = 10;
+    private const int MaxColumns = 12;
+    private const int MaxNotes = 10;
 
     /// <summary>Rows read so far.</summary>
     public long Rows { get; set; }
@@ -28,8 +28,8 @@ internal sealed class TableImportSummary(
             .Where(c => readings[c] is { IsLeftOut: false, IsProtected: false })
             .ToList();
         // For a wide table, show further columns only if they have a note.
-        var shown = kept.Where((c, i) => i < MostColumns || readings[c].Note is not null)
-            .Take(MostColumns + MostNotes)
+        var shown = kept.Where((c, i) => i < MaxColumns || readings[c].Note is not null)
+            .Take(MaxColumns + MaxNotes)
             .ToList();
         if (kept.Count == shown.Count + 1)
             shown = kept;
@@ -40,7 +40,7 @@ internal sealed class TableImportSummary(
         [
             string.Join("; ", File()),
             .. columns.Count > 0 ? [string.Join("; ", columns)] : Array.Empty<string>(),
-            .. Notes(kept).Take(MostNotes),
+            .. Notes(kept).Take(MaxNotes),
         ];
     }
 
@@ -94,20 +94,21 @@ internal sealed class TableImportSummary(
         if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
             yield return $"line {line} is labelled '{label}' and was imported as a row; delete it from the file if it is a totals row";
         for (var c = 0; c < readings.Count; c++)
-            if (readings[c].IsLeftOut && table.FactsOf(c).Values > 0)
+            if (readings[c].IsLeftOut && table.GetEvidence(c).Values > 0)
                 yield return $"column {c + 1} is an unnamed row index and was skipped";
             else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
                 yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";
         foreach (var c in kept.Where(c => cells[c].Spaced > 0))
-            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {Times(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept as part of the value, so remove them if they are unintended";
+            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {FormatOccurrences(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept as part of the value, so remove them if they are unintended";
         foreach (var c in kept.Where(c => readings[c].Kind == ColumnKind.Text))
             if (cells[c].MissingText is { } word)
-                yield return $"'{word}' in '{table.Names[c]}' was treated as missing {Times(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";
-            else if (table.FactsOf(c).KeptWord is { } value)
+                yield return $"'{word}' in '{table.Names[c]}' was treated as missing {FormatOccurrences(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";
+            else if (table.GetEvidence(c).KeptWord is { } value)
                 yield return $"'{value}' in '{table.Names[c]}' was kept as text (set missing='{value}' to treat it as missing)";
     }
 
-    private static string Times(long count) => count == 1 ? "once" : $"{Count(count)} times";
+    private static string FormatOccurrences(long count) =>
+        count == 1 ? "once" : $"{Count(count)} times";
 
     private static string Count(long count) => count.ToString("N0");
 

@@ -3,7 +3,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// <summary>The position and format of a table in a text file.</summary>
 internal sealed record TableLayout
 {
-    public required TextForm Text { get; init; }
+    public required DetectedEncoding Text { get; init; }
 
     /// <summary>The table that the text was converted from; null for a text file.</summary>
     public IForeignTable? Foreign { get; init; }

@@ -91,7 +91,7 @@ internal sealed class TextSource : IRowSource
             foreach (var (column, place) in Schema.Zip(_kept))
             {
                 var stored = _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == column.Name);
-                if (UnitWarnings.FindOtherUnit(_table.FactsOf(place), stored) is { } unit)
+                if (UnitWarnings.FindOtherUnit(_table.GetEvidence(place), stored) is { } unit)
                     units[column.Name] = unit;
             }
             return units.Count > 0 ? units : null;
@@ -138,7 +138,7 @@ internal sealed class TextSource : IRowSource
                     File = file.Name,
                 };
             }
-            _table.Ended(file);
+            _table.RecordSkipped(file);
             _bytesBefore += file.FileLength;
             _file = null;
         }
@@ -167,7 +167,7 @@ internal sealed class TextSource : IRowSource
                     !_cells[column]
                         .TryStore(cell, place >= 0 && file.IsQuoted(place), buffer.Columns[c], rows)
                 )
-                    throw Refusal(file, cell, c);
+                    throw CreateError(file, cell, c);
                 if (Schema[c].Kind != ColumnKind.Text)
                     continue;
                 letters += cell.Length;
@@ -190,8 +190,10 @@ internal sealed class TextSource : IRowSource
                 continue;
 
             var stored = parent?.Schema.FirstOrDefault(known => known.Name == column.Name);
-            var facts = _table.FactsOf(place);
-            if (UnitWarnings.Find(column.Name, facts, stored, "the existing rows") is { } warning)
+            var evidence = _table.GetEvidence(place);
+            if (
+                UnitWarnings.Find(column.Name, evidence, stored, "the existing rows") is { } warning
+            )
                 yield return warning;
         }
     }
@@ -211,8 +213,8 @@ internal sealed class TextSource : IRowSource
             {
                 IsProtected = true,
             };
-        if (_request.ColumnKinds.TryGetValue(name, out var asked))
-            return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(asked));
+        if (_request.ColumnKinds.TryGetValue(name, out var requested))
+            return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(requested));
         var known = _request.AppendTo?.Schema.FirstOrDefault(c =>
             c.Name == name && c.Kind is not (ColumnKind.Image or ColumnKind.Vector)
         );
@@ -222,9 +224,9 @@ internal sealed class TextSource : IRowSource
             known is null ? null : ColumnText.PathsAsText(known.Kind),
             mayWiden: true
         );
-        var facts = _table.FactsOf(column);
-        var isEmpty = facts.Values + facts.Words == 0;
-        var countsRows = column == 0 && reading.Kind == ColumnKind.Integer && facts.CountsUp;
+        var evidence = _table.GetEvidence(column);
+        var isEmpty = evidence.Values + evidence.Words == 0;
+        var countsRows = column == 0 && reading.Kind == ColumnKind.Integer && evidence.CountsUp;
         return known is null && _table.IsUnnamed(column) && (isEmpty || countsRows)
             ? reading with
             {
@@ -233,7 +235,7 @@ internal sealed class TextSource : IRowSource
             : reading;
     }
 
-    private Exception Refusal(TableFile file, ReadOnlySpan<char> cell, int column)
+    private Exception CreateError(TableFile file, ReadOnlySpan<char> cell, int column)
     {
         if (!_table.IsWhole)
             return new ReadAgainException(

@@ -11,7 +11,7 @@ internal sealed class TextTable
     private readonly IReadOnlyList<DatasetSourceFile> _files;
     private readonly TableLayout[] _layouts;
     private readonly int[][] _places;
-    private readonly ColumnTypeEvidence[] _facts;
+    private readonly ColumnTypeEvidence[] _evidence;
     private readonly DataOptions _limits;
     private readonly SortedDictionary<string, List<string>> _skipped = new(StringComparer.Ordinal);
     private bool _hasUnquoted;
@@ -43,10 +43,10 @@ internal sealed class TextTable
             _layouts = [.. _layouts.Select(adjust)];
         Names = Union();
         _places = [.. _layouts.Select(Places)];
-        _facts = [.. Names.Select(_ => new ColumnTypeEvidence())];
-        AddFacts();
+        _evidence = [.. Names.Select(_ => new ColumnTypeEvidence())];
+        CollectEvidence();
         Decisions = new ColumnDecisions(
-            _facts,
+            _evidence,
             options,
             before,
             _layouts[0].Separator == NumberText.Comma,
@@ -69,7 +69,7 @@ internal sealed class TextTable
 
     public TableLayout Layout => _layouts[0];
 
-    public ColumnTypeEvidence FactsOf(int column) => _facts[column];
+    public ColumnTypeEvidence GetEvidence(int column) => _evidence[column];
 
     /// <summary>Opens a file and returns the index of each of <see cref="Names"/> in it; -1 for an unnamed column that it lacks.</summary>
     public (TableFile File, int[] Places) Open(int file) =>
@@ -80,7 +80,7 @@ internal sealed class TextTable
         _layouts[0].Names.Count <= column || _layouts[0].Names[column] is null;
 
     /// <summary>Records what was skipped once a file is fully read.</summary>
-    public void Ended(TableFile file) => _skipped[file.Name] = [.. DescribeSkipped(file)];
+    public void RecordSkipped(TableFile file) => _skipped[file.Name] = [.. DescribeSkipped(file)];
 
     /// <summary>Lists everything that the layouts skip or assume.</summary>
     public IEnumerable<string> Notes() =>
@@ -150,7 +150,7 @@ internal sealed class TextTable
         ];
     }
 
-    private void AddFacts()
+    private void CollectEvidence()
     {
         var left = IsWhole ? long.MaxValue : _limits.InferenceRows;
         for (var f = 0; f < _files.Count; f++)
@@ -164,7 +164,7 @@ internal sealed class TextTable
                         return;
                     Add(file, places);
                 }
-                Ended(file);
+                RecordSkipped(file);
             }
         }
         // The sample covered all rows.
@@ -179,7 +179,7 @@ internal sealed class TextTable
                 continue;
             var cell = file[places[c]];
             _hasUnquoted |= !cell.IsEmpty && !file.IsQuoted(places[c]);
-            _facts[c].Add(cell, file, Missing);
+            _evidence[c].Add(cell, file, Missing);
         }
     }
 }

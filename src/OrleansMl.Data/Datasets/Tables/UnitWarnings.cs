@@ -7,36 +7,37 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal static class UnitWarnings
 {
     /// <summary>Returns the warning for a column that is read as numbers, or null if there is none.</summary>
-    /// <param name="facts">What its cells contain.</param>
+    /// <param name="evidence">What its cells contain.</param>
     /// <param name="reference">The same column in the data that the new rows must match; null if there is no such column.</param>
     /// <param name="referenceName">What the warning calls that data.</param>
     public static string? Find(
         string name,
-        ColumnTypeEvidence facts,
+        ColumnTypeEvidence evidence,
         DatasetColumn? reference,
         string referenceName
     )
     {
-        facts = facts.WithoutUnit;
-        if (facts is { FirstSigned: { } first, SignConflict: { } other })
+        evidence = evidence.WithoutUnit;
+        if (evidence is { FirstSigned: { } first, SignConflict: { } other })
             return $"warning: column '{name}' mixes '{first.Text}' (line {first.Line}) with '{other.Text}' (line {other.Line}). Percent and currency signs are ignored, not converted (10% is read as 10), so use one format throughout the column";
 
-        return FindOtherUnit(facts, reference) is { } unit
+        return FindOtherUnit(evidence, reference) is { } unit
             ? $"warning: {RecordedUnits.Describe(name, unit, reference!.Unit!, referenceName)}"
             : null;
     }
 
     /// <summary>Returns the cells' unit if it differs from the reference's: empty for plain numbers, null if there is no difference.</summary>
-    public static string? FindOtherUnit(ColumnTypeEvidence facts, DatasetColumn? reference)
+    public static string? FindOtherUnit(ColumnTypeEvidence evidence, DatasetColumn? reference)
     {
-        facts = facts.WithoutUnit;
-        var unit = facts.Sign ?? facts.Unit ?? "";
-        var hasNumbers = facts.NumbersWithPoint + facts.NumbersWithComma + facts.Measured > 0;
+        evidence = evidence.WithoutUnit;
+        var unit = evidence.Sign ?? evidence.Unit ?? "";
+        var hasNumbers =
+            evidence.NumbersWithPoint + evidence.NumbersWithComma + evidence.Measured > 0;
         // Cells with several different units are rejected when they are read. Datasets of 0.2.0 record no units.
         if (
             reference?.Unit is null
             || !hasNumbers
-            || facts.OtherUnit is not null
+            || evidence.OtherUnit is not null
             || RecordedUnits.AreSame(unit, reference.Unit)
         )
             return null;

@@ -8,7 +8,7 @@ internal sealed class Utf8ByteStatistics
 {
     private long _offset;
     private long _lines = 1;
-    private long _beside;
+    private long _adjacentBadBytes;
     private long _lastBad = -2;
     private bool _undefined;
 
@@ -31,7 +31,8 @@ internal sealed class Utf8ByteStatistics
     public bool IsCut { get; private set; }
 
     /// <summary>Whether Windows-1252 is plausible. Its accented letters occur singly among ASCII; runs or undefined bytes indicate another encoding.</summary>
-    public bool FitsWindows1252 => !_undefined && (_beside < 3 || _beside * 3 < Bad);
+    public bool FitsWindows1252 =>
+        !_undefined && (_adjacentBadBytes < 3 || _adjacentBadBytes * 3 < Bad);
 
     /// <summary>Adds bytes and returns the length of any incomplete trailing sequence.</summary>
     public int Add(ReadOnlySpan<byte> bytes, bool ended)
@@ -80,7 +81,7 @@ internal sealed class Utf8ByteStatistics
         Bad++;
         _undefined |= value is 0x81 or 0x8D or 0x8F or 0x90 or 0x9D;
         if (at == _lastBad + 1)
-            _beside++;
+            _adjacentBadBytes++;
         _lastBad = at;
     }
 }

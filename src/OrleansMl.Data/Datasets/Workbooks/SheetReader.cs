@@ -20,10 +20,10 @@ internal sealed class SheetReader(
 ) : IDisposable
 {
     /// <summary>Excel's row limit.</summary>
-    public const int MostRows = 1_048_576;
+    public const int MaxRows = 1_048_576;
 
     /// <summary>Excel's column limit.</summary>
-    public const int MostColumns = 16_384;
+    public const int MaxColumns = 16_384;
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -85,7 +85,7 @@ internal sealed class SheetReader(
     private void ReadRow()
     {
         var row = int.TryParse(markup.GetAttribute("r"), out var number) ? number : Row + 1;
-        if (row <= Row || row > MostRows)
+        if (row <= Row || row > MaxRows)
             throw Damaged($"row {row} appears after row {Row}");
         Row = row;
         _cells.Clear();
@@ -103,7 +103,7 @@ internal sealed class SheetReader(
     private void ReadCell()
     {
         var column = ColumnOf(markup.GetAttribute("r")) ?? _nextColumn;
-        if (column < _nextColumn || column >= MostColumns)
+        if (column < _nextColumn || column >= MaxColumns)
             throw Damaged($"cell {NameOf(column)}{Row} appears after column {_nextColumn}");
         _nextColumn = column + 1;
         var cell = ReadValue(column);
@@ -223,7 +223,7 @@ internal sealed class SheetReader(
         var column = 0;
         foreach (var letter in cell)
         {
-            if (letter is < 'A' or > 'Z' || column > MostColumns)
+            if (letter is < 'A' or > 'Z' || column > MaxColumns)
                 break;
             column = (column * 26) + letter - 'A' + 1;
         }

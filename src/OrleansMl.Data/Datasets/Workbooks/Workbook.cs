@@ -12,7 +12,7 @@ namespace OrleansMl.Data.Datasets.Workbooks;
 internal sealed class Workbook : IForeignTable
 {
     // The size limit for workbook metadata: sheet names and cell formats.
-    private const long MostOfItself = 64L << 20;
+    private const long MaxMetadataBytes = 64L << 20;
 
     private static readonly XmlReaderSettings Settings = new()
     {
@@ -102,7 +102,7 @@ internal sealed class Workbook : IForeignTable
         SpreadsheetDocument.Open(
             _file.Path,
             isEditable: false,
-            new OpenSettings { MaxCharactersInPart = MostOfItself }
+            new OpenSettings { MaxCharactersInPart = MaxMetadataBytes }
         );
 
     // The archive reader never returns more than an entry's declared size.
@@ -144,17 +144,17 @@ internal sealed class Workbook : IForeignTable
             yield return "the workbook is marked for recalculation, so its stored formula results may be placeholders or out of date";
     }
 
-    private Found Find(WorkbookPart book, List<Entry> sheets, string? asked)
+    private Found Find(WorkbookPart book, List<Entry> sheets, string? requested)
     {
-        if (asked is not null)
+        if (requested is not null)
         {
             var named = sheets.Find(s =>
-                s.Name.Equals(asked.Trim(), StringComparison.OrdinalIgnoreCase)
+                s.Name.Equals(requested.Trim(), StringComparison.OrdinalIgnoreCase)
             );
             return named is not null
                 ? Look(book, named)
                 : throw new InvalidInputException(
-                    $"{_file.Name}: sheet '{asked}' was not found. Available sheets: {Describe(sheets)}."
+                    $"{_file.Name}: sheet '{requested}' was not found. Available sheets: {Describe(sheets)}."
                 );
         }
         Found? first = null;

@@ -8,8 +8,8 @@ namespace OrleansMl.Data.Datasets.Workbooks;
 internal static class WorkbookSharedStrings
 {
     /// <param name="reader">The part's markup.</param>
-    /// <param name="most">The memory limit in bytes.</param>
-    public static List<string> Read(XmlReader reader, string name, long most)
+    /// <param name="max">The memory limit in bytes.</param>
+    public static List<string> Read(XmlReader reader, string name, long max)
     {
         var texts = new List<string>();
         var bytes = 0L;
@@ -21,9 +21,9 @@ internal static class WorkbookSharedStrings
             texts.Add(text);
             // Add 22 bytes of string overhead and the list slot.
             bytes += (2 * text.Length) + 30;
-            if (bytes > most)
+            if (bytes > max)
                 throw new InvalidInputException(
-                    $"{name}: the workbook's strings exceed the memory limit of {most} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
+                    $"{name}: the workbook's strings exceed the memory limit of {max} bytes (Data:{nameof(DataOptions.MaxWorkbookTexts)}). Save the sheet as CSV, which is streamed."
                 );
         }
         return texts;

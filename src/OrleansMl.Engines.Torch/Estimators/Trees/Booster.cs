@@ -28,16 +28,16 @@ internal sealed unsafe class Booster : IDisposable
         LightGbm.Check(LightGbm.LGBM_BoosterAddValidData(_handle, rows.Handle));
 
     /// <summary>Returns the predictions for the training rows, as probabilities or numbers: rows × classes.</summary>
-    public float[] AnswerLearnt(int classes)
+    public float[] GetTrainingPredictions(int classes)
     {
         LightGbm.Check(LightGbm.LGBM_BoosterGetNumPredict(_handle, 0, out var count));
         var byClass = new double[count];
         ReadTrainingScores(byClass);
         var rows = byClass.Length / classes;
-        var answers = new float[byClass.Length];
-        for (var i = 0; i < answers.Length; i++)
-            answers[i] = (float)byClass[(i % classes * rows) + (i / classes)];
-        return answers;
+        var predictions = new float[byClass.Length];
+        for (var i = 0; i < predictions.Length; i++)
+            predictions[i] = (float)byClass[(i % classes * rows) + (i / classes)];
+        return predictions;
     }
 
     /// <summary>Writes the training rows' predictions as classes × rows. With a custom objective they are raw scores.</summary>
@@ -59,14 +59,14 @@ internal sealed unsafe class Booster : IDisposable
         LightGbm.Check(LightGbm.LGBM_BoosterMerge(_handle, before._handle));
 
     /// <summary>Runs one boosting iteration. Returns false when no further split is worthwhile.</summary>
-    public bool Learn()
+    public bool TrainOneIteration()
     {
         LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIter(_handle, out var isFinished));
         return isFinished == 0;
     }
 
     /// <summary>Adds an iteration for a custom objective's derivatives, as classes × rows; returns false if no split improves the loss.</summary>
-    public bool Learn(float[] gradients, float[] hessians)
+    public bool TrainOneIteration(float[] gradients, float[] hessians)
     {
         int isFinished;
         fixed (float* first = gradients)
@@ -95,9 +95,9 @@ internal sealed unsafe class Booster : IDisposable
         Span<double> scores
     )
     {
-        var answers = new double[scores.Length];
+        var predictions = new double[scores.Length];
         fixed (float* data = features)
-        fixed (double* result = answers)
+        fixed (double* result = predictions)
             LightGbm.Check(
                 LightGbm.LGBM_BoosterPredictForMat(
                     _handle,
@@ -114,8 +114,8 @@ internal sealed unsafe class Booster : IDisposable
                     result
                 )
             );
-        for (var i = 0; i < answers.Length; i++)
-            scores[i] += answers[i];
+        for (var i = 0; i < predictions.Length; i++)
+            scores[i] += predictions[i];
     }
 
     /// <summary>Serializes the first iterations in LightGBM's text format.</summary>

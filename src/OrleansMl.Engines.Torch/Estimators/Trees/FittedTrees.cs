@@ -33,20 +33,20 @@ internal sealed class FittedTrees(
         };
 
     /// <summary>The training rows.</summary>
-    public SplitTable? LearntRows { get; init; }
+    public SplitTable? TrainingRows { get; init; }
 
     /// <summary>Each output's predictions for the training rows, if training produced them.</summary>
-    public IReadOnlyList<HeadPrediction?> LearntAnswers { get; init; } = [];
+    public IReadOnlyList<HeadPrediction?> TrainingPredictions { get; init; } = [];
 
-    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows) =>
+    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows) =>
         [
             .. plan.Heads.Select(
                 (head, i) =>
                 {
                     if (
-                        (table == LearntRows || table == LearntRows?.Prefix)
+                        (table == TrainingRows || table == TrainingRows?.Prefix)
                         && (first, rows) == (0, table.Rows)
-                        && LearntAnswers[i] is { } stored
+                        && TrainingPredictions[i] is { } stored
                     )
                         return Take(stored, rows);
                     var scores = new double[rows * heads[i].Begin.Length];
@@ -126,17 +126,19 @@ internal sealed class FittedTrees(
     }
 
     /// <summary>Returns a booster's predictions for its own training rows.</summary>
-    public static HeadPrediction AnswerLearnt(HeadPlan head, Booster booster)
+    public static HeadPrediction GetTrainingPredictions(HeadPlan head, Booster booster)
     {
-        var answers = booster.AnswerLearnt(head.Classes.Count > 2 ? head.Classes.Count : 1);
+        var predictions = booster.GetTrainingPredictions(
+            head.Classes.Count > 2 ? head.Classes.Count : 1
+        );
         return head.Type switch
         {
-            FeatureType.Category when head.Classes.Count == 2 => OfTwo(head, answers),
+            FeatureType.Category when head.Classes.Count == 2 => OfTwo(head, predictions),
             FeatureType.Number => new HeadPrediction(
-                [.. answers.Select(answer => (answer * head.TargetScale) + head.TargetShift)],
+                [.. predictions.Select(answer => (answer * head.TargetScale) + head.TargetShift)],
                 []
             ),
-            _ => HeadPrediction.Of(head, answers),
+            _ => HeadPrediction.Of(head, predictions),
         };
     }
 
@@ -148,10 +150,10 @@ internal sealed class FittedTrees(
 
     private HeadPrediction Take(HeadPrediction stored, int rows)
     {
-        if (rows == LearntRows!.Rows)
+        if (rows == TrainingRows!.Rows)
             return stored;
 
-        var width = stored.Values.Length / LearntRows.Rows;
+        var width = stored.Values.Length / TrainingRows.Rows;
         return new HeadPrediction(
             stored.Values[..(rows * width)],
             stored.Classes.Length == 0 ? [] : stored.Classes[..rows]

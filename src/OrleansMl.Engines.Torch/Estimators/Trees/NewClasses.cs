@@ -19,7 +19,7 @@ internal static class NewClasses
     private const int Bisections = 24;
 
     /// <summary>Returns whether trees have a class that they never predict yet.</summary>
-    public static bool AreIn(HeadTrees trees) => trees.Begin.Contains(HeadTrees.Impossible);
+    public static bool AreIn(HeadTrees trees) => trees.Begin.Contains(HeadTrees.AbsentClassScore);
 
     /// <summary>Gives each new class the initial score at which its mean probability equals its frequency in the training rows.</summary>
     public static HeadTrees Initialize(HeadTrees trees, SplitTable rows, TreeTarget target)
@@ -29,7 +29,7 @@ internal static class NewClasses
         double[] known =
         [
             .. trees
-                .Answer(rows)
+                .Predict(rows)
                 .Chunk(trees.Begin.Length)
                 .Select(scores => Logits.LogSumExp(scores)),
         ];

@@ -64,7 +64,7 @@ internal sealed class SoftLabelObjective
         }
 
         Loss = loss / weights;
-        return booster.Learn(_gradients, _hessians);
+        return booster.TrainOneIteration(_gradients, _hessians);
     }
 
     private void Predict(int row, double[] probabilities)

@@ -7,11 +7,11 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 internal static class TreePredictions
 {
     /// <summary>Returns the raw scores of all rows: rows × classes.</summary>
-    public static double[] Answer(this HeadTrees head, SplitTable table) =>
-        head.Answer(table, 0, table.Rows);
+    public static double[] Predict(this HeadTrees head, SplitTable table) =>
+        head.Predict(table, 0, table.Rows);
 
     /// <summary>Returns the raw scores of a range of rows: rows × classes.</summary>
-    public static double[] Answer(this HeadTrees head, SplitTable table, int start, int rows)
+    public static double[] Predict(this HeadTrees head, SplitTable table, int start, int rows)
     {
         var classes = head.Begin.Length;
         var features = ((FeatureColumn.Dense)table.Features[0]).Values;
@@ -22,15 +22,15 @@ internal static class TreePredictions
             head.Begin.CopyTo(here);
             // Sum in training order for bit-identical results.
             for (var i = 0; i < head.Trees.Count; i++)
-                here[i % classes] += head.Trees[i].Answer(features[start + row]);
+                here[i % classes] += head.Trees[i].Predict(features[start + row]);
         }
         return scores;
     }
 
     /// <summary>Returns the raw scores as classes × rows.</summary>
-    public static double[] AnswerByClass(this HeadTrees head, SplitTable table)
+    public static double[] PredictByClass(this HeadTrees head, SplitTable table)
     {
-        var scores = head.Answer(table);
+        var scores = head.Predict(table);
         var classes = head.Begin.Length;
         if (classes == 1)
             return scores;

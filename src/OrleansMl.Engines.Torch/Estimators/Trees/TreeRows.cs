@@ -65,7 +65,7 @@ internal sealed unsafe class TreeRows : IDisposable
     }
 
     /// <summary>Sets the initial scores, ordered by class, then row.</summary>
-    public void SetBegin(ReadOnlySpan<double> scores)
+    public void SetInitialScores(ReadOnlySpan<double> scores)
     {
         fixed (double* data = scores)
             LightGbm.Check(

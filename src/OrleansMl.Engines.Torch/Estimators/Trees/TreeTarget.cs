@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Estimators.Trees;
 /// <summary>An output's training targets and its initial score, the best constant prediction.</summary>
 internal sealed class TreeTarget
 {
-    private const double Least = 1e-15;
+    private const double MinProbability = 1e-15;
 
     public TreeTarget(HeadPlan head, TargetColumn target, int rows)
     {
@@ -52,7 +52,10 @@ internal sealed class TreeTarget
         }
 
         var all = shares.Sum();
-        double[] logs = [.. shares.Select(share => Math.Log(Math.Max(Least, share / all)))];
+        double[] logs =
+        [
+            .. shares.Select(share => Math.Log(Math.Max(MinProbability, share / all))),
+        ];
         return logs is [var negative, var positive] ? [positive - negative] : logs;
     }
 
@@ -70,7 +73,7 @@ internal sealed class TreeTarget
 
     private double LogOdds()
     {
-        var share = Math.Clamp(Mean(), Least, 1 - Least);
+        var share = Math.Clamp(Mean(), MinProbability, 1 - MinProbability);
         return Math.Log(share / (1 - share));
     }
 

@@ -20,7 +20,9 @@ internal sealed class TreeTrainer(
     /// <summary>What LightGBM holds per bin of a column, at most: a boundary or a category.</summary>
     private const int BytesPerBin = 48;
 
-    private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
+    private readonly HeadPrediction?[] _trainingPredictions = new HeadPrediction?[
+        plan.Model.Heads.Count
+    ];
     private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
 
     /// <summary>The iterations completed in this run, over all outputs.</summary>
@@ -35,12 +37,12 @@ internal sealed class TreeTrainer(
     /// </summary>
     public TableCache? Fold { get; init; }
 
-    /// <param name="judge">The rows for early stopping; null to run the configured iterations.</param>
+    /// <param name="validationRows">The rows for early stopping; null to run the configured iterations.</param>
     /// <param name="next">Told after each iteration, with the losses where it was asked for; false: it is enough for now.</param>
     /// <returns>The model, or null if <paramref name="next"/> stopped training; the state then holds the progress.</returns>
-    public FittedTrees? Learn(
+    public FittedTrees? Fit(
         SplitTable rows,
-        SplitTable? judge,
+        SplitTable? validationRows,
         Func<Func<TreesState>, Func<RoundLosses>, bool> next
     )
     {
@@ -48,16 +50,18 @@ internal sealed class TreeTrainer(
         var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
         var means = CompleteColumns.MeansOf(plan.Model, rows);
         var boosters = new List<Booster>();
-        Done = state.Heads.Select((head, i) => IterationsOf(head) - BegunOf(i)).Sum();
+        Done = state
+            .Heads.Select((head, i) => IterationsOf(head) - GetInheritedIterations(i))
+            .Sum();
         for (var i = 0; i < plan.Model.Heads.Count; i++)
         {
             var isDone = i < state.Heads.Count - (state.IsUnderWay ? 1 : 0);
             var booster = isDone
                 ? Booster.Read(state.Heads[i].Text)
-                : Learn(i, rows, judge, parameters, means, next);
+                : Fit(i, rows, validationRows, parameters, means, next);
             if (booster is null)
             {
-                boosters.ForEach(learnt => learnt.Dispose());
+                boosters.ForEach(trained => trained.Dispose());
                 return null;
             }
             boosters.Add(booster);
@@ -69,15 +73,15 @@ internal sealed class TreeTrainer(
         ];
         return new FittedTrees(plan.Model, state.Heads, boosters, iterations)
         {
-            LearntRows = rows,
-            LearntAnswers = _learnt,
+            TrainingRows = rows,
+            TrainingPredictions = _trainingPredictions,
         };
     }
 
-    private Booster? Learn(
+    private Booster? Fit(
         int index,
         SplitTable rows,
-        SplitTable? judge,
+        SplitTable? validationRows,
         string parameters,
         Dictionary<int, double> means,
         Func<Func<TreesState>, Func<RoundLosses>, bool> next
@@ -101,7 +105,7 @@ internal sealed class TreeTrainer(
             parameters += NewClasses.Parameters;
         state.IsUnderWay = true;
         var first = IterationsOf(before);
-        binned.SetBegin(before.AnswerByClass(rows));
+        binned.SetInitialScores(before.PredictByClass(rows));
         using var earlier = first > 0 ? Booster.Read(before.Text) : null;
         var soft = rows.Targets[index].Probabilities is { } labels
             ? new SoftLabelObjective(head, labels, rows.Rows)
@@ -114,36 +118,45 @@ internal sealed class TreeTrainer(
 
         // LightGBM scores binned rows several times faster than raw ones, but has no metric for soft labels.
         var validation =
-            soft is null && judge is { Rows: > 0, Spill: null }
-                ? Bin(judge, index, parameters, binned)
+            soft is null && validationRows is { Rows: > 0, Spill: null }
+                ? Bin(validationRows, index, parameters, binned)
                 : null;
         using var ownValidation = Unkept(validation);
         Func<int, double>? validationLoss = null;
         if (validation is not null)
         {
-            validation.SetTargets(new TreeTarget(head, judge!.Targets[index], judge.Rows));
-            validation.SetBegin(before.AnswerByClass(judge));
+            validation.SetTargets(
+                new TreeTarget(head, validationRows!.Targets[index], validationRows.Rows)
+            );
+            validation.SetInitialScores(before.PredictByClass(validationRows));
             booster.Validate(validation);
             validationLoss = _ => booster.ValidationLoss;
         }
-        else if (judge is not null || Monitored is { Rows: > 0 })
+        else if (validationRows is not null || Monitored is { Rows: > 0 })
         {
-            var scorer = new TreeValidationScorer(head, before, judge ?? Monitored!, index);
+            var scorer = new TreeValidationScorer(
+                head,
+                before,
+                validationRows ?? Monitored!,
+                index
+            );
             validationLoss = iterations => scorer.AdvanceTo(booster, iterations);
         }
-        var judged = judge is null ? null : validationLoss;
+        var judged = validationRows is null ? null : validationLoss;
 
         // New trees must improve on the existing ones.
         if (isNew && first > 0)
             (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
-        var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
+        var stop = validationRows is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
         var count = first;
-        var most = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
-        while (count < most + BegunOf(index) && !(count - state.BestIterations >= stop))
+        var max = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
+        while (
+            count < max + GetInheritedIterations(index) && !(count - state.BestIterations >= stop)
+        )
         {
             if (TreeParameters.Drawn(plan.Model.Trees!, plan.Trainer.Seed, count) is { } drawn)
                 booster.Change(drawn);
-            if (!(soft?.Boost(booster) ?? booster.Learn()))
+            if (!(soft?.Boost(booster) ?? booster.TrainOneIteration()))
                 break;
             (count, Done) = (count + 1, Done + 1);
             if (
@@ -169,7 +182,7 @@ internal sealed class TreeTrainer(
 
         // Of streamed rows, only a sample is scored.
         if (stop is null && rows.Spill is null && soft is null && Fold is null)
-            _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
+            _trainingPredictions[index] = FittedTrees.GetTrainingPredictions(head, booster);
         if (earlier is not null)
             booster.Follow(earlier);
 
@@ -185,7 +198,7 @@ internal sealed class TreeTrainer(
         // The trees that a warm start inherits keep their own rule for missing values.
         var trees = new HeadTrees(before.Begin, booster.Write(kept));
         booster.Dispose();
-        state.Heads[^1] = trees.WithFills(means, BegunOf(index));
+        state.Heads[^1] = trees.WithFills(means, GetInheritedIterations(index));
         return Booster.Read(state.Heads[^1].Text);
     }
 
@@ -215,7 +228,7 @@ internal sealed class TreeTrainer(
         trees.Count / Math.Max(1, trees.Begin.Length);
 
     /// <summary>Returns the iterations that an output inherited from the base version.</summary>
-    private int BegunOf(int index) =>
+    private int GetInheritedIterations(int index) =>
         start?.GetValueOrDefault(plan.Model.Heads[index].Name) is { } begun
             ? IterationsOf(begun)
             : 0;

@@ -16,7 +16,7 @@ internal sealed class TreeValidationScorer
     public TreeValidationScorer(HeadPlan head, HeadTrees before, SplitTable rows, int index)
     {
         (_head, _rows, _index) = (head, rows, index);
-        _scores = before.Answer(rows);
+        _scores = before.Predict(rows);
         Loss = Score();
     }
 

@@ -54,10 +54,10 @@ internal sealed class WarmStartTrees : IFittedModel
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows) =>
+    public IReadOnlyList<HeadPrediction> Predict(SplitTable table, int first, int rows) =>
         [
             .. _plan.Heads.Select(head =>
-                FittedTrees.Answer(head, Trees[head.Name].Answer(table, first, rows))
+                FittedTrees.Answer(head, Trees[head.Name].Predict(table, first, rows))
             ),
         ];
 

@@ -26,7 +26,7 @@ internal sealed class GradientAnalysis(
         context.Differentiate(
             request.Graph,
             (loaded, rows) =>
-                new GradientAnalysis(loaded, context.Device, context.Pulse, rows).Run(
+                new GradientAnalysis(loaded, context.Device, context.Heartbeat, rows).Run(
                     request,
                     context.EncodeFeatures(request.Rows, loaded.Plan),
                     context.EncodeFeatures(request.Background, loaded.Plan)

@@ -52,7 +52,7 @@ internal static class ShadowModels
         int index
     )
     {
-        context.Pulse();
+        context.Heartbeat();
         int[] shared = [.. Enumerable.Range(trained.Length, table.Rows - trained.Length)];
         var stopsEarly = plan.Model.Trees is { } trees
             ? trees.EarlyStoppingRounds is not null
@@ -70,7 +70,7 @@ internal static class ShadowModels
             table.Take([.. candidates, .. shared[heldOut..]]),
             table.Take(shared[..heldOut])
         );
-        return model.Answer(table, 0, trained.Length);
+        return model.Predict(table, 0, trained.Length);
     }
 
     private static double Compare(

@@ -37,7 +37,7 @@ internal static class AttackAnalysis
             output,
             request.Ranges,
             context.Device,
-            context.Pulse,
+            context.Heartbeat,
             maxRows
         );
         return new GradientAttackResult(Curve(steps: 1), Curve(request.Steps));

@@ -43,7 +43,7 @@ internal sealed record KernelFit(
         var centered = targets - mean;
 
         var (sample, sampleTargets) = rows.Sample(KernelMetric.SampleRows);
-        var projection = KernelMetric.Learn(layer, sample, sampleTargets - mean, penalty, pulse);
+        var projection = KernelMetric.Fit(layer, sample, sampleTargets - mean, penalty, pulse);
         var centers = features.mm(projection).@float().@double();
         var gram = MaternKernel.Of(centers, centers);
         pulse();

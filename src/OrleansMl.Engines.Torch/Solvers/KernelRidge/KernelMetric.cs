@@ -28,7 +28,7 @@ internal static class KernelMetric
     /// <param name="targets">Their centered targets.</param>
     /// <param name="penalty">The ridge penalty.</param>
     /// <param name="pulse">Called between iterations.</param>
-    public static torch.Tensor Learn(
+    public static torch.Tensor Fit(
         KernelLayer layer,
         torch.Tensor features,
         torch.Tensor targets,

@@ -15,9 +15,9 @@ internal sealed class KernelRows(SplitTable table, ModelPlan plan)
     public int Count => table.Rows;
 
     /// <summary>Returns at most this many evenly spaced rows, which also cover a table that is sorted by its label.</summary>
-    public (torch.Tensor Features, torch.Tensor Targets) Sample(int most)
+    public (torch.Tensor Features, torch.Tensor Targets) Sample(int max)
     {
-        var count = Math.Min(most, Count);
+        var count = Math.Min(max, Count);
         return Read([.. Enumerable.Range(0, count).Select(i => (int)((long)i * Count / count))]);
     }
 

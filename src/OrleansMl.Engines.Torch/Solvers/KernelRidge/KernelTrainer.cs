@@ -41,7 +41,13 @@ internal sealed class KernelTrainer(
         var layer = (KernelLayer)Model.Combiner[0];
         var rows = new KernelRows(Tables.Train, Model);
         var calibration = CalibrationRows.Of(Tables.Train);
-        var fit = KernelFit.Solve(layer, rows, calibration.Rows, Config.Optimizer.Penalty, Pulse);
+        var fit = KernelFit.Solve(
+            layer,
+            rows,
+            calibration.Rows,
+            Config.Optimizer.Penalty,
+            Heartbeat
+        );
 
         // A fold may have fewer rows than the layer has centers. The spare centers get no weight.
         var spare = layer.Centers - fit.Centers.shape[0];
@@ -101,7 +107,7 @@ internal sealed class KernelTrainer(
         return (fitted[0], isBinary ? [fitted[2] - fitted[1]] : fitted[1..]);
     }
 
-    private void Pulse()
+    private void Heartbeat()
     {
         Observer.Stop.ThrowIfCancellationRequested();
         Observer.OnProgress(Progress, []);

@@ -9,9 +9,9 @@ namespace OrleansMl.Gateway.Datasets.Inbox;
 internal sealed record EarlierFile(int Version, string Name, ArtifactId Content, long? Bytes)
 {
     // Two short files can start with the same rows by coincidence.
-    private const int LeastRenamedBytes = 1_024;
+    private const int MinRenamedBytes = 1_024;
 
     /// <summary>Whether a file could be this one with more rows, under the same name or a new one.</summary>
     public bool MayHaveGrownInto(InboxFile file) =>
-        Bytes < file.Bytes && (Name == file.Name || Bytes >= LeastRenamedBytes);
+        Bytes < file.Bytes && (Name == file.Name || Bytes >= MinRenamedBytes);
 }

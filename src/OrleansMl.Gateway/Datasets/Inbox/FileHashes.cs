@@ -8,10 +8,10 @@ namespace OrleansMl.Gateway.Datasets.Inbox;
 /// <summary>Hashes inbox files and their prefixes. Thread-safe.</summary>
 internal sealed class FileHashes(TimeProvider time)
 {
-    private const int MostRemembered = 100_000;
+    private const int MaxCached = 100_000;
 
     // A file that is written to continuously never settles, so it is read as it is after this many waits.
-    private const int MostWaits = 20;
+    private const int MaxWaits = 20;
 
     /// <summary>A file that was written to this recently may not be complete yet.</summary>
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
@@ -54,7 +54,7 @@ internal sealed class FileHashes(TimeProvider time)
         // A link's own size and time say nothing about its target's.
         var file =
             File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
-        for (var waits = 0; waits < MostWaits; waits++)
+        for (var waits = 0; waits < MaxWaits; waits++)
         {
             var age = time.GetUtcNow().UtcDateTime - file.LastWriteTimeUtc;
             if (age < TimeSpan.Zero || age >= Settled)
@@ -66,7 +66,7 @@ internal sealed class FileHashes(TimeProvider time)
         var key = (path, file.Length, file.LastWriteTimeUtc);
         if (!_contents.TryGetValue(key, out var hash))
         {
-            if (_contents.Count >= MostRemembered)
+            if (_contents.Count >= MaxCached)
                 _contents.Clear();
             await using var content = new FilePrefix(path, file.Length);
             _contents[key] = hash = ArtifactId.FromDigest(

@@ -10,7 +10,7 @@ namespace OrleansMl.Gateway.Datasets.Inbox;
 /// <summary>Finds the files, and the ends of grown files, that a dataset does not have yet. The lineage identifies files by their content. Thread-safe.</summary>
 internal sealed class NewFiles(Derivations derivations, IArtifactStore store, TimeProvider time)
 {
-    private const string FileThing = "file/";
+    private const string FileNodePrefix = "file/";
 
     private readonly FileHashes _hashes = new(time);
 
@@ -171,11 +171,13 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
         List<EarlierFile> files = [];
         foreach (
             var input in import.Inputs.Where(input =>
-                input.StartsWith(FileThing, StringComparison.Ordinal)
+                input.StartsWith(FileNodePrefix, StringComparison.Ordinal)
             )
         )
         {
-            var content = ArtifactId.FromDigest(Convert.FromHexString(input[FileThing.Length..]));
+            var content = ArtifactId.FromDigest(
+                Convert.FromHexString(input[FileNodePrefix.Length..])
+            );
             var stored = await store.FindAsync(content, cancellationToken);
             files.Add(
                 new EarlierFile(

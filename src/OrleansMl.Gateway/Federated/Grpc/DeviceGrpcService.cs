@@ -96,7 +96,7 @@ internal sealed class DeviceGrpcService(
             isOpen: false,
             async http =>
             {
-                var answer = await checkIns.SelectAsync(
+                var response = await checkIns.SelectAsync(
                     new CheckInRequest
                     {
                         Job = request.Job.Length > 0 ? request.Job : null,
@@ -107,13 +107,13 @@ internal sealed class DeviceGrpcService(
                     },
                     http
                 );
-                if (!answer.IsAccepted)
+                if (!response.IsAccepted)
                     return new CheckInReply
                     {
-                        RetryAfterSeconds = answer.RetryAfterSeconds,
-                        Reason = answer.Reason,
+                        RetryAfterSeconds = response.RetryAfterSeconds,
+                        Reason = response.Reason,
                     };
-                var (round, device) = (answer.Round, DeviceCaller.Of(http).Number);
+                var (round, device) = (response.Round, DeviceCaller.Of(http).Number);
                 return new CheckInReply
                 {
                     Task = tasks.Issue(round, device),
@@ -235,8 +235,8 @@ internal sealed class DeviceGrpcService(
                     body,
                     http
                 );
-                return progress.Answer is { } answer
-                    ? new UpdateReply { Round = answer.Round }
+                return progress.Answer is { } response
+                    ? new UpdateReply { Round = response.Round }
                     : throw RequestException.Invalid(
                         $"The update is incomplete: received {progress.Received} of {first.Bytes} bytes."
                     );
@@ -260,8 +260,8 @@ internal sealed class DeviceGrpcService(
             context,
             isOpen: false,
             async http =>
-                await steps.WaitAsync(request.Task, request.Step, http) is { } answer
-                    ? new StepAnswer { Data = UnsafeByteOperations.UnsafeWrap(answer) }
+                await steps.WaitAsync(request.Task, request.Step, http) is { } response
+                    ? new StepAnswer { Data = UnsafeByteOperations.UnsafeWrap(response) }
                     : new StepAnswer { Pending = true }
         );
 
@@ -277,9 +277,9 @@ internal sealed class DeviceGrpcService(
             await access.AdmitAsync(context, isOpen);
             return await run(context);
         }
-        catch (DeviceRejection refusal)
+        catch (DeviceRejection rejection)
         {
-            throw Describe(refusal);
+            throw Describe(rejection);
         }
         catch (Exception error)
         {
@@ -287,18 +287,18 @@ internal sealed class DeviceGrpcService(
         }
     }
 
-    private static RpcException Describe(DeviceRejection refusal)
+    private static RpcException Describe(DeviceRejection rejection)
     {
-        var trailers = new Metadata { { GrpcErrors.CodeTrailer, refusal.Code } };
-        if (refusal.Reason is { } reason)
+        var trailers = new Metadata { { GrpcErrors.CodeTrailer, rejection.Code } };
+        if (rejection.Reason is { } reason)
             trailers.Add(ReasonTrailer, reason);
-        if (refusal.RetryAfter is { } wait)
+        if (rejection.RetryAfter is { } wait)
             trailers.Add(
                 GrpcErrors.RetryTrailer,
                 Math.Max(1, Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture)
             );
         return new RpcException(
-            new Status(GrpcErrors.StatusOf(refusal.Status), refusal.Message),
+            new Status(GrpcErrors.StatusOf(rejection.Status), rejection.Message),
             trailers
         );
     }

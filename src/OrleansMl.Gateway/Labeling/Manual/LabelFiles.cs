@@ -42,7 +42,7 @@ internal static class LabelFiles
         };
 
         var receipt = await manual.ImportAsync(call, table, options, context.RequestAborted);
-        AuditTrail.Note(context, $"{receipt.Stored} changes, revision {receipt.Revision}");
+        AuditTrail.AddDetail(context, $"{receipt.Stored} changes, revision {receipt.Revision}");
         return receipt;
     }
 

@@ -133,7 +133,7 @@ internal static class ManualLabelEndpoints
     {
         var call = CallOf(labeling, context);
         var receipt = await manual.SetAsync(call, request, context.RequestAborted);
-        AuditTrail.Note(context, $"{receipt.Stored} changes, revision {receipt.Revision}");
+        AuditTrail.AddDetail(context, $"{receipt.Stored} changes, revision {receipt.Revision}");
         return receipt;
     }
 

@@ -136,7 +136,7 @@ internal static class AliasEndpoints
         };
         await call.Context.Grain<IModelGrain>(model.Id).MoveAliasAsync(move, call.Aborted);
         call.Service<ModelRoutes>().Invalidate(model.Id);
-        AuditTrail.Note(
+        AuditTrail.AddDetail(
             call.Context,
             $"{alias} -> {(version is null ? "no version" : $"version {version}")}"
         );

@@ -156,7 +156,10 @@ internal static class ModelVersionEndpoints
                 call.Aborted
             );
         await call.TouchAsync(model);
-        AuditTrail.Note(call.Context, $"version {version.Version}: {version.Stage} -> {stage}");
+        AuditTrail.AddDetail(
+            call.Context,
+            $"version {version.Version}: {version.Stage} -> {stage}"
+        );
         return new
         {
             ModelVersion = RegistryJson.Of(
@@ -176,7 +179,7 @@ internal static class ModelVersionEndpoints
             new()
         );
         await call.TouchAsync(model);
-        AuditTrail.Note(call.Context, $"version {version.Version}");
+        AuditTrail.AddDetail(call.Context, $"version {version.Version}");
         return null;
     }
 

@@ -102,7 +102,7 @@ internal static class RegisteredModelEndpoints
             )
                 continue;
 
-            AuditTrail.Note(call.Context, $"MLflow name '{name}'", $"model/{id}");
+            AuditTrail.AddDetail(call.Context, $"MLflow name '{name}'", $"model/{id}");
             return await RespondAsync(
                 call,
                 RegistryModel.Of(record with { Model = id }, state: null)
@@ -148,7 +148,7 @@ internal static class RegisteredModelEndpoints
         if (fullName != model.Record.Name)
             await RequireUnusedAsync(call, name);
 
-        AuditTrail.Note(call.Context, $"renamed to '{name}'");
+        AuditTrail.AddDetail(call.Context, $"renamed to '{name}'");
         var now = call.Now;
         return await RespondAsync(
             call,

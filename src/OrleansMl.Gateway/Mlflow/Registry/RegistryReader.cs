@@ -35,7 +35,7 @@ internal sealed class RegistryReader(MlflowCall call)
         if (model is null)
             throw ModelNotFound(name);
 
-        AuditTrail.Note(call.Context, $"MLflow name '{name}'", $"model/{model.Id}");
+        AuditTrail.AddDetail(call.Context, $"MLflow name '{name}'", $"model/{model.Id}");
         return model;
     }
 

@@ -56,7 +56,7 @@ internal sealed class VersionRegistration(MlflowCall call)
 
         var number = await RegisterAsync(model.Id, source, record.Source!);
         call.Service<ModelRoutes>().Invalidate(model.Id);
-        AuditTrail.Note(call.Context, $"version {number}");
+        AuditTrail.AddDetail(call.Context, $"version {number}");
 
         // The version exists now, so it is completed even if the caller disconnects.
         var (root, files, now) = (

@@ -235,13 +235,13 @@ internal static class ScheduleEndpoints
 
     /// <summary>Validates the job when the schedule is saved, so that the user sees errors that would otherwise occur unattended.</summary>
     private static async Task RequireRunnableAsync(
-        BatchAsk ask,
+        BatchAsk request,
         ScoringPlanner planner,
         HttpContext context
     ) =>
         await planner.PlanAsync(
             context.Grains,
-            ask,
+            request,
             known: null,
             Caller.Name(context),
             context.RequestAborted

@@ -23,7 +23,7 @@ internal sealed class JwtAuthenticator : IDisposable
 
     private readonly IssuerKeyReader _reader;
     private readonly FrozenDictionary<string, JwtIssuer> _issuers;
-    private readonly ConcurrentDictionary<TokenDigest, Remembered> _good = new();
+    private readonly ConcurrentDictionary<TokenDigest, CachedToken> _good = new();
     private readonly TimeProvider _time;
     private readonly int _limit;
     private readonly TimeSpan _skew;
@@ -56,10 +56,10 @@ internal sealed class JwtAuthenticator : IDisposable
     public IReadOnlyCollection<JwtIssuer> Issuers => _issuers.Values;
 
     /// <summary>Checks that an issuer is configured and the bearer token has the three segments of a signed JWT.</summary>
-    public bool Takes(ReadOnlySpan<char> text) => _issuers.Count > 0 && text.Count('.') == 2;
+    public bool Accepts(ReadOnlySpan<char> text) => _issuers.Count > 0 && text.Count('.') == 2;
 
     /// <summary>Returns the cached caller for a token; null if it needs validation.</summary>
-    public Caller? Recall(string token)
+    public Caller? FindCached(string token)
     {
         var digest = TokenDigest.Of(token);
         if (!_good.TryGetValue(digest, out var known))
@@ -100,7 +100,7 @@ internal sealed class JwtAuthenticator : IDisposable
         var (caller, until, generation) = await issuer.ValidateAsync(token, cancellationToken);
         if (_good.Count >= _limit)
             _good.Clear();
-        _good[TokenDigest.Of(text)] = new Remembered(issuer, caller, until, generation);
+        _good[TokenDigest.Of(text)] = new CachedToken(issuer, caller, until, generation);
         return caller;
     }
 
@@ -111,7 +111,7 @@ internal sealed class JwtAuthenticator : IDisposable
         _reader.Dispose();
     }
 
-    private sealed record Remembered(
+    private sealed record CachedToken(
         JwtIssuer Issuer,
         Caller Caller,
         DateTimeOffset Until,
@@ -123,8 +123,8 @@ internal sealed class JwtAuthenticator : IDisposable
         public static TokenDigest Of(string token)
         {
             Span<byte> bytes = stackalloc byte[SHA256.HashSizeInBytes];
-            var most = Encoding.UTF8.GetMaxByteCount(token.Length);
-            var text = most <= 4096 ? stackalloc byte[4096] : new byte[most];
+            var max = Encoding.UTF8.GetMaxByteCount(token.Length);
+            var text = max <= 4096 ? stackalloc byte[4096] : new byte[max];
             SHA256.HashData(text[..Encoding.UTF8.GetBytes(token, text)], bytes);
             return new TokenDigest(
                 System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(bytes),

@@ -312,8 +312,8 @@ internal sealed partial class JwtIssuer(
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
-        var asked = time.GetTimestamp();
-        (_triedAt, _tried) = (asked, true);
+        var requestedAt = time.GetTimestamp();
+        (_triedAt, _tried) = (requestedAt, true);
         try
         {
             var text = await reader.ReadAsync(options, cancellationToken);
@@ -323,11 +323,11 @@ internal sealed partial class JwtIssuer(
                 before is not null && before.Text == text
                     ? before with
                     {
-                        ReadAt = asked,
+                        ReadAt = requestedAt,
                     }
                     : new IssuerKeySet(
                         IssuerKeyReader.Read(text),
-                        asked,
+                        requestedAt,
                         (before?.Generation ?? 0) + 1,
                         text
                     )

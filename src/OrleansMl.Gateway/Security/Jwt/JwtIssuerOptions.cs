@@ -10,7 +10,7 @@ public sealed class JwtIssuerOptions
     /// <summary>
     /// The algorithms that can be allowed: asymmetric signatures only. Never <c>none</c>, and never HMAC, whose verifiers can also sign.
     /// </summary>
-    internal static readonly string[] Known =
+    internal static readonly string[] SupportedAlgorithms =
     [
         "RS256",
         "RS384",
@@ -105,10 +105,12 @@ public sealed class JwtIssuerOptions
             yield return $"{nameof(Issuer)}: expected the value of the iss claim, got none.";
         if (Audiences.Count == 0 || Audiences.Any(string.IsNullOrWhiteSpace))
             yield return $"{nameof(Audiences)}: expected one or more non-empty audiences, got '{string.Join(", ", Audiences)}'.";
-        foreach (var algorithm in Algorithms.Where(algorithm => !Known.Contains(algorithm)))
-            yield return $"{nameof(Algorithms)}: expected {string.Join(", ", Known)}, got '{algorithm}'.";
+        foreach (
+            var algorithm in Algorithms.Where(algorithm => !SupportedAlgorithms.Contains(algorithm))
+        )
+            yield return $"{nameof(Algorithms)}: expected {string.Join(", ", SupportedAlgorithms)}, got '{algorithm}'.";
         if (Algorithms.Count == 0)
-            yield return $"{nameof(Algorithms)}: expected one or more of {string.Join(", ", Known)}, got none.";
+            yield return $"{nameof(Algorithms)}: expected one or more of {string.Join(", ", SupportedAlgorithms)}, got none.";
         if (string.IsNullOrEmpty(NameClaim))
             yield return $"{nameof(NameClaim)}: expected a claim, got none.";
         if (string.IsNullOrEmpty(RoleClaim))

@@ -13,7 +13,7 @@ internal sealed class CsvRows : IRowFormat
 
     private readonly ModelSignature _signature;
     private readonly TableInputs _inputs;
-    private readonly IReadOnlyList<PredictionColumn> _answers;
+    private readonly IReadOnlyList<PredictionColumn> _predictionColumns;
     private readonly List<string> _names;
     private readonly bool _hasIds;
     private readonly StringBuilder _text = new();
@@ -23,13 +23,17 @@ internal sealed class CsvRows : IRowFormat
         _signature = signature;
         _inputs = inputs;
         _hasIds = hasIds;
-        _answers = PredictionColumn.Of(signature);
+        _predictionColumns = PredictionColumn.Of(signature);
         if (isExplained)
-            _answers = [.. _answers, .. PredictionColumn.OfExplanation(signature)];
+            _predictionColumns =
+            [
+                .. _predictionColumns,
+                .. PredictionColumn.OfExplanation(signature),
+            ];
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
         var taken = _names.ToHashSet();
         string[] last = hasIds ? ["prediction_id", "prediction_row", Note] : [Note];
-        foreach (var name in _answers.Select(answer => answer.Name).Concat(last))
+        foreach (var name in _predictionColumns.Select(answer => answer.Name).Concat(last))
         {
             var free = name;
             for (var i = 2; !taken.Add(free); i++)
@@ -42,7 +46,7 @@ internal sealed class CsvRows : IRowFormat
 
     /// <summary>Says what the probability columns mean, because their names are the same for binary and categorical outputs.</summary>
     public IEnumerable<string> DescribeProbabilities() =>
-        from column in _answers.Zip(_names.Skip(_inputs.Columns.Count - _inputs.Written))
+        from column in _predictionColumns.Zip(_names.Skip(_inputs.Columns.Count - _inputs.Written))
         group column.Second by column.First.DescribeProbability(_signature) into names
         where names.Key is not null
         select names.Count() == 1
@@ -59,12 +63,14 @@ internal sealed class CsvRows : IRowFormat
     public void Write(IBufferWriter<byte> target, RowPredictions answers)
     {
         var outputs = answers.Response?.Outputs.Select(output => new TensorRows(output)).ToList();
-        var columns = _answers.Select(column => outputs is null ? null : column.Find(outputs));
+        var columns = _predictionColumns.Select(column =>
+            outputs is null ? null : column.Find(outputs)
+        );
         TensorRows?[] found = [.. columns];
         var classes = answers.Response is { } response
             ? PredictedClasses.Find(response, _signature)
             : null;
-        foreach (var (row, answer, refused) in answers.Each())
+        foreach (var (row, answer, rejected) in answers.Each())
         {
             for (var i = _inputs.Written; i < _inputs.Columns.Count; i++)
                 CsvText.Append(
@@ -77,16 +83,16 @@ internal sealed class CsvRows : IRowFormat
                     _text,
                     answer < 0 || found[i] is not { } output
                         ? ""
-                        : _answers[i].Text(output, answer, classes),
+                        : _predictionColumns[i].Text(output, answer, classes),
                     false
                 );
             if (_hasIds)
                 AppendId(answer < 0 ? null : answers.PredictionId, answer);
             CsvText.Append(
                 _text,
-                refused is null
+                rejected is null
                     ? string.Join("; ", answers.Notes(row))
-                    : $"no answer: line {answers.Batch.Lines[row]}, {refused}",
+                    : $"no answer: line {answers.Batch.Lines[row]}, {rejected}",
                 false
             );
             Flush(target);

@@ -29,7 +29,7 @@ internal sealed class DatasetPredictions(
 )
 {
     /// <summary>Scores the dataset that the query names.</summary>
-    public async Task AnswerAsync(string model, string reference, HttpContext context)
+    public async Task PredictAsync(string model, string reference, HttpContext context)
     {
         // The route requires the permission to predict; the response also shows the dataset's rows.
         var caller = Caller.Of(context);

@@ -23,7 +23,7 @@ internal sealed class FilePredictions(
 )
 {
     /// <summary>Scores the request's body as a file.</summary>
-    public async Task AnswerAsync(string model, string reference, HttpContext context)
+    public async Task PredictAsync(string model, string reference, HttpContext context)
     {
         var route = await service.RouteAsync(model, reference, context);
         var version = route.Version;

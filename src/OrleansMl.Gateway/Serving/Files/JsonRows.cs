@@ -21,7 +21,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             ? null
             : new PredictionRows(answers.Response, signature);
         using var writer = new Utf8JsonWriter(target, Options);
-        foreach (var (row, answer, refused) in answers.Each())
+        foreach (var (row, answer, rejected) in answers.Each())
         {
             writer.WriteStartObject();
             writer.WriteNumber("line"u8, answers.Batch.Lines[row]);
@@ -33,7 +33,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             for (var i = 0; i < inputs.Truths.Count; i++)
             {
                 writer.WritePropertyName(inputs.Truths[i].Output.Name);
-                WriteTruth(writer, answers.Batch.Columns[inputs.True + i], row);
+                WriteGroundTruth(writer, answers.Batch.Columns[inputs.True + i], row);
             }
             writer.WriteEndObject();
             if (predictions is not null && answer >= 0)
@@ -44,7 +44,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
                 WriteId(writer, answers.PredictionId, answer);
             }
             else
-                writer.WriteString("error"u8, refused);
+                writer.WriteString("error"u8, rejected);
             writer.WriteEndObject();
             writer.Flush();
             target.Write("\n"u8);
@@ -70,7 +70,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
         writer.WriteEndObject();
     }
 
-    private static void WriteTruth(Utf8JsonWriter writer, ColumnBatch values, int row)
+    private static void WriteGroundTruth(Utf8JsonWriter writer, ColumnBatch values, int row)
     {
         if (values.Numbers is { } numbers && double.IsFinite(numbers[row]))
             writer.WriteNumberValue(numbers[row]);

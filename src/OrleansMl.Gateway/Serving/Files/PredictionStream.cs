@@ -105,7 +105,7 @@ internal sealed class PredictionStream(
                         route,
                         new InferenceRequest { Inputs = read.Tensors }
                     );
-                var answered = await calls.ScoreAsync(
+                var predicted = await calls.ScoreAsync(
                     version,
                     read,
                     // Unreadable photos at the start do not mean that the model does not fit the table.
@@ -116,11 +116,11 @@ internal sealed class PredictionStream(
                 {
                     Model = version.Name,
                     Version = version.Version,
-                    Outputs = answered.Outputs,
+                    Outputs = predicted.Outputs,
                 };
 
                 var id =
-                    hasIds && answered.Rows.Length > 0
+                    hasIds && predicted.Rows.Length > 0
                         ? Identify(route, batches++, response, rowInputs.Signature)
                         : null;
 
@@ -131,8 +131,8 @@ internal sealed class PredictionStream(
                     new RowPredictions(
                         batch,
                         rows,
-                        answered,
-                        answered.Rows.Length == 0 ? null : response
+                        predicted,
+                        predicted.Rows.Length == 0 ? null : response
                     )
                     {
                         PredictionId = id,

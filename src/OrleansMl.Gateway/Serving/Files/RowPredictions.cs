@@ -18,7 +18,7 @@ internal sealed record RowPredictions(
     InferenceResponse? Response
 )
 {
-    private Dictionary<int, string>? _refused;
+    private Dictionary<int, string>? _rejected;
     private ILookup<int, string>? _notes;
     private ILookup<int, CellNote>? _imputed;
 
@@ -28,17 +28,17 @@ internal sealed record RowPredictions(
     /// <summary>Enumerates each row with its prediction index, or -1 and its rejection reason.</summary>
     public IEnumerable<(int Row, int Answer, string? Refused)> Each()
     {
-        _refused ??= Answered.Refused.DistinctBy(n => n.Row).ToDictionary(n => n.Row, n => n.Text);
-        var answer = 0;
+        _rejected ??= Answered.Refused.DistinctBy(n => n.Row).ToDictionary(n => n.Row, n => n.Text);
+        var predictionIndex = 0;
         foreach (var row in Rows)
         {
-            if (answer < Answered.Rows.Length && Answered.Rows[answer] == row)
-                yield return (row, answer++, null);
+            if (predictionIndex < Answered.Rows.Length && Answered.Rows[predictionIndex] == row)
+                yield return (row, predictionIndex++, null);
             else
                 yield return (
                     row,
                     -1,
-                    _refused.GetValueOrDefault(row, "the model returned no prediction")
+                    _rejected.GetValueOrDefault(row, "the model returned no prediction")
                 );
         }
     }

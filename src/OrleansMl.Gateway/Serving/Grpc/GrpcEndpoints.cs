@@ -70,7 +70,9 @@ internal static class GrpcEndpoints
             endpoint.RequestDelegate = async context =>
             {
                 await call(context);
-                context.RequestServices.GetRequiredService<GrpcErrors>().MendUnread(context);
+                context
+                    .RequestServices.GetRequiredService<GrpcErrors>()
+                    .FixUnreadableMessageStatus(context);
             };
         // Messages are limited individually. The server's body limit would cut off long streams and large messages.
         endpoint.Metadata.Add(new UnlimitedBody());

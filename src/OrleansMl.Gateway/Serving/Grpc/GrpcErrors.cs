@@ -51,39 +51,42 @@ internal sealed partial class GrpcErrors(
                     )
                     : new Status(StatusCode.Cancelled, "The caller cancelled the call.")
             );
-        var answer = ErrorResult.Of(
+        var errorResult = ErrorResult.Of(
             OfReading(error) ?? error,
             options.Value.RetryAfterBusySeconds,
             options.Value.RetryAfterUnavailableSeconds
         );
-        if (answer.IsInternal)
+        if (errorResult.IsInternal)
         {
             LogInternal(error, call.Method);
             var trace = ErrorMiddleware.TraceId(context);
-            answer = answer with
+            errorResult = errorResult with
             {
-                Body = answer.Body with
+                Body = errorResult.Body with
                 {
-                    Error = $"{answer.Body.Error} Trace id: {trace}",
+                    Error = $"{errorResult.Body.Error} Trace id: {trace}",
                     TraceId = trace,
                 },
             };
         }
-        AuditTrail.Fail(context, answer);
-        var trailers = new Metadata { { CodeTrailer, answer.Body.Code } };
-        if (answer.RetryAfterSeconds is { } seconds)
+        AuditTrail.Fail(context, errorResult);
+        var trailers = new Metadata { { CodeTrailer, errorResult.Body.Code } };
+        if (errorResult.RetryAfterSeconds is { } seconds)
         {
             trailers.Add(RetryTrailer, seconds.ToString());
             trailers.Add(PushbackTrailer, Pushback(seconds));
         }
-        return new RpcException(new Status(StatusOf(answer), Shorten(answer.Body.Error)), trailers);
+        return new RpcException(
+            new Status(StatusOf(errorResult), Shorten(errorResult.Body.Error)),
+            trailers
+        );
     }
 
     /// <summary>
     /// Corrects the framework's status for an unreadable message, which fails before any interceptor. The framework reports INTERNAL or
     /// UNKNOWN, or omits the limit. Called after the call ends.
     /// </summary>
-    public void MendUnread(HttpContext context)
+    public void FixUnreadableMessageStatus(HttpContext context)
     {
         if (
             context.Response.HasStarted
@@ -96,7 +99,7 @@ internal sealed partial class GrpcErrors(
         // Our statuses always carry a code, so this is the framework's status for an oversized message.
         if (call.Status.StatusCode == StatusCode.ResourceExhausted)
         {
-            Answer(
+            WriteError(
                 context,
                 ErrorResult.Of(
                     RequestException.TooLarge(
@@ -113,7 +116,7 @@ internal sealed partial class GrpcErrors(
                 ? new RpcException(call.Status)
                 : call.Status.DebugException ?? new RpcException(call.Status);
         if (OfReading(error) is { } unread)
-            Answer(context, ErrorResult.Of(unread));
+            WriteError(context, ErrorResult.Of(unread));
         else
             LogInternal(error, call.Method);
     }
@@ -146,27 +149,27 @@ internal sealed partial class GrpcErrors(
         request.ContentType?.StartsWith(ContentType, StringComparison.OrdinalIgnoreCase) == true;
 
     /// <summary>Writes the error for a call that reached no service because it was rejected or unknown.</summary>
-    public static void Answer(HttpContext context, ErrorResult answer)
+    public static void WriteError(HttpContext context, ErrorResult errorResult)
     {
         var response = context.Response;
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = ContentType;
         var headers = response.Headers;
-        var isUnknown = answer.Body.Code == ErrorCodes.RouteNotFound;
+        var isUnknown = errorResult.Body.Code == ErrorCodes.RouteNotFound;
         headers["grpc-status"] = (
-            (int)(isUnknown ? StatusCode.Unimplemented : StatusOf(answer))
+            (int)(isUnknown ? StatusCode.Unimplemented : StatusOf(errorResult))
         ).ToString();
         headers["grpc-message"] = Uri.EscapeDataString(
             Shorten(
                 isUnknown
                     ? $"The method {context.Request.Path} is not implemented. Shared memory, trace settings and log settings are not available over the network; see docs/reference/open-inference-grpc.md for the supported methods."
-                    : answer.Body.Error
+                    : errorResult.Body.Error
             )
         );
-        headers[CodeTrailer] = answer.Body.Code;
-        if (answer.Challenge is { } challenge)
+        headers[CodeTrailer] = errorResult.Body.Code;
+        if (errorResult.Challenge is { } challenge)
             headers.WWWAuthenticate = challenge;
-        if (answer.RetryAfterSeconds is { } seconds)
+        if (errorResult.RetryAfterSeconds is { } seconds)
         {
             headers[RetryTrailer] = seconds.ToString();
             headers[PushbackTrailer] = Pushback(seconds);
@@ -176,10 +179,10 @@ internal sealed partial class GrpcErrors(
     private static string Pushback(int seconds) =>
         Math.Min(MaxPushback, seconds * 1000L).ToString();
 
-    private static StatusCode StatusOf(ErrorResult answer) =>
-        answer.Body.Code == ErrorCodes.Timeout
+    private static StatusCode StatusOf(ErrorResult errorResult) =>
+        errorResult.Body.Code == ErrorCodes.Timeout
             ? StatusCode.DeadlineExceeded
-            : StatusOf(answer.Status);
+            : StatusOf(errorResult.Status);
 
     /// <summary>Maps an HTTP status to a gRPC status.</summary>
     public static StatusCode StatusOf(int status) =>

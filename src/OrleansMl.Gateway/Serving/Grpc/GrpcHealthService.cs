@@ -18,7 +18,7 @@ internal sealed class GrpcHealthService(ServerHealth health) : Health.HealthBase
             throw new RpcException(
                 new Status(StatusCode.NotFound, $"Service '{request.Service}' was not found.")
             );
-        return Task.FromResult(Answer(health.Status == SiloStatus.Active));
+        return Task.FromResult(CreateResponse(health.Status == SiloStatus.Active));
     }
 
     public override async Task Watch(
@@ -38,18 +38,18 @@ internal sealed class GrpcHealthService(ServerHealth health) : Health.HealthBase
             );
             return;
         }
-        bool? told = null;
+        bool? reported = null;
         await foreach (var status in health.WatchAsync(context.CancellationToken))
         {
             var serving = status == SiloStatus.Active;
-            if (told == serving)
+            if (reported == serving)
                 continue;
-            told = serving;
-            await responseStream.WriteAsync(Answer(serving), context.CancellationToken);
+            reported = serving;
+            await responseStream.WriteAsync(CreateResponse(serving), context.CancellationToken);
         }
     }
 
-    private static HealthCheckResponse Answer(bool serving) =>
+    private static HealthCheckResponse CreateResponse(bool serving) =>
         new()
         {
             Status = serving

@@ -46,7 +46,7 @@ internal sealed class GrpcInference(
                 call.CancellationToken
             );
         }
-        catch (Exception error) when (InferenceService.IsRefusal(error))
+        catch (Exception error) when (InferenceService.IsRejection(error))
         {
             memory.Release();
             throw;

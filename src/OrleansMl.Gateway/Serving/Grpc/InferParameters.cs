@@ -71,7 +71,7 @@ internal static class InferParameters
 
     /// <summary>Rejects tensors stored outside the message.</summary>
     /// <exception cref="RequestException">501: the tensor is in shared memory.</exception>
-    public static void RefuseSharedMemory(
+    public static void RejectSharedMemory(
         string tensor,
         MapField<string, InferParameter> parameters
     )

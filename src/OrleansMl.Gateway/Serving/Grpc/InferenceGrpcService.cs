@@ -40,13 +40,13 @@ internal sealed class InferenceGrpcService(
         ServerCallContext context
     )
     {
-        var answer = new ServerMetadataResponse
+        var response = new ServerMetadataResponse
         {
             Name = options.Value.ServerName,
             Version = ClusterStatusReader.Version,
         };
-        answer.Extensions.AddRange(InferenceEndpoints.Extensions);
-        return Task.FromResult(answer);
+        response.Extensions.AddRange(InferenceEndpoints.Extensions);
+        return Task.FromResult(response);
     }
 
     public override async Task<ModelReadyResponse> ModelReady(
@@ -74,15 +74,15 @@ internal sealed class InferenceGrpcService(
     {
         var http = Permit(context, request.Name);
         var (version, signature) = await service.DescribeAsync(request.Name, request.Version, http);
-        var answer = new ModelMetadataResponse
+        var response = new ModelMetadataResponse
         {
             Name = version.Name,
             Platform = ModelConfiguration.Platform,
             Versions = { version.Version.ToString() },
         };
-        answer.Inputs.AddRange(signature.Inputs.Select(Describe));
-        answer.Outputs.AddRange(signature.Outputs.Select(Describe));
-        return answer;
+        response.Inputs.AddRange(signature.Inputs.Select(Describe));
+        response.Outputs.AddRange(signature.Outputs.Select(Describe));
+        return response;
     }
 
     public override async Task<ModelConfigResponse> ModelConfig(
@@ -116,9 +116,9 @@ internal sealed class InferenceGrpcService(
             Caller.Of(context.GetHttpContext()),
             context.CancellationToken
         );
-        var answer = new ModelStatisticsResponse();
-        answer.ModelStats.AddRange(statistics.Select(ProtocolMessages.Of));
-        return answer;
+        var response = new ModelStatisticsResponse();
+        response.ModelStats.AddRange(statistics.Select(ProtocolMessages.Of));
+        return response;
     }
 
     public override async Task<ModelInferResponse> ModelInfer(
@@ -160,7 +160,7 @@ internal sealed class InferenceGrpcService(
     )
     {
         RequireOneRepository(request.RepositoryName);
-        var answer = new RepositoryIndexResponse();
+        var response = new RepositoryIndexResponse();
         foreach (
             var entry in await repository.IndexAsync(
                 request.Ready,
@@ -168,7 +168,7 @@ internal sealed class InferenceGrpcService(
                 context.CancellationToken
             )
         )
-            answer.Models.Add(
+            response.Models.Add(
                 new RepositoryIndexResponse.Types.ModelIndex
                 {
                     Name = entry.Version.Name,
@@ -177,7 +177,7 @@ internal sealed class InferenceGrpcService(
                     Reason = entry.Reason,
                 }
             );
-        return answer;
+        return response;
     }
 
     public override async Task<RepositoryModelLoadResponse> RepositoryModelLoad(
@@ -187,13 +187,13 @@ internal sealed class InferenceGrpcService(
     {
         RequireOneRepository(request.RepositoryName);
         var http = Permit(context, request.ModelName);
-        AuditTrail.Note(http, "load", $"model/{request.ModelName}");
+        AuditTrail.AddDetail(http, "load", $"model/{request.ModelName}");
         var version = await repository.LoadAsync(
             request.ModelName,
             VersionOf(request.Parameters),
             context.CancellationToken
         );
-        AuditTrail.Note(http, $"{version}");
+        AuditTrail.AddDetail(http, $"{version}");
         return new RepositoryModelLoadResponse();
     }
 
@@ -204,13 +204,13 @@ internal sealed class InferenceGrpcService(
     {
         RequireOneRepository(request.RepositoryName);
         var http = Permit(context, request.ModelName);
-        AuditTrail.Note(http, "unload", $"model/{request.ModelName}");
+        AuditTrail.AddDetail(http, "unload", $"model/{request.ModelName}");
         var version = await repository.UnloadAsync(
             request.ModelName,
             VersionOf(request.Parameters),
             context.CancellationToken
         );
-        AuditTrail.Note(http, $"{version}");
+        AuditTrail.AddDetail(http, $"{version}");
         return new RepositoryModelUnloadResponse();
     }
 
@@ -253,12 +253,12 @@ internal sealed class InferenceGrpcService(
 
     private static ModelMetadataResponse.Types.TensorMetadata Describe(TensorSignature tensor)
     {
-        var answer = new ModelMetadataResponse.Types.TensorMetadata
+        var response = new ModelMetadataResponse.Types.TensorMetadata
         {
             Name = tensor.Name,
             Datatype = tensor.Datatype,
         };
-        answer.Shape.AddRange(ModelConfiguration.ShapeOf(tensor));
-        return answer;
+        response.Shape.AddRange(ModelConfiguration.ShapeOf(tensor));
+        return response;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class InferenceStream(
 {
     private readonly Channel<
         Task<(ModelStreamInferResponse Message, InferenceResponse? Response)>
-    > _answers = Channel.CreateUnbounded<
+    > _responses = Channel.CreateUnbounded<
         Task<(ModelStreamInferResponse Message, InferenceResponse? Response)>
     >(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
 
@@ -29,7 +29,7 @@ internal sealed class InferenceStream(
 
     public async Task RunAsync(
         IAsyncStreamReader<ModelInferRequest> requests,
-        IServerStreamWriter<ModelStreamInferResponse> answers
+        IServerStreamWriter<ModelStreamInferResponse> responses
     )
     {
         using var free = new SemaphoreSlim(limit);
@@ -37,10 +37,10 @@ internal sealed class InferenceStream(
         var reading = ReadAsync(requests, free, stop.Token);
         try
         {
-            await foreach (var answer in _answers.Reader.ReadAllAsync(call.CancellationToken))
+            await foreach (var answer in _responses.Reader.ReadAllAsync(call.CancellationToken))
             {
                 var (message, response) = await answer;
-                await answers.WriteAsync(message, call.CancellationToken);
+                await responses.WriteAsync(message, call.CancellationToken);
                 response?.Release();
                 free.Release();
             }
@@ -51,7 +51,7 @@ internal sealed class InferenceStream(
             await stop.CancelAsync();
             await reading;
             // In-flight requests still use the call's context, which the server reuses after this call ends.
-            while (_answers.Reader.TryRead(out var answer))
+            while (_responses.Reader.TryRead(out var answer))
                 (await answer).Response?.Release();
         }
     }
@@ -70,7 +70,7 @@ internal sealed class InferenceStream(
                 await free.WaitAsync(cancellationToken);
                 if (!await requests.MoveNext(cancellationToken))
                     break;
-                await _answers.Writer.WriteAsync(Begin(requests.Current), cancellationToken);
+                await _responses.Writer.WriteAsync(Begin(requests.Current), cancellationToken);
             }
         }
         catch (Exception error)
@@ -78,7 +78,7 @@ internal sealed class InferenceStream(
             // The writer fails the call with this error after sending the earlier responses.
             failure = error;
         }
-        _answers.Writer.Complete(failure);
+        _responses.Writer.Complete(failure);
     }
 
     private Task<(ModelStreamInferResponse Message, InferenceResponse? Response)> Begin(
@@ -89,18 +89,18 @@ internal sealed class InferenceStream(
             !request.Parameters.TryGetValue("sequence_id", out var id)
             || id.ToString() is not { Length: > 0 } sequence
         )
-            return AnswerAsync(request, Task.CompletedTask);
+            return HandleAsync(request, Task.CompletedTask);
         foreach (var (ended, _) in _sequences.Where(entry => entry.Value.IsCompleted).ToList())
             _sequences.Remove(ended);
-        var answer = AnswerAsync(
+        var response = HandleAsync(
             request,
             _sequences.GetValueOrDefault(sequence, Task.CompletedTask)
         );
-        _sequences[sequence] = answer;
-        return answer;
+        _sequences[sequence] = response;
+        return response;
     }
 
-    private async Task<(ModelStreamInferResponse Message, InferenceResponse? Response)> AnswerAsync(
+    private async Task<(ModelStreamInferResponse Message, InferenceResponse? Response)> HandleAsync(
         ModelInferRequest request,
         Task before
     )

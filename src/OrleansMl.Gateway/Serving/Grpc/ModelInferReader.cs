@@ -32,7 +32,7 @@ internal static class ModelInferReader
         for (var i = 0; i < inputs.Length; i++)
         {
             var input = message.Inputs[i];
-            InferParameters.RefuseSharedMemory($"input '{input.Name}'", input.Parameters);
+            InferParameters.RejectSharedMemory($"input '{input.Name}'", input.Parameters);
             if (input.Shape.Count > InferenceRequestReader.MaxRank)
                 throw new InvalidInputException(
                     $"input '{input.Name}': expected at most {InferenceRequestReader.MaxRank} dimensions, got {input.Shape.Count}."
@@ -59,7 +59,7 @@ internal static class ModelInferReader
         for (var i = 0; i < outputs.Length; i++)
         {
             var output = message.Outputs[i];
-            InferParameters.RefuseSharedMemory($"output '{output.Name}'", output.Parameters);
+            InferParameters.RejectSharedMemory($"output '{output.Name}'", output.Parameters);
             outputs[i] = new RequestedOutput(
                 output.Name,
                 InferParameters.Classes(output.Name, output.Parameters)

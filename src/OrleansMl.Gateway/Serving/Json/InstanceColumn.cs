@@ -84,13 +84,13 @@ internal sealed class InstanceColumn
         {
             // The feature lookup replaces the NaNs.
             var bytes = (int)_expected * sizeof(float);
-            MemoryMarshal.Cast<byte, float>(Room(bytes, rows)[..bytes]).Fill(float.NaN);
+            MemoryMarshal.Cast<byte, float>(Reserve(bytes, rows)[..bytes]).Fill(float.NaN);
             _length += bytes;
             _written += _expected;
             return true;
         }
 
-        var target = Room(ModelInput.ElementBytes, rows);
+        var target = Reserve(ModelInput.ElementBytes, rows);
         if (_expected != 1 || !_input.TryWriteMissing(target, out var written))
             return false;
         _length += written;
@@ -118,7 +118,7 @@ internal sealed class InstanceColumn
         // Unescaping never makes a string longer.
         var length = reader.TokenType == JsonTokenType.String ? reader.ValueSpan.Length : 0;
         // One long string says nothing about the length of the others.
-        var target = Room(
+        var target = Reserve(
             _size > 0 ? _size : ModelInput.ElementBytes + length,
             length > LongText ? 1 : rows
         );
@@ -131,7 +131,7 @@ internal sealed class InstanceColumn
         )
             written = _size;
         else if (!TryWriteOther(ref reader, target, out written))
-            throw TensorElements.Refuse(
+            throw TensorElements.CreateTokenError(
                 ref reader,
                 Name,
                 _datatype,
@@ -222,7 +222,7 @@ internal sealed class InstanceColumn
             !NumberArray.TryRead(
                 cursor.Rest,
                 _inner,
-                Room(bytes, rows)[..bytes],
+                Reserve(bytes, rows)[..bytes],
                 _size,
                 out var read
             )
@@ -235,7 +235,7 @@ internal sealed class InstanceColumn
         return true;
     }
 
-    private Span<byte> Room(int bytes, int rows)
+    private Span<byte> Reserve(int bytes, int rows)
     {
         if (_data.Length - _length < bytes)
         {

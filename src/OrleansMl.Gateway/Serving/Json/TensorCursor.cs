@@ -43,7 +43,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
                 Advance(2);
                 break;
             case "BF16":
-                WriteNumber(writer, NextBrain());
+                WriteNumber(writer, NextBFloat16());
                 break;
             case "BOOL":
                 writer.WriteBooleanValue(_rest[0] != 0);
@@ -81,7 +81,7 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
                 Advance(2);
                 break;
             case "BF16":
-                value = NextBrain();
+                value = NextBFloat16();
                 break;
             case "UINT64":
                 value = BinaryPrimitives.ReadUInt64LittleEndian(_rest);
@@ -102,16 +102,16 @@ internal ref struct TensorCursor(ReadOnlySpan<byte> data, string datatype, strin
             case "BYTES":
                 return Encoding.UTF8.GetString(NextUtf8());
             case "BOOL":
-                var truth = _rest[0] != 0;
+                var flag = _rest[0] != 0;
                 Advance(1);
-                return truth ? "true" : "false";
+                return flag ? "true" : "false";
             default:
                 return NextInteger().ToString();
         }
     }
 
     // bfloat16 is the upper half of a float32.
-    private float NextBrain()
+    private float NextBFloat16()
     {
         var bits = (uint)BinaryPrimitives.ReadUInt16LittleEndian(_rest) << 16;
         Advance(2);

@@ -154,7 +154,7 @@ internal static class TensorElements
             : $"{datatype} cannot represent a missing value, so provide a value";
 
     /// <summary>Creates the error for a token that is invalid for the datatype.</summary>
-    public static InvalidInputException Refuse(
+    public static InvalidInputException CreateTokenError(
         ref Utf8JsonReader token,
         string tensor,
         string datatype,

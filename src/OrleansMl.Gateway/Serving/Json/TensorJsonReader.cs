@@ -162,21 +162,21 @@ internal ref struct TensorJsonReader
         {
             _written +=
                 TensorElements.TryWriteMissing(_datatype, _target.AsSpan(_written))
-                ?? throw TensorElements.Refuse(ref reader, _name, _datatype, _elements);
+                ?? throw TensorElements.CreateTokenError(ref reader, _name, _datatype, _elements);
             if (_firstNull < 0)
                 _firstNull = _elements;
         }
         else if (_size > 0)
         {
             if (!TensorElements.TryWrite(ref reader, _datatype, _target.AsSpan(_written, _size)))
-                throw TensorElements.Refuse(ref reader, _name, _datatype, _elements);
+                throw TensorElements.CreateTokenError(ref reader, _name, _datatype, _elements);
             _written += _size;
         }
         else
         {
             _written +=
                 TensorElements.TryWriteText(ref reader, _target.AsSpan(_written))
-                ?? throw TensorElements.Refuse(ref reader, _name, _datatype, _elements);
+                ?? throw TensorElements.CreateTokenError(ref reader, _name, _datatype, _elements);
         }
         _elements++;
     }

@@ -128,7 +128,7 @@ internal static class RepositoryEndpoints
     {
         var reference = await VersionAsync(context, options.Value.MaxBodyBytes);
         var version = await repository.LoadAsync(model, reference, context.RequestAborted);
-        AuditTrail.Note(context, $"{version}");
+        AuditTrail.AddDetail(context, $"{version}");
         return Results.Json(new { });
     }
 
@@ -141,7 +141,7 @@ internal static class RepositoryEndpoints
     {
         var reference = await VersionAsync(context, options.Value.MaxBodyBytes);
         var version = await repository.UnloadAsync(model, reference, context.RequestAborted);
-        AuditTrail.Note(context, $"{version}");
+        AuditTrail.AddDetail(context, $"{version}");
         return Results.Json(new { });
     }
 

@@ -26,10 +26,10 @@ internal sealed class SiloDeviceQuotas(int target)
     /// <summary>Records a silo's report and increases its quota if needed.</summary>
     /// <param name="silo">The silo. It may be unknown, because a restarted directory rebuilds its state from reports.</param>
     /// <param name="admitted">The number of devices that the silo admitted since the round opened.</param>
-    /// <param name="refused">Whether the silo rejected a device for lack of quota.</param>
+    /// <param name="rejected">Whether the silo rejected a device for lack of quota.</param>
     /// <param name="silos">The number of silos; at least 1.</param>
     /// <returns>The silos whose quota changed.</returns>
-    public IReadOnlyList<string> Report(string silo, int admitted, bool refused, int silos)
+    public IReadOnlyList<string> Report(string silo, int admitted, bool rejected, int silos)
     {
         var (share, before) = _silos.GetValueOrDefault(silo);
         admitted = Math.Max(admitted, before);
@@ -45,7 +45,7 @@ internal sealed class SiloDeviceQuotas(int target)
             return [silo];
         }
 
-        if (!refused)
+        if (!rejected)
             return [];
         var (other, idle) = _silos
             .Select(entry => (entry.Key, Idle: entry.Value.Share - entry.Value.Admitted))

@@ -61,7 +61,7 @@ internal sealed partial class FederatedJobGrain
         await _cleanup.CompleteAsync();
 
         var state = _state.Current.WithCaller();
-        await _inputs.HoldDatasetAsync(RoundDecisions.Coming(state), cancellationToken);
+        await _inputs.HoldDatasetAsync(RoundDecisions.GetNextRoundSpec(state), cancellationToken);
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await StartTraining.ResumeAsync(GrainFactory, Job, config, cancellationToken);
 

@@ -70,7 +70,7 @@ internal sealed partial class FederatedJobGrain
         CancellationToken cancellationToken
     ) => _results.CombinedAsync(round, result, cancellationToken);
 
-    public Task HeldUpAsync(int round, string reason)
+    public Task ReportWaitingAsync(int round, string reason)
     {
         _results.Blocked(round, reason);
         return Task.CompletedTask;

@@ -55,7 +55,7 @@ internal static class FederatedSpecs
     /// <exception cref="InvalidInputException">A fixed setting was changed; the message names the first one.</exception>
     public static void CheckChange(FederatedJobState state, FederatedSpec next)
     {
-        var now = RoundDecisions.Coming(state);
+        var now = RoundDecisions.GetNextRoundSpec(state);
         RequireUnchanged("model.start", now.Model.Start, next.Model.Start);
         RequireUnchanged("model.config", now.Model.Config, next.Model.Config);
         RequireUnchanged("model.register_as", now.Model.RegisterAs, next.Model.RegisterAs);

@@ -44,7 +44,8 @@ internal static class JobModels
         List<string> notes = [.. state.Start?.Notes ?? []];
         if (
             state.Start?.Statistics is { AreFrozen: false }
-            && StatisticsRules.FindDistortion(RoundDecisions.Coming(state)) is { } distortion
+            && StatisticsRules.FindDistortion(RoundDecisions.GetNextRoundSpec(state))
+                is { } distortion
         )
             notes.Add(
                 $"The running statistics of batch normalization may become inaccurate, because {distortion}. To freeze them, submit a job with 'model.freeze_statistics: true'."

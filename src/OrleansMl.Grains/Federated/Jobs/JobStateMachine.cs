@@ -71,7 +71,7 @@ internal static class JobStateMachine
             throw new ConflictException(
                 $"Federated job '{job}' cannot be changed because it {PhaseText.WithVerb(state.Phase)}. Submit a new job."
             );
-        if (FederatedSpecs.AreSame(RoundDecisions.Coming(state), next))
+        if (FederatedSpecs.AreSame(RoundDecisions.GetNextRoundSpec(state), next))
             return null;
 
         // Rounds also increase the revision, so only an unseen change of the definition is a conflict.

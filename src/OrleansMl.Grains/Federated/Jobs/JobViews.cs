@@ -22,7 +22,7 @@ internal static class JobViews
 
         return new FederatedJobSnapshot
         {
-            Spec = RoundDecisions.Coming(state),
+            Spec = RoundDecisions.GetNextRoundSpec(state),
             Phase = state.Phase,
             Revision = state.Revision,
             Round = state.Round?.Round ?? 0,

@@ -31,7 +31,13 @@ internal static class RoundAccounting
         CancellationToken cancellationToken
     ) =>
         DedicatedThread.RunAsync(
-            () => FederatedPlanner.Spend(state.Spec!, state.Privacy, 1, state.Population),
+            () =>
+                FederatedPlanner.ComputePrivacySpent(
+                    state.Spec!,
+                    state.Privacy,
+                    1,
+                    state.Population
+                ),
             cancellationToken
         );
 

@@ -15,7 +15,7 @@ internal static class RoundDecisions
     /// <summary>Checks whether the current round may produce a model version, in which case its ONNX file must be exported.</summary>
     public static bool MayRegister(FederatedJobState state)
     {
-        var spec = Coming(state);
+        var spec = GetNextRoundSpec(state);
         return IsDue(spec, state.Succeeded + 1)
             || state.Succeeded + 1 >= spec.Stop.Rounds
             || state.Succeeded + 1 >= state.BudgetRounds
@@ -27,8 +27,8 @@ internal static class RoundDecisions
     /// version.
     /// </summary>
     public static bool MustEvaluate(FederatedJobState state) =>
-        Coming(state).Evaluation is { Dataset: not null }
-        && (IsScored(Coming(state), state.Succeeded + 1) || MayRegister(state));
+        GetNextRoundSpec(state).Evaluation is { Dataset: not null }
+        && (IsScored(GetNextRoundSpec(state), state.Succeeded + 1) || MayRegister(state));
 
     /// <summary>
     /// Returns why the job ends after a successful round (empty if it reached its round count), or null if it
@@ -36,7 +36,7 @@ internal static class RoundDecisions
     /// </summary>
     public static string? FindStopReason(FederatedJobState state, IReadOnlyList<Evaluation> scores)
     {
-        var stop = Coming(state).Stop;
+        var stop = GetNextRoundSpec(state).Stop;
         if (scores.Count > 0)
             foreach (var condition in stop.When)
                 if (
@@ -74,7 +74,8 @@ internal static class RoundDecisions
         spec.Model.RegisterEvery > 0 && succeeded % spec.Model.RegisterEvery == 0;
 
     /// <summary>Returns the spec that applies to the next round, including any pending change.</summary>
-    public static FederatedSpec Coming(FederatedJobState state) => state.NextSpec ?? state.Spec!;
+    public static FederatedSpec GetNextRoundSpec(FederatedJobState state) =>
+        state.NextSpec ?? state.Spec!;
 
     /// <summary>Returns the state after a successful round.</summary>
     public static FederatedJobState Succeed(
@@ -93,7 +94,7 @@ internal static class RoundDecisions
             [
                 .. state
                     .Bases.Concat(state.ServerState is { } old ? [old] : [])
-                    .Concat(Made(result))
+                    .Concat(GetProducedArtifacts(result))
                     .Except(bases)
                     .Where(id => id != result.ServerState && id != state.Start!.Layout)
                     .Distinct(),
@@ -124,7 +125,7 @@ internal static class RoundDecisions
                 ? state.Dropped
                 :
                 [
-                    .. Made(state.Result)
+                    .. GetProducedArtifacts(state.Result)
                         .Except(state.Bases)
                         .Where(id => id != state.ServerState && id != state.Start!.Layout),
                 ],
@@ -146,7 +147,7 @@ internal static class RoundDecisions
     }
 
     /// <summary>Lists the artifacts that a round's aggregation produced.</summary>
-    public static IReadOnlyList<ArtifactId> Made(CombinedRound result) =>
+    public static IReadOnlyList<ArtifactId> GetProducedArtifacts(CombinedRound result) =>
         [
             .. ((ArtifactId?[])[result.Base, result.ServerState, result.Onnx, result.Weights])
                 .Concat(
@@ -179,7 +180,7 @@ internal static class RoundDecisions
         bool isRevealed
     )
     {
-        var pause = Coming(state).Cohort.Pause;
+        var pause = GetNextRoundSpec(state).Cohort.Pause;
         var period = (record.EndedAt - record.OpenedAt + pause).TotalSeconds;
         return state with
         {

@@ -33,7 +33,7 @@ internal sealed class RoundLifecycle(
         CancellationToken cancellationToken
     )
     {
-        var next = state with { Spec = RoundDecisions.Coming(state), NextSpec = null };
+        var next = state with { Spec = RoundDecisions.GetNextRoundSpec(state), NextSpec = null };
         if (
             next.Spec!.Privacy is not null
             && (next.BudgetRounds is null || state.NextSpec is not null)
@@ -128,7 +128,7 @@ internal sealed class RoundLifecycle(
         var next = RoundDecisions.Succeed(state, record, options.KeepBases);
 
         if (
-            RoundDecisions.Coming(state).Cohort is
+            RoundDecisions.GetNextRoundSpec(state).Cohort is
             { Selection: CohortSelection.Arrival, SitOutRounds: > 0 and var rounds }
         )
             next = next with
@@ -164,7 +164,7 @@ internal sealed class RoundLifecycle(
             collector.RecordRound(state, RoundPhase.Failed, error),
             counts
         );
-        if (counts && next.FailedRounds >= RoundDecisions.Coming(state).Stop.FailedRounds)
+        if (counts && next.FailedRounds >= RoundDecisions.GetNextRoundSpec(state).Stop.FailedRounds)
             await EndAsync(
                 next,
                 FederatedJobPhase.Failed,

@@ -64,7 +64,9 @@ internal sealed class StepResults(
             var error =
                 closed.Leaves.Select(result => result.Failure).OfType<string>().FirstOrDefault()
                 ?? $"only {updates} of the {state.Round.Quorum} required updates were received within {(state.SealedAt - state.Round.OpenedAt)?.TotalSeconds:0.#} s.";
-            var counts = RoundDecisions.FailsWithoutDevices(RoundDecisions.Coming(state).Stop);
+            var counts = RoundDecisions.FailsWithoutDevices(
+                RoundDecisions.GetNextRoundSpec(state).Stop
+            );
             if (!counts)
                 progress.MissedQuorumMessage =
                     $"{JobViews.WaitingPrefix} too few devices took part in round {state.Round.Round}: {error}";
@@ -101,7 +103,11 @@ internal sealed class StepResults(
         if (!state.IsIn(RoundPhase.Combining))
             return;
 
-        await references.AddAsync(Owner, RoundDecisions.Made(result), cancellationToken);
+        await references.AddAsync(
+            Owner,
+            RoundDecisions.GetProducedArtifacts(result),
+            cancellationToken
+        );
         // Without an ONNX file no version can be registered, so the job cannot end before the next round.
         var end = result.Onnx is null
             ? null
@@ -110,7 +116,7 @@ internal sealed class StepResults(
             end is not null
             || (
                 result.Onnx is not null
-                && RoundDecisions.IsDue(RoundDecisions.Coming(state), state.Succeeded + 1)
+                && RoundDecisions.IsDue(RoundDecisions.GetNextRoundSpec(state), state.Succeeded + 1)
             );
 
         if (due)
@@ -181,7 +187,11 @@ internal sealed class StepResults(
         CancellationToken cancellationToken
     )
     {
-        await references.AddAsync(Owner, RoundDecisions.Made(result), cancellationToken);
+        await references.AddAsync(
+            Owner,
+            RoundDecisions.GetProducedArtifacts(result),
+            cancellationToken
+        );
 
         IReadOnlyList<ModelVersionId> versions;
         try
@@ -206,7 +216,7 @@ internal sealed class StepResults(
             Owner,
             [
                 .. RoundDecisions
-                    .Made(result)
+                    .GetProducedArtifacts(result)
                     .Except(state.Bases)
                     .Except(state.Start!.PackageFiles())
                     .Where(id => id != state.ServerState),

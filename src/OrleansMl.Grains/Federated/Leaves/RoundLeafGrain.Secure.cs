@@ -30,12 +30,12 @@ internal sealed partial class RoundLeafGrain
         if (await forms.FindAsync(_job, _round, cancellationToken) is not { } form)
             return RoundClosedResponse();
 
-        var answer = RoundClosedResponse();
+        var response = RoundClosedResponse();
         await WriteAsync(async () =>
-            answer = await Steps(form)
+            response = await Steps(form)
                 .TakeAsync((SecureStep)step, device, message, cancellationToken)
         );
-        return answer;
+        return response;
     }
 
     public async Task<byte[]?> WaitStepAsync(
@@ -49,7 +49,8 @@ internal sealed partial class RoundLeafGrain
 
         try
         {
-            return await Steps(form).AnswerAsync((SecureStep)step, device, cancellationToken);
+            return await Steps(form)
+                .WaitForStepInputAsync((SecureStep)step, device, cancellationToken);
         }
         catch (Exception error)
             when (error is not (ConflictException or OperationCanceledException))
@@ -150,18 +151,18 @@ internal sealed partial class RoundLeafGrain
     {
         var steps = Steps(form);
         UpdateAnswer? rejection = null;
-        await WriteAsync(async () => rejection = await steps.JudgeUpdateAsync(update.Device));
+        await WriteAsync(async () => rejection = await steps.CheckUpdateAsync(update.Device));
         if (rejection is not null)
             return rejection;
 
-        var answer = await WriteAsync(
+        var response = await WriteAsync(
             update,
             form.Plan.Durability is UpdateDurability.Each,
             cancellationToken
         );
-        if (answer is LedgerResult.Added or LedgerResult.Repeated)
-            await steps.NoteUpdateAsync(update.Device);
-        return ToResponse(update, answer);
+        if (response is LedgerResult.Added or LedgerResult.Repeated)
+            await steps.RecordUpdateAsync(update.Device);
+        return ToResponse(update, response);
     }
 
     /// <summary>Returns the unmasked sum, or a failed result that explains why it could not be unmasked.</summary>

@@ -42,7 +42,7 @@ internal sealed partial class RoundLeafGrain(
     private string _job = "";
     private int _round;
     private int _leaf;
-    private UpdateAccumulator? _tally;
+    private UpdateAccumulator? _accumulator;
     private IGrainTimer? _countTimer;
     private IGrainTimer? _repeatTimer;
     private long _countedAt;
@@ -63,7 +63,7 @@ internal sealed partial class RoundLeafGrain(
 
     public void Dispose()
     {
-        _tally?.Dispose();
+        _accumulator?.Dispose();
         _steps?.Dispose();
     }
 
@@ -80,7 +80,7 @@ internal sealed partial class RoundLeafGrain(
         if (form?.Plan.Plan.Secure is not null)
             return await AcceptMaskedAsync(form, update, cancellationToken);
 
-        var answer =
+        var response =
             form?.Plan.Durability is UpdateDurability.Memory
                 ? BufferInMemory(update)
                 : await WriteAsync(
@@ -91,12 +91,12 @@ internal sealed partial class RoundLeafGrain(
 
         // A leaf that is being sealed reads the ledger itself.
         if (form is not null && !_closing)
-            AddToSum(form, update, answer);
-        return ToResponse(update, answer);
+            AddToSum(form, update, response);
+        return ToResponse(update, response);
     }
 
-    private UpdateAnswer ToResponse(UpdateEntry update, LedgerResult answer) =>
-        answer switch
+    private UpdateAnswer ToResponse(UpdateEntry update, LedgerResult response) =>
+        response switch
         {
             LedgerResult.Added or LedgerResult.Repeated => new UpdateAnswer
             {
@@ -125,34 +125,34 @@ internal sealed partial class RoundLeafGrain(
     private IFederatedRounds Job => GrainFactory.GetGrain<IFederatedRounds>(_job);
 
     /// <summary>Returns the leaf's running sum. On first use, starts adding the updates that earlier activations accepted.</summary>
-    private UpdateAccumulator GetOrCreateTally(RoundForm form)
+    private UpdateAccumulator GetOrCreateAccumulator(RoundForm form)
     {
-        if (_tally is not null)
-            return _tally;
+        if (_accumulator is not null)
+            return _accumulator;
 
-        _tally = new UpdateAccumulator(form, _leaf, ledger, files, threads, logger);
+        _accumulator = new UpdateAccumulator(form, _leaf, ledger, files, threads, logger);
         _ = CatchUpAsync(form);
-        return _tally;
+        return _accumulator;
     }
 
     private async Task CatchUpAsync(RoundForm form)
     {
-        var tally = GetOrCreateTally(form);
-        var known = tally.Count;
-        await tally.CatchUpAsync();
-        if (tally.Count > known)
-            ReportCount(form, tally.Count);
+        var accumulator = GetOrCreateAccumulator(form);
+        var known = accumulator.Count;
+        await accumulator.CatchUpAsync();
+        if (accumulator.Count > known)
+            ReportCount(form, accumulator.Count);
     }
 
-    private void AddToSum(RoundForm form, UpdateEntry update, LedgerResult answer)
+    private void AddToSum(RoundForm form, UpdateEntry update, LedgerResult response)
     {
-        var tally = GetOrCreateTally(form);
-        if (answer is LedgerResult.Added)
+        var accumulator = GetOrCreateAccumulator(form);
+        if (response is LedgerResult.Added)
         {
-            tally.Add(update);
-            ReportCount(form, tally.Count);
+            accumulator.Add(update);
+            ReportCount(form, accumulator.Count);
         }
-        else if (answer is LedgerResult.Repeated && !tally.Has(update))
+        else if (response is LedgerResult.Repeated && !accumulator.Has(update))
             // The update was written by a failed activation, or by a call whose response was lost.
             _ = CatchUpAsync(form);
     }
@@ -176,11 +176,11 @@ internal sealed partial class RoundLeafGrain(
         CancellationToken cancellationToken
     )
     {
-        var answer = LedgerResult.Closed;
+        var response = LedgerResult.Closed;
         await WriteAsync(async () =>
-            answer = await ledger.AddAsync(update, alone, cancellationToken)
+            response = await ledger.AddAsync(update, alone, cancellationToken)
         );
-        return answer;
+        return response;
     }
 
     /// <summary>Runs a database write with a timeout, so that the leaf waits no longer than the device does.</summary>
@@ -248,7 +248,7 @@ internal sealed partial class RoundLeafGrain(
         _countTimer?.Dispose();
         _countTimer = null;
         _countedAt = time.GetTimestamp();
-        _ = Job.CountAsync(_round, _leaf, _tally?.Count ?? 0);
+        _ = Job.CountAsync(_round, _leaf, _accumulator?.Count ?? 0);
     }
 
     private async Task SealAndReportAsync()
@@ -263,7 +263,7 @@ internal sealed partial class RoundLeafGrain(
         {
             // The job retries the seal request.
             LogSealFailed(logger, error, _job, _round, _leaf);
-            await Job.HeldUpAsync(_round, error.Message);
+            await Job.ReportWaitingAsync(_round, error.Message);
         }
     }
 
@@ -290,8 +290,8 @@ internal sealed partial class RoundLeafGrain(
         var result = form.Plan.Plan.Secure is null ? await SumAsync(form) : await UnmaskAsync(form);
         await ledger.SealAsync(_job, _round, result, CancellationToken.None);
 
-        _tally?.Dispose();
-        _tally = null;
+        _accumulator?.Dispose();
+        _accumulator = null;
         return result;
     }
 
@@ -312,7 +312,7 @@ internal sealed partial class RoundLeafGrain(
         ArtifactId? sumId = null;
         if (rows.Count > 0 && !form.OneByOne)
         {
-            var sum = await GetOrCreateTally(form).SumAsync(rows, CancellationToken.None);
+            var sum = await GetOrCreateAccumulator(form).SumAsync(rows, CancellationToken.None);
             sumId = await StoreAsync(form, sum.WriteAsync);
         }
 

@@ -9,12 +9,7 @@ internal interface IModelSequencesGrain : IGrainWithStringKey
     /// <summary>Admits a sequence. A known sequence is counted once.</summary>
     /// <exception cref="Contracts.OverloadedException">The maximum number of sequences is already active.</exception>
     [Alias("Enter")]
-    Task EnterAsync(
-        string sequence,
-        int most,
-        int idleSeconds,
-        CancellationToken cancellationToken
-    );
+    Task EnterAsync(string sequence, int max, int idleSeconds, CancellationToken cancellationToken);
 
     /// <summary>Reports that a sequence is still active.</summary>
     [Alias("Renew")]

@@ -177,7 +177,7 @@ internal sealed partial class ModelSequenceGrain(
         var visibleResponse = response with
         {
             Id = request.Id,
-            Outputs = SequenceRules.Shown(run, call.Policy, request, response),
+            Outputs = SequenceRules.SelectReturnedOutputs(run, call.Policy, request, response),
         };
 
         // From here on the request is either applied or fails, regardless of cancellation.

@@ -12,16 +12,16 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
 
     public Task EnterAsync(
         string sequence,
-        int most,
+        int max,
         int idleSeconds,
         CancellationToken cancellationToken
     )
     {
         KeepActive(idleSeconds);
-        return _seats.TryEnter(sequence, most, SeatTimeout(idleSeconds), time.GetUtcNow())
+        return _seats.TryEnter(sequence, max, SeatTimeout(idleSeconds), time.GetUtcNow())
             ? Task.CompletedTask
             : throw new OverloadedException(
-                $"Model '{this.GetPrimaryKeyString()}' has {_seats.Count} active sequences, and the limit is {most} (sequences.maxSequences). End a sequence, or try again later."
+                $"Model '{this.GetPrimaryKeyString()}' has {_seats.Count} active sequences, and the limit is {max} (sequences.maxSequences). End a sequence, or try again later."
             );
     }
 

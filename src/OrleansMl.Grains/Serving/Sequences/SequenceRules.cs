@@ -99,7 +99,7 @@ internal static class SequenceRules
     }
 
     /// <summary>Selects the outputs that are returned to the caller.</summary>
-    public static IReadOnlyList<InferenceTensor> Shown(
+    public static IReadOnlyList<InferenceTensor> SelectReturnedOutputs(
         ModelSequenceState run,
         SequencePolicy policy,
         InferenceRequest request,
@@ -122,7 +122,7 @@ internal static class SequenceRules
         SequencePolicy policy,
         ModelSignature signature,
         InferenceRequest request,
-        InferenceResponse answer,
+        InferenceResponse result,
         InferenceResponse shown,
         DateTimeOffset now
     )
@@ -132,7 +132,7 @@ internal static class SequenceRules
         {
             Steps = run.Steps + 1,
             HasEnded = hasEnded,
-            Tensors = hasEnded ? [] : Tensors(run, policy, signature, answer),
+            Tensors = hasEnded ? [] : Tensors(run, policy, signature, result),
             Answers = Answers(run, policy, request, shown),
             UsedAt = now,
             IdleSeconds = policy.IdleSeconds,
@@ -251,7 +251,7 @@ internal static class SequenceRules
         InferenceResponse response
     )
     {
-        List<AppliedStep> answers = [.. run.Answers];
+        List<AppliedStep> appliedSteps = [.. run.Answers];
         if (IsRepeatable(request))
         {
             var bytes = Bytes(response.Outputs);
@@ -259,7 +259,7 @@ internal static class SequenceRules
                 throw new InvalidInputException(
                     $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} bytes can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs. Alternatively, omit both 'id' and 'sequence_step', so that the response does not need to be stored."
                 );
-            answers.Add(
+            appliedSteps.Add(
                 new AppliedStep
                 {
                     Step = run.Steps + 1,
@@ -279,11 +279,11 @@ internal static class SequenceRules
         }
 
         while (
-            answers.Count > policy.KeptAnswers
-            || answers.Sum(answer => Bytes(answer.Outputs)) > policy.MaxAnswerBytes
+            appliedSteps.Count > policy.KeptAnswers
+            || appliedSteps.Sum(result => Bytes(result.Outputs)) > policy.MaxAnswerBytes
         )
-            answers.RemoveAt(0);
-        return answers;
+            appliedSteps.RemoveAt(0);
+        return appliedSteps;
     }
 
     private static long Bytes(IReadOnlyList<InferenceTensor> tensors) =>

@@ -11,11 +11,11 @@ internal sealed class SequenceSeats
     public int Count => _expiresAt.Count;
 
     /// <summary>Acquires or renews a seat. Returns false if the limit is reached.</summary>
-    public bool TryEnter(string sequence, int most, TimeSpan idle, DateTimeOffset now)
+    public bool TryEnter(string sequence, int max, TimeSpan idle, DateTimeOffset now)
     {
-        if (_expiresAt.Count >= most && now - _prunedAt >= PrunePeriod)
+        if (_expiresAt.Count >= max && now - _prunedAt >= PrunePeriod)
             Prune(now);
-        if (_expiresAt.Count >= most && !_expiresAt.ContainsKey(sequence))
+        if (_expiresAt.Count >= max && !_expiresAt.ContainsKey(sequence))
             return false;
         _expiresAt[sequence] = now + idle;
         return true;

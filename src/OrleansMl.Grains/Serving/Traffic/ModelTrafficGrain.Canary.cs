@@ -96,7 +96,7 @@ internal sealed partial class ModelTrafficGrain
         ChangeNotes.Add(detail);
 
         var auditEntry = commandId is null
-            ? await audit.AskAsync(
+            ? await audit.RecordRequestedAsync(
                 CanaryActor,
                 "model.canary",
                 $"model/{Model}",
@@ -110,7 +110,7 @@ internal sealed partial class ModelTrafficGrain
         LogDecided(Model, kind, text);
         if (auditEntry is not null)
             await TryRecordAuditAsync(
-                audit.DoneAsync(auditEntry, CancellationToken.None),
+                audit.RecordCompletedAsync(auditEntry, CancellationToken.None),
                 auditEntry
             );
         await push.SendAsync(Model);
@@ -134,7 +134,7 @@ internal sealed partial class ModelTrafficGrain
             ? (status.Stable, status.Candidate)
             : (status.Candidate, status.Stable);
         var command = $"traffic/{state.Experiment}/{(promotes ? "promote" : "roll-back")}";
-        var auditEntry = await audit.AskAsync(
+        var auditEntry = await audit.RecordRequestedAsync(
             CanaryActor,
             "model.alias.move",
             $"model/{Model}",
@@ -167,7 +167,7 @@ internal sealed partial class ModelTrafficGrain
             else
                 phase = CanaryPhase.RolledBack;
             await TryRecordAuditAsync(
-                audit.DoneAsync(auditEntry, CancellationToken.None),
+                audit.RecordCompletedAsync(auditEntry, CancellationToken.None),
                 auditEntry
             );
         }
@@ -177,7 +177,7 @@ internal sealed partial class ModelTrafficGrain
             phase = CanaryPhase.RolledBack;
             reason = $"alias '{policy.Alias}' was moved by someone else: {error.Message}";
             await TryRecordAuditAsync(
-                audit.RefusedAsync(auditEntry, reason, CancellationToken.None),
+                audit.RecordRejectedAsync(auditEntry, reason, CancellationToken.None),
                 auditEntry
             );
         }

@@ -77,7 +77,7 @@ internal sealed class ModelCleanup(
 
         // A loaded version keeps its file from being collected.
         await push.SendUnloadedAsync(version);
-        await ModelResidency.AnsweringAsync(
+        await ModelResidency.CollectResponsesAsync(
             silos,
             async silo =>
             {

@@ -31,7 +31,8 @@ internal static class RetrainingConfig
     )
     {
         var limits = TrainingConfigLimits.Default;
-        var root = (MappingNode)DocumentReader.Read(yaml, limits, new DocumentReading(limits))!;
+        var root = (MappingNode)
+            DocumentReader.Read(yaml, limits, new DocumentParseContext(limits))!;
         string[] removed =
         [
             "promotion",

@@ -31,7 +31,7 @@ internal static class FeatureCells
         {
             var (column, values) = IsMissing(supplied.Values, row) ? found : supplied;
             if (IsMissing(values, row))
-                filled.Miss(row);
+                filled.SetMissing(row);
             else if (kind is ColumnKind.Text)
                 filled.Texts![row] = TextOf(column, values, row);
             else if (kind is ColumnKind.Number)

@@ -35,7 +35,7 @@ internal sealed class OfflineViewReader(
             cancellationToken
         );
         var reading = await ScoringCalls.OffPoolAsync(
-            () => joined.ReadAsync(Ask(rows), cancellationToken).AsTask(),
+            () => joined.ReadAsync(CreateRequestRows(rows), cancellationToken).AsTask(),
             cancellationToken
         );
         return await reading;
@@ -43,7 +43,7 @@ internal sealed class OfflineViewReader(
 
     public void Dispose() => _joined?.Dispose();
 
-    private FeatureRequestRows Ask(LookupRows rows)
+    private FeatureRequestRows CreateRequestRows(LookupRows rows)
     {
         ColumnBatch[] keys = [.. rows.Keys.Select(key => new ColumnBatch { Texts = key })];
         if (rows.OwnTimes is not { } ownTimes)

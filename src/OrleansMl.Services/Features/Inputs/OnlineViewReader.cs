@@ -17,9 +17,9 @@ internal sealed class OnlineViewReader(FeatureStore store, IReadOnlyList<Feature
         LookupRows rows
     )
     {
-        int[] asked = [.. features.Select(feature => view.View.PlaceOf(feature.Name))];
+        int[] requested = [.. features.Select(feature => view.View.PlaceOf(feature.Name))];
         var found = Array.ConvertAll(
-            asked,
+            requested,
             place =>
                 view.View.Features[place] is { Kind: ColumnKind.Text } text
                     ? ColumnSink.Allocate(view.View.ColumnOf(text.Name), rows.Count)
@@ -34,7 +34,7 @@ internal sealed class OnlineViewReader(FeatureStore store, IReadOnlyList<Feature
             for (var i = 0; i < key.Length; i++)
                 key[i] = isUntimed ? null : rows.Keys[i][row];
             sink.Row = row;
-            view.Read(key, MomentOf(features[0], rows, row), asked, ref sink);
+            view.Read(key, MomentOf(features[0], rows, row), requested, ref sink);
         }
         return found;
     }

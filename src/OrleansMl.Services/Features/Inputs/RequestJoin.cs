@@ -194,7 +194,7 @@ internal sealed class RequestJoin(
         for (var row = 0; row < rows; row++)
         {
             if (texts[row] is not { } text)
-                dates.Miss(row);
+                dates.SetMissing(row);
             else if (!DatasetDates.TryParse(text, out dates.Integers![row]))
                 throw new InvalidInputException(
                     $"'{column}', row {row}: expected a timestamp such as 2025-03-31T14:05:00, got '{text[..Math.Min(text.Length, 40)]}'."

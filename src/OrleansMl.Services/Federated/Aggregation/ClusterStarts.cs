@@ -13,7 +13,7 @@ namespace OrleansMl.Services.Federated.Aggregation;
 public static class ClusterStarts
 {
     /// <summary>The standard deviation of the perturbations before centering, relative to the weight.</summary>
-    private const double Spread = 0.1;
+    private const double RelativeStdDev = 0.1;
 
     /// <summary>The half-width of a uniform distribution with unit variance.</summary>
     private const double HalfWidth = 1.7320508075688772;
@@ -102,7 +102,7 @@ public static class ClusterStarts
             mean /= draws.Length;
             for (var cluster = 0; cluster < draws.Length; cluster++)
                 changed[cluster][i] = (float)(
-                    begun[i] * (1 + (Spread * HalfWidth * (draws[cluster] - mean)))
+                    begun[i] * (1 + (RelativeStdDev * HalfWidth * (draws[cluster] - mean)))
                 );
         }
         return changed;

@@ -15,7 +15,7 @@ internal sealed partial class DeviceNotes(
 ) : IDisposable
 {
     /// <summary>Capacity of the rejection deduplication set (about 50 bytes per entry), which is cleared when full.</summary>
-    private const int MostKept = 100_000;
+    private const int MaxEntries = 100_000;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -28,15 +28,15 @@ internal sealed partial class DeviceNotes(
 
     /// <summary>Records a rejection if it counts against the device's reputation.</summary>
     /// <param name="task">The task that the update belongs to.</param>
-    /// <param name="refusal">One of <see cref="Contracts.Federated.UpdateRefusals"/>.</param>
+    /// <param name="rejection">One of <see cref="Contracts.Federated.UpdateRefusals"/>.</param>
     /// <param name="quarantineAfter">The number of rejections within 30 days at which the job quarantines a device.</param>
-    public void Add(TaskClaims task, string refusal, int quarantineAfter)
+    public void Add(TaskClaims task, string rejection, int quarantineAfter)
     {
-        if (!Reputation.Counts(refusal))
+        if (!Reputation.Counts(rejection))
             return;
         lock (_gate)
         {
-            if (_known.Count >= MostKept)
+            if (_known.Count >= MaxEntries)
                 _known.Clear();
             if (!_known.Add((task.Job, task.Round, task.Device)))
                 return;
@@ -53,7 +53,7 @@ internal sealed partial class DeviceNotes(
     }
 
     /// <summary>Records a device's downloaded and uploaded bytes.</summary>
-    public void Moved(long device, long down, long up)
+    public void RecordTransfer(long device, long down, long up)
     {
         lock (_gate)
         {
@@ -110,7 +110,7 @@ internal sealed partial class DeviceNotes(
             LogFailed(error, reports.Count);
             lock (_gate)
             {
-                if (_reports.Count < MostKept)
+                if (_reports.Count < MaxEntries)
                     _reports.AddRange(reports);
                 Arm();
             }

@@ -18,48 +18,48 @@ internal sealed class RoundCounts(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Job, int Round), Tally> _tallies = [];
+    private readonly Dictionary<(string Job, int Round), Counters> _counters = [];
     private ITimer? _timer;
 
     /// <inheritdoc/>
     public void Reached(string job, int round, string step) =>
-        Change(job, round, tally => Add(tally.Steps, step));
+        Change(job, round, counters => Add(counters.Steps, step));
 
     /// <inheritdoc/>
-    public void Moved(string job, int round, long device, long down, long up)
+    public void RecordTransfer(string job, int round, long device, long down, long up)
     {
-        notes.Moved(device, down, up);
+        notes.RecordTransfer(device, down, up);
         Change(
             job,
             round,
-            tally =>
+            counters =>
             {
-                tally.BytesDown += down;
-                tally.BytesUp += up;
+                counters.BytesDown += down;
+                counters.BytesUp += up;
             }
         );
     }
 
     /// <inheritdoc/>
     public void Declined(string job, int round, string requirement) =>
-        Change(job, round, tally => Add(tally.Declined, requirement));
+        Change(job, round, counters => Add(counters.Declined, requirement));
 
     /// <summary>Counts a rejected update.</summary>
     /// <param name="reason">One of <see cref="UpdateRefusals"/>.</param>
-    public void Refused(string job, int round, string reason) =>
-        Change(job, round, tally => Add(tally.Refused, reason));
+    public void Rejected(string job, int round, string reason) =>
+        Change(job, round, counters => Add(counters.Refused, reason));
 
     /// <summary>Flushes all counts, so that a closed round's counts arrive before its record is written, then drops closed rounds.</summary>
     /// <param name="book">The rounds that are open.</param>
-    public void Settle(OfferBook book)
+    public void FlushAndPrune(OfferBook book)
     {
         Report(all: true);
         var open = book.Offers.Select(static share =>
             (share.Offer.Round.Job, share.Offer.Round.Round)
         );
         lock (_gate)
-            foreach (var closed in _tallies.Keys.Except(open).ToList())
-                _tallies.Remove(closed);
+            foreach (var closed in _counters.Keys.Except(open).ToList())
+                _counters.Remove(closed);
     }
 
     public void Dispose()
@@ -71,14 +71,14 @@ internal sealed class RoundCounts(
     private static void Add(Dictionary<string, int> counts, string name) =>
         counts[name] = counts.GetValueOrDefault(name) + 1;
 
-    private void Change(string job, int round, Action<Tally> change)
+    private void Change(string job, int round, Action<Counters> change)
     {
         lock (_gate)
         {
-            if (!_tallies.TryGetValue((job, round), out var tally))
-                _tallies.Add((job, round), tally = new Tally());
-            change(tally);
-            tally.Changed = true;
+            if (!_counters.TryGetValue((job, round), out var counters))
+                _counters.Add((job, round), counters = new Counters());
+            change(counters);
+            counters.Changed = true;
             _timer ??= time.CreateTimer(
                 _ => Report(all: false),
                 null,
@@ -90,38 +90,38 @@ internal sealed class RoundCounts(
 
     private void Report(bool all)
     {
-        List<(string Job, int Round, DeviceCounts Counts)> told = [];
+        List<(string Job, int Round, DeviceCounts Counts)> reports = [];
         lock (_gate)
         {
             _timer?.Dispose();
             _timer = null;
-            foreach (var ((job, round), tally) in _tallies)
+            foreach (var ((job, round), counters) in _counters)
             {
-                if (!all && !tally.Changed)
+                if (!all && !counters.Changed)
                     continue;
-                tally.Changed = false;
-                told.Add(
+                counters.Changed = false;
+                reports.Add(
                     (
                         job,
                         round,
                         new DeviceCounts
                         {
-                            Steps = new Dictionary<string, int>(tally.Steps),
-                            Refused = new Dictionary<string, int>(tally.Refused),
-                            Declined = new Dictionary<string, int>(tally.Declined),
-                            BytesDown = tally.BytesDown,
-                            BytesUp = tally.BytesUp,
+                            Steps = new Dictionary<string, int>(counters.Steps),
+                            Refused = new Dictionary<string, int>(counters.Refused),
+                            Declined = new Dictionary<string, int>(counters.Declined),
+                            BytesDown = counters.BytesDown,
+                            BytesUp = counters.BytesUp,
                         }
                     )
                 );
             }
         }
         var from = silo.SiloAddress.ToParsableString();
-        foreach (var (job, round, counts) in told)
+        foreach (var (job, round, counts) in reports)
             _ = grains.GetGrain<IFederatedRounds>(job).CountDevicesAsync(round, from, counts);
     }
 
-    private sealed class Tally
+    private sealed class Counters
     {
         public Dictionary<string, int> Steps { get; } = [];
 

@@ -53,13 +53,13 @@ internal sealed class RoundDeviceReports
     {
         foreach (var leaf in leaves)
             Take(Leaf(leaf.Leaf), new DeviceCounts { Steps = leaf.Steps });
-        var told = Sum(static counts => counts.Steps);
-        var steps = new Dictionary<string, int>(told)
+        var reported = Sum(static counts => counts.Steps);
+        var steps = new Dictionary<string, int>(reported)
         {
-            [RoundSteps.Task] = Math.Max(selected, told.GetValueOrDefault(RoundSteps.Task)),
-            [RoundSteps.Weights] = told.GetValueOrDefault(RoundSteps.Weights),
-            [RoundSteps.Sent] = told.GetValueOrDefault(RoundSteps.Sent),
-            [RoundSteps.Update] = Math.Max(accepted, told.GetValueOrDefault(RoundSteps.Update)),
+            [RoundSteps.Task] = Math.Max(selected, reported.GetValueOrDefault(RoundSteps.Task)),
+            [RoundSteps.Weights] = reported.GetValueOrDefault(RoundSteps.Weights),
+            [RoundSteps.Sent] = reported.GetValueOrDefault(RoundSteps.Sent),
+            [RoundSteps.Update] = Math.Max(accepted, reported.GetValueOrDefault(RoundSteps.Update)),
         };
         var reached = 0;
         return RoundSteps

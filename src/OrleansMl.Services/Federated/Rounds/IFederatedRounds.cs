@@ -54,7 +54,7 @@ internal interface IFederatedRounds : IGrainWithStringKey
     /// </summary>
     [AlwaysInterleave, OneWay]
     [Alias("HeldUp")]
-    Task HeldUpAsync(int round, string reason);
+    Task ReportWaitingAsync(int round, string reason);
 
     /// <summary>Reports that a round's background work (or model preparation, for round 0) failed. Unless it is retryable, the round or job fails.</summary>
     [Alias("RoundWorkFailed")]

@@ -12,13 +12,13 @@ internal interface IRoundWork
     /// Starts preparing a job's initial model and returns immediately. Reports through <see cref="IFederatedRounds.PreparedAsync"/>, or
     /// <see cref="IFederatedRounds.RoundWorkFailedAsync"/> with round 0.
     /// </summary>
-    void Prepare(PreparationSpec ask);
+    void Prepare(PreparationSpec request);
 
     /// <summary>
     /// Starts computing a round's next weights and returns immediately. Reports through <see cref="IFederatedRounds.CombinedAsync"/> or
     /// <see cref="IFederatedRounds.RoundWorkFailedAsync"/>.
     /// </summary>
-    void Combine(CombineRound ask);
+    void Combine(CombineRound request);
 
     /// <summary>Cancels a job's work in progress without reporting.</summary>
     void Abandon(string job);

@@ -13,7 +13,7 @@ internal sealed class RoundFiles(
     UpdateBuffers buffers
 )
 {
-    private const int MostMemoryBytes = 1 << 20;
+    private const int MaxMemoryBytes = 1 << 20;
     private const int BufferBytes = 1 << 16;
 
     /// <summary>Returns the owner ID that references an active round's artifacts, including the ledger's updates.</summary>
@@ -64,7 +64,7 @@ internal sealed class RoundFiles(
     /// <summary>Creates a spool stream: in memory for small data, otherwise a temporary file that is deleted on close.</summary>
     /// <param name="bytes">The estimated size.</param>
     public static Stream Spool(long bytes) =>
-        bytes <= MostMemoryBytes
+        bytes <= MaxMemoryBytes
             ? new MemoryStream((int)bytes)
             : new FileStream(
                 Path.Combine(Path.GetTempPath(), $"oml-round-{Guid.NewGuid():N}"),

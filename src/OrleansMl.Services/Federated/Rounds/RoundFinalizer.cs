@@ -23,26 +23,26 @@ internal sealed class RoundFinalizer(
     /// <exception cref="InvalidDataException">The step produced non-finite weights, or a file is invalid.</exception>
     /// <exception cref="InvalidOperationException">The rule needs more updates than there are.</exception>
     public async Task<CombinedRound> CombineAsync(
-        CombineRound ask,
+        CombineRound request,
         CancellationToken cancellationToken
     )
     {
-        var round = ask.Round;
+        var round = request.Round;
         var form = new RoundForm(
             new RoundBrief
             {
                 Plan = round,
-                Spec = ask.Spec,
+                Spec = request.Spec,
                 Oldest = round.Round,
             }
         );
-        if (ask.Made is { } newest)
-            return await ReleaseAsync(newest, ask, form, cancellationToken);
+        if (request.Made is { } newest)
+            return await ReleaseAsync(newest, request, form, cancellationToken);
         // Check privacy first, so that weights exceeding the budget are never computed.
-        var privacy = RoundPrivacy.Of(ask);
+        var privacy = RoundPrivacy.Of(request);
         using var folder = new RoundFolder();
-        var made = await StepAsync(ask, form, privacy, folder, cancellationToken);
-        var updates = ask.Leaves.Sum(static leaf => leaf.Updates);
+        var made = await StepAsync(request, form, privacy, folder, cancellationToken);
+        var updates = request.Leaves.Sum(static leaf => leaf.Updates);
         var result = new CombinedRound
         {
             Updates = updates,
@@ -52,22 +52,23 @@ internal sealed class RoundFinalizer(
                 : (await files.PutAsync(made.State, cancellationToken)).Id,
             UpdateNorm = made.UpdateNorm,
             ClipNorm =
-                privacy?.NextClip(LeafTotals.CountWhole(ask.Leaves), updates) ?? round.ClipNorm,
+                privacy?.NextClip(LeafTotals.CountUnclipped(request.Leaves), updates)
+                ?? round.ClipNorm,
             // Exact means would leak what the noise protects.
             DeviceMetrics = privacy is { IsCentral: true }
                 ? new Dictionary<string, double>()
-                : await MetricsAsync(ask, cancellationToken),
+                : await MetricsAsync(request, cancellationToken),
             Privacy = privacy?.Spent,
         };
-        return ask.Register || ask.Evaluate
-            ? await models.AddAsync(result, ask, form, made.Base, folder, cancellationToken)
+        return request.Register || request.Evaluate
+            ? await models.AddAsync(result, request, form, made.Base, folder, cancellationToken)
             : result;
     }
 
     /// <summary>Builds model files from existing weights, keeping their scores.</summary>
     private async Task<CombinedRound> ReleaseAsync(
         CombinedRound made,
-        CombineRound ask,
+        CombineRound request,
         RoundForm form,
         CancellationToken cancellationToken
     )
@@ -76,7 +77,7 @@ internal sealed class RoundFinalizer(
         using var weights = await files.AcquireAsync(made.Base, cancellationToken);
         var result = await models.AddAsync(
             made,
-            ask,
+            request,
             form,
             weights.Path,
             folder,
@@ -87,19 +88,19 @@ internal sealed class RoundFinalizer(
 
     /// <summary>Returns the device-reported metrics, plus the median update norm if the next round screens for outliers.</summary>
     private async Task<IReadOnlyDictionary<string, double>> MetricsAsync(
-        CombineRound ask,
+        CombineRound request,
         CancellationToken cancellationToken
     )
     {
-        var means = LeafTotals.Means(ask.Leaves);
-        if (ask.Spec.Screening.OutlierFactor <= 0)
+        var means = LeafTotals.Means(request.Leaves);
+        if (request.Spec.Screening.OutlierFactor <= 0)
             return means;
         var norms = new List<double>();
-        foreach (var leaf in ask.Leaves)
+        foreach (var leaf in request.Leaves)
         await foreach (
             var row in ledger.ReadAsync(
-                ask.Round.Job,
-                ask.Round.Round,
+                request.Round.Job,
+                request.Round.Round,
                 leaf.Leaf,
                 withData: false,
                 cancellationToken
@@ -113,23 +114,23 @@ internal sealed class RoundFinalizer(
     }
 
     private async Task<CombinedWeights> StepAsync(
-        CombineRound ask,
+        CombineRound request,
         RoundForm form,
         RoundPrivacy? privacy,
         RoundFolder folder,
         CancellationToken cancellationToken
     )
     {
-        var round = ask.Round;
+        var round = request.Round;
         // Dispose in reverse order, so that each file closes before its lease ends.
         var held = new Stack<IDisposable>();
         try
         {
             var sums = new List<PartialSum>();
-            foreach (var leaf in ask.Leaves)
+            foreach (var leaf in request.Leaves)
                 if (leaf.Sum is { } sum)
                     sums.Add(Hold(PartialSum.Open(await PathAsync(sum))));
-            var totals = LeafTotals.Totals(round.Round, ask.Population, ask.Leaves);
+            var totals = LeafTotals.Totals(round.Round, request.Population, request.Leaves);
             var input = new RoundInput
             {
                 Base = await PathAsync(round.Base),
@@ -139,11 +140,11 @@ internal sealed class RoundFinalizer(
                 Updates = form.OneByOne
                     ? Hold(await RoundUpdates.OpenAsync(form, ledger, files, cancellationToken))
                     : null,
-                State = ask.ServerState is { } state ? await PathAsync(state) : null,
+                State = request.ServerState is { } state ? await PathAsync(state) : null,
                 Totals = privacy is null ? totals : totals with { A = privacy.Denominator },
-                Shares = form.SeesClusters ? LeafTotals.Shares(ask.Leaves, form.Clusters) : [],
+                Shares = form.SeesClusters ? LeafTotals.Shares(request.Leaves, form.Clusters) : [],
                 Folder = folder.Path,
-                Statistics = ask.Statistics,
+                Statistics = request.Statistics,
                 IsNoisy = privacy is not null,
             };
             return await DedicatedThread.RunAsync(
@@ -157,11 +158,11 @@ internal sealed class RoundFinalizer(
                 next.Dispose();
         }
 
-        T Hold<T>(T thing)
+        T Hold<T>(T resource)
             where T : IDisposable
         {
-            held.Push(thing);
-            return thing;
+            held.Push(resource);
+            return resource;
         }
 
         async Task<string> PathAsync(ArtifactId id) =>
@@ -176,7 +177,7 @@ internal sealed class RoundFinalizer(
     )
     {
         using var workers =
-            form.Layout.Elements < FoldingService.LeastElements
+            form.Layout.Elements < FoldingService.MinElements
                 ? null
                 : new RoundWorkers(Environment.ProcessorCount, "round");
         return RoundCombiner.Combine(

@@ -19,12 +19,12 @@ internal sealed class RoundModels(
 {
     /// <summary>Adds the requested model files, per-model weights and scores to a round's result.</summary>
     /// <param name="result">The result, containing only the new weights.</param>
-    /// <param name="ask">The request, for a round that is due for registration or evaluation.</param>
+    /// <param name="request">The request, for a round that is due for registration or evaluation.</param>
     /// <param name="weights">The path of the next weights.</param>
     /// <param name="folder">The scratch directory.</param>
     public async Task<CombinedRound> AddAsync(
         CombinedRound result,
-        CombineRound ask,
+        CombineRound request,
         RoundForm form,
         string weights,
         RoundFolder folder,
@@ -32,12 +32,12 @@ internal sealed class RoundModels(
     )
     {
         // A share may have been revoked since the job was submitted.
-        projects.Require(ask.Spec.Name, ResourceUses.Of(ask.Spec));
+        projects.Require(request.Spec.Name, ResourceUses.Of(request.Spec));
 
         var made = new List<ClusterModel>();
         for (var cluster = 0; cluster < form.Clusters; cluster++)
-            made.Add(await MakeAsync(ask, form, weights, cluster, folder, cancellationToken));
-        var best = await FindBestAsync(ask, made, cancellationToken);
+            made.Add(await MakeAsync(request, form, weights, cluster, folder, cancellationToken));
+        var best = await FindBestAsync(request, made, cancellationToken);
         return result with
         {
             Onnx = made[0].Onnx,
@@ -48,7 +48,7 @@ internal sealed class RoundModels(
     }
 
     private async Task<ClusterModel> MakeAsync(
-        CombineRound ask,
+        CombineRound request,
         RoundForm form,
         string weights,
         int cluster,
@@ -56,7 +56,7 @@ internal sealed class RoundModels(
         CancellationToken cancellationToken
     )
     {
-        var start = await models.FindAsync(ask.Start, ask.Template, cancellationToken);
+        var start = await models.FindAsync(request.Start, request.Template, cancellationToken);
         var own = weights;
         // Strip the tensors that only the job's devices need.
         if (form.Strategy.Sums > 1 || form.Clusters > 1)
@@ -74,21 +74,21 @@ internal sealed class RoundModels(
         var model = folder.File($"model-{cluster}.onnx");
         own = await models.WriteAsync(
             start,
-            ask.Template,
+            request.Template,
             own,
             form.ModelLayout,
             model,
             cancellationToken
         );
         IReadOnlyList<Evaluation> scores =
-            ask.Evaluate && ask.Spec.Evaluation is { Dataset: not null } central
+            request.Evaluate && request.Spec.Evaluation is { Dataset: not null } central
                 ? [await evaluation.ScoreAsync(start, model, central, cancellationToken)]
                 : [];
         return new ClusterModel
         {
-            Onnx = ask.Register ? (await files.PutAsync(model, cancellationToken)).Id : null,
+            Onnx = request.Register ? (await files.PutAsync(model, cancellationToken)).Id : null,
             Weights =
-                ask.Register && own != weights
+                request.Register && own != weights
                     ? (await files.PutAsync(own, cancellationToken)).Id
                     : null,
             Evaluations = scores,
@@ -97,18 +97,18 @@ internal sealed class RoundModels(
 
     /// <summary>Returns the model with the lowest loss on the central dataset, or the first if they were not evaluated.</summary>
     private async Task<ClusterModel> FindBestAsync(
-        CombineRound ask,
+        CombineRound request,
         List<ClusterModel> made,
         CancellationToken cancellationToken
     )
     {
         if (made.Count == 1 || made[0].Evaluations.Count == 0)
             return made[0];
-        var start = await models.FindAsync(ask.Start, ask.Template, cancellationToken);
+        var start = await models.FindAsync(request.Start, request.Template, cancellationToken);
         var losses = await evaluation.FindLossesAsync(
             start,
             [.. made.Select(static model => model.Evaluations[0])],
-            ask.Spec.Evaluation!,
+            request.Spec.Evaluation!,
             cancellationToken
         );
         return made.Zip(losses).MinBy(static pair => pair.Second).First;

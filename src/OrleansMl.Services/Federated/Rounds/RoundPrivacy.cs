@@ -21,15 +21,18 @@ internal sealed class RoundPrivacy
     private readonly RoundPlan _plan;
     private readonly double _noise;
 
-    private RoundPrivacy(CombineRound ask, PrivacySpec privacy)
+    private RoundPrivacy(CombineRound request, PrivacySpec privacy)
     {
-        Check(ask.Spec);
-        (_privacy, _spec, _plan) = (privacy, ask.Spec, ask.Round);
+        Check(request.Spec);
+        (_privacy, _spec, _plan) = (privacy, request.Spec, request.Round);
         var poisson = _spec.Cohort.Selection is CohortSelection.Poisson;
-        Denominator = Math.Max(1, poisson ? _spec.Cohort.Rate * ask.Population : _spec.Cohort.Size);
+        Denominator = Math.Max(
+            1,
+            poisson ? _spec.Cohort.Rate * request.Population : _spec.Cohort.Size
+        );
         _noise =
             privacy.Noise > 0 ? privacy.Noise : FederatedPlanner.FindNoise(_spec).Privacy!.Noise;
-        Spent = Charge(ask.Privacy, ask.Population);
+        Spent = Charge(request.Privacy, request.Population);
     }
 
     public double Denominator { get; }
@@ -42,8 +45,8 @@ internal sealed class RoundPrivacy
 
     /// <summary>Returns a round's privacy settings, or null if the job has none.</summary>
     /// <exception cref="InvalidOperationException">The round would exceed the budget, so its weights must not be released.</exception>
-    public static RoundPrivacy? Of(CombineRound ask) =>
-        ask.Spec.Privacy is { } privacy ? new RoundPrivacy(ask, privacy) : null;
+    public static RoundPrivacy? Of(CombineRound request) =>
+        request.Spec.Privacy is { } privacy ? new RoundPrivacy(request, privacy) : null;
 
     /// <summary>Rejects a local DP spec without noise, which would invalidate the privacy accounting.</summary>
     /// <exception cref="InvalidInputException">Local DP is configured without noise.</exception>
@@ -102,7 +105,7 @@ internal sealed class RoundPrivacy
     private PrivacySpent Charge(PrivacySpent? before, long population)
     {
         var spec = _spec with { Privacy = _privacy with { Noise = _noise } };
-        var spent = FederatedPlanner.Spend(spec, before, 1, population);
+        var spent = FederatedPlanner.ComputePrivacySpent(spec, before, 1, population);
         return spent.Epsilon <= _privacy.Epsilon
             ? spent
             : throw new InvalidOperationException(

@@ -22,45 +22,45 @@ internal sealed partial class RoundWork(
     private readonly Dictionary<(string Job, int Round), CancellationTokenSource> _running = [];
     private bool _stopped;
 
-    public void Prepare(PreparationSpec ask) =>
+    public void Prepare(PreparationSpec request) =>
         Start(
-            ask.Job,
+            request.Job,
             0,
             async (job, cancellationToken) =>
             {
                 try
                 {
-                    var model = await preparation.PrepareAsync(ask, cancellationToken);
+                    var model = await preparation.PrepareAsync(request, cancellationToken);
                     await job.PreparedAsync(model, cancellationToken);
                 }
                 catch (OperationCanceledException)
                     when (cancellationToken.IsCancellationRequested && !Volatile.Read(ref _stopped))
                 {
                     // The job was cancelled. If only this silo stops, the task continues for the job's next activation.
-                    await graphs.CancelAsync(ask.Spec);
+                    await graphs.CancelAsync(request.Spec);
                     throw;
                 }
             }
         );
 
-    public void Combine(CombineRound ask) =>
+    public void Combine(CombineRound request) =>
         Start(
-            ask.Round.Job,
-            ask.Round.Round,
+            request.Round.Job,
+            request.Round.Round,
             async (job, cancellationToken) =>
             {
                 // The round's updates are already acknowledged, so it waits for a corrected deployment instead of failing.
-                if (ask.Made is null && strategies.IsMissing(ask.Spec.Strategy))
+                if (request.Made is null && strategies.IsMissing(request.Spec.Strategy))
                 {
-                    await job.HeldUpAsync(
-                        ask.Round.Round,
-                        $"The strategy '{ask.Spec.Strategy.Name}' is not registered on the silo that coordinates the job. Every silo must add it with AddOrleansMlStrategy."
+                    await job.ReportWaitingAsync(
+                        request.Round.Round,
+                        $"The strategy '{request.Spec.Strategy.Name}' is not registered on the silo that coordinates the job. Every silo must add it with AddOrleansMlStrategy."
                     );
                     return;
                 }
 
-                var result = await ending.CombineAsync(ask, cancellationToken);
-                await job.CombinedAsync(ask.Round.Round, result, cancellationToken);
+                var result = await ending.CombineAsync(request, cancellationToken);
+                await job.CombinedAsync(request.Round.Round, result, cancellationToken);
             }
         );
 
@@ -123,7 +123,7 @@ internal sealed partial class RoundWork(
 
             // The round's updates are already acknowledged, so a full disk must stall the round rather than fail it.
             if (DiskSpace.IsFull(error))
-                await rounds.HeldUpAsync(round, error.Message);
+                await rounds.ReportWaitingAsync(round, error.Message);
             else
                 await ReportFailureAsync(rounds, job, round, error.Message, mayRetry);
         }

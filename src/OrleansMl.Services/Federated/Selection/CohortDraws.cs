@@ -38,7 +38,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             Seed = seed,
             LabelSets = sets,
             Except = resting,
-            MostPrivacyRho = FederatedPlanner.MostDeviceRho(job),
+            MostPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
         };
         if (spec.Selection is CohortSelection.Poisson)
         {
@@ -75,7 +75,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             round,
             cohort.Members,
             DeviceBudget.Rho(privacy.Noise),
-            FederatedPlanner.MostDeviceRho(job)
+            FederatedPlanner.MaxDeviceRho(job)
         );
         return cohort with { Members = await devices.ReserveAsync(reservation, cancellationToken) };
     }

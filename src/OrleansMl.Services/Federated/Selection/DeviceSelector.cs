@@ -148,10 +148,10 @@ public sealed class DeviceSelector : IOfferSink
         CancellationToken cancellationToken
     )
     {
-        var answer = CheckIn(request);
-        var isDeclined = answer.Unmet is not null && request.Job is not null;
-        return answer.IsAccepted || isDeclined || timeout <= TimeSpan.Zero
-            ? new(answer)
+        var response = CheckIn(request);
+        var isDeclined = response.Unmet is not null && request.Job is not null;
+        return response.IsAccepted || isDeclined || timeout <= TimeSpan.Zero
+            ? new(response)
             : new(_waiting.WaitAsync(request, timeout, cancellationToken));
     }
 
@@ -159,7 +159,7 @@ public sealed class DeviceSelector : IOfferSink
     public RoundPlan? Find(string job, int round) => Book.Find(job, round)?.Plan;
 
     /// <summary>Determines whether a task's round still accepts its update.</summary>
-    public DeviceTaskStatus Judge(in TaskClaims task)
+    public DeviceTaskStatus GetTaskStatus(in TaskClaims task)
     {
         var book = Book;
         if (SelectorBook.Newest(book.Open, task.Job) is { } open)
@@ -244,7 +244,7 @@ public sealed class DeviceSelector : IOfferSink
         // Keep a large population's check-ins spread out, whether or not the job continues.
         if (
             nextRound.RetryAfterSeconds < idleSeconds
-            || Pacing.IsCrowd(last.Offer.Population, last.Plan.Target)
+            || Pacing.IsLargePopulation(last.Offer.Population, last.Plan.Target)
         )
             return nextRound;
         return new SelectionResult(null, idleSeconds, reason);

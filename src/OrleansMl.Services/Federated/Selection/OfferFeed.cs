@@ -45,11 +45,11 @@ internal sealed partial class OfferFeed(
         {
             try
             {
-                if (await AskAsync(sink, seen, stoppingToken) is { } book)
+                if (await PollAsync(sink, seen, stoppingToken) is { } book)
                 {
                     sink.Apply(book);
                     seen = book.Revision;
-                    counts.Settle(book);
+                    counts.FlushAndPrune(book);
                 }
                 failed = false;
             }
@@ -65,7 +65,7 @@ internal sealed partial class OfferFeed(
     }
 
     /// <summary>Waits for the next book. Returns null if the selector ran low on quota and should report again.</summary>
-    private async Task<OfferBook?> AskAsync(
+    private async Task<OfferBook?> PollAsync(
         IOfferSink sink,
         long seen,
         CancellationToken stoppingToken

@@ -17,9 +17,9 @@ internal sealed partial class OfferPublisher(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
     private RoundOffer? _offer;
     private bool _changed;
-    private bool _told = true;
-    private DateTimeOffset _toldAt;
-    private Task _telling = Task.CompletedTask;
+    private bool _isPublished = true;
+    private DateTimeOffset _publishedAt;
+    private Task _publishTask = Task.CompletedTask;
 
     /// <summary>The number of devices assigned the open round's task, as reported by silos.</summary>
     public int Selected { get; private set; }
@@ -27,7 +27,7 @@ internal sealed partial class OfferPublisher(
     public bool IsOpen => _offer is not null;
 
     /// <summary>Whether the directory knows that nothing is open.</summary>
-    public bool IsWithdrawn => _offer is null && _told;
+    public bool IsWithdrawn => _offer is null && _isPublished;
 
     /// <summary>Publishes an offer, or null to withdraw it.</summary>
     public void Publish(RoundOffer? offer)
@@ -36,14 +36,14 @@ internal sealed partial class OfferPublisher(
             Selected = 0;
         _offer = offer;
         _changed = true;
-        _told = false;
+        _isPublished = false;
         Begin();
     }
 
     /// <summary>Republishes open offers every two seconds and retries failed calls.</summary>
     public void Repeat()
     {
-        if (!_told || (_offer is not null && time.GetUtcNow() - _toldAt >= Period))
+        if (!_isPublished || (_offer is not null && time.GetUtcNow() - _publishedAt >= Period))
         {
             _changed = true;
             Begin();
@@ -52,8 +52,8 @@ internal sealed partial class OfferPublisher(
 
     private void Begin()
     {
-        if (_telling.IsCompleted)
-            _telling = PushOffersAsync();
+        if (_publishTask.IsCompleted)
+            _publishTask = PushOffersAsync();
     }
 
     private async Task PushOffersAsync()
@@ -67,8 +67,8 @@ internal sealed partial class OfferPublisher(
                 var selected = await directory.PublishAsync(job, offer, CancellationToken.None);
                 if (ReferenceEquals(offer, _offer))
                 {
-                    _told = true;
-                    _toldAt = time.GetUtcNow();
+                    _isPublished = true;
+                    _publishedAt = time.GetUtcNow();
                 }
                 if (offer is not null && offer.Round.Round == _offer?.Round.Round)
                     Selected = Math.Max(Selected, selected);

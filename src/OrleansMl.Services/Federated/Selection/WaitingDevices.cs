@@ -8,11 +8,11 @@ namespace OrleansMl.Services.Federated.Selection;
 /// that already got another response. Thread-safe.
 /// </summary>
 /// <param name="select">Retries selection for a device. Called under the queue's lock.</param>
-/// <param name="most">The queue's capacity.</param>
+/// <param name="max">The queue's capacity.</param>
 internal sealed class WaitingDevices(
     Func<DeviceRequest, SelectionResult> select,
     TimeProvider time,
-    int most
+    int max
 )
 {
     private readonly Lock _gate = new();
@@ -29,7 +29,7 @@ internal sealed class WaitingDevices(
 
     /// <summary>Waits for a task or the timeout.</summary>
     public async Task<SelectionResult> WaitAsync(
-        DeviceRequest ask,
+        DeviceRequest request,
         TimeSpan longest,
         CancellationToken cancellationToken
     )
@@ -38,10 +38,10 @@ internal sealed class WaitingDevices(
         lock (_gate)
         {
             // Retry first: a book that arrived since the rejection woke only devices already queued.
-            var answer = select(ask);
-            if (answer.IsAccepted || _line.Count >= most)
-                return answer;
-            place = _line.AddLast(new WaitingDevice(ask));
+            var response = select(request);
+            if (response.IsAccepted || _line.Count >= max)
+                return response;
+            place = _line.AddLast(new WaitingDevice(request));
         }
         await using var timer = time.CreateTimer(
             _ => Leave(place, isGone: false),
@@ -66,11 +66,11 @@ internal sealed class WaitingDevices(
             for (var node = _line.First; node is not null; )
             {
                 var next = node.Next;
-                var answer = select(node.Value.Ask);
-                if (answer.IsAccepted)
+                var response = select(node.Value.Ask);
+                if (response.IsAccepted)
                 {
                     _line.Remove(node);
-                    node.Value.SetResult(answer);
+                    node.Value.SetResult(response);
                 }
                 node = next;
             }

@@ -147,7 +147,7 @@ public sealed class FederatedSubmission(
         {
             await runs.RequirePlannableAsync(config, require, cancellationToken);
         }
-        catch (InvalidInputException refusal) when (refusal.Details is { } details)
+        catch (InvalidInputException rejection) when (rejection.Details is { } details)
         {
             var (line, column) = document.ConfigPlace;
             throw DocumentError.ToException(

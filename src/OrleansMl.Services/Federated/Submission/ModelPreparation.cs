@@ -41,23 +41,25 @@ internal sealed class ModelPreparation(
     /// <exception cref="InvalidInputException">Devices cannot train the model; the message says why.</exception>
     /// <exception cref="InvalidDataException">The model's files are inconsistent.</exception>
     public async Task<PreparedModel> PrepareAsync(
-        PreparationSpec ask,
+        PreparationSpec request,
         CancellationToken cancellationToken
     )
     {
-        var spec = ask.Spec;
+        var spec = request.Spec;
         RoundPrivacy.Check(spec);
         projects.Require(spec.Name, ResourceUses.Of(spec));
         var id =
             spec.Model.Start
-            ?? throw new InvalidInputException($"Job '{ask.Job}' has no initial model version.");
+            ?? throw new InvalidInputException(
+                $"Job '{request.Job}' has no initial model version."
+            );
         var version = await models.FindAsync(id, template: null, cancellationToken);
         var (plan, requiresGraph) = await check.InspectAsync(spec, version, cancellationToken);
         if (!requiresGraph && spec.Evaluation is { Dataset: not null } central)
             await evaluation.CheckAsync(version, central, cancellationToken);
 
         // A resumed job keeps its graph, which devices have cached. Only its layout was released when it ended.
-        if (ask.Previous is { Package: not null } previous)
+        if (request.Previous is { Package: not null } previous)
             return previous with
             {
                 Layout = await StoreLayoutAsync(previous.Model, cancellationToken),
@@ -67,7 +69,9 @@ internal sealed class ModelPreparation(
 
         // A job that gets its graph only when it is resumed has been training the version's own weights file.
         var initial =
-            package is not null && ask.Previous is null ? package.Weights : version.Weights!.Value;
+            package is not null && request.Previous is null
+                ? package.Weights
+                : version.Weights!.Value;
         using var weights = await files.AcquireAsync(initial, cancellationToken);
         var unmatched = FindUnmatchedPattern(weights.Path, spec.Model.Personal);
         if (unmatched is not null && requiresGraph)

@@ -113,7 +113,7 @@ internal sealed class TrainingGraphs(
         if (!slots.Any(static slot => slot is { Run: null, Work: null, Problem: null }))
             await grains
                 .GetGrain<IFederatedRounds>(spec.Name)
-                .HeldUpAsync(
+                .ReportWaitingAsync(
                     0,
                     $"its training graph needs a free compute slot.{(slots.Count == 0 ? $" {NoSlot}" : "")}"
                 );

@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Federated.Updates;
 internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisposable
 {
     /// <summary>Smaller models are processed inline, which is faster than waking a thread.</summary>
-    public const long LeastElements = 16_384;
+    public const long MinElements = 16_384;
 
     private readonly FoldingQueue _queue = new();
     private readonly Lock _gate = new();
@@ -23,14 +23,14 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
     /// <exception cref="OverloadedException">The queue is full.</exception>
     public Task<T> CheckAsync<T>(long elements, Func<T> check)
     {
-        var most = options.Value.FoldingQueue;
-        if (elements < LeastElements)
+        var max = options.Value.FoldingQueue;
+        if (elements < MinElements)
             return RunAsync(elements, check);
-        if (Interlocked.Increment(ref _checks) > most)
+        if (Interlocked.Increment(ref _checks) > max)
         {
             Interlocked.Decrement(ref _checks);
             throw new OverloadedException(
-                $"{most} updates are already queued for validation on this silo; send the update again shortly."
+                $"{max} updates are already queued for validation on this silo; send the update again shortly."
             );
         }
         return RunAsync(
@@ -48,7 +48,7 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
     public Task<T> RunAsync<T>(long elements, Func<T> loop)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (elements < LeastElements)
+        if (elements < MinElements)
             Run();
         else
             Enqueue(Run);

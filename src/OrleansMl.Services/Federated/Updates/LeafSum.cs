@@ -13,7 +13,7 @@ namespace OrleansMl.Services.Federated.Updates;
 internal sealed class LeafSum : IDisposable
 {
     /// <summary>Maximum updates per batch. One window of each is held in memory.</summary>
-    private const int MostTogether = 16;
+    private const int MaxBatchSize = 16;
 
     private readonly Lock _gate = new();
     private readonly Queue<Waiting> _waiting = new();
@@ -48,10 +48,10 @@ internal sealed class LeafSum : IDisposable
 
     /// <summary>Adds an update. Completes when it is included in the sum.</summary>
     /// <param name="update">Remains owned by the caller and is read until the task completes.</param>
-    /// <param name="facts">The ledger row's metadata, which supplies the coefficients.</param>
-    public Task AddAsync(HeldUpdate update, UpdateFacts facts)
+    /// <param name="metadata">The ledger row's metadata, which supplies the coefficients.</param>
+    public Task AddAsync(HeldUpdate update, UpdateMetadata metadata)
     {
-        var waiting = new Waiting(update, facts);
+        var waiting = new Waiting(update, metadata);
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
@@ -62,7 +62,7 @@ internal sealed class LeafSum : IDisposable
                 return waiting.Done.Task;
             _busy = true;
         }
-        if (_elements < FoldingService.LeastElements)
+        if (_elements < FoldingService.MinElements)
             while (FoldSome()) { }
         else
             _threads.Enqueue(FoldInTurn);
@@ -121,7 +121,7 @@ internal sealed class LeafSum : IDisposable
         {
             broken = _broken;
             disposed = _disposed;
-            while (batch.Count < MostTogether && _waiting.TryDequeue(out var next))
+            while (batch.Count < MaxBatchSize && _waiting.TryDequeue(out var next))
                 batch.Add(next);
             _busy = batch.Count > 0;
         }
@@ -180,10 +180,10 @@ internal sealed class LeafSum : IDisposable
                         : floats[i].Slice((int)offset, count);
                     if (floats[i].IsEmpty)
                         batch[i].Update.File.Read(set, offset, buffers[i].AsSpan(0, count));
-                    var facts = batch[i].Facts;
+                    var metadata = batch[i].Facts;
                     slices[i] = new UpdateSlice(
                         values,
-                        set == 0 ? facts.Coefficient : facts.Coefficient2
+                        set == 0 ? metadata.Coefficient : metadata.Coefficient2
                     );
                 }
                 _sums[set].AddMany(offset, slices, _bits);
@@ -199,7 +199,7 @@ internal sealed class LeafSum : IDisposable
             sum.Dispose();
     }
 
-    private sealed record Waiting(HeldUpdate Update, UpdateFacts Facts)
+    private sealed record Waiting(HeldUpdate Update, UpdateMetadata Facts)
     {
         public TaskCompletionSource Done { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

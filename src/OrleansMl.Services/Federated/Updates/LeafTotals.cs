@@ -21,26 +21,26 @@ internal static class LeafTotals
 
     /// <summary>Adds up a leaf's rows.</summary>
     /// <param name="updates">The accepted updates.</param>
-    /// <param name="mostExamples">Caps an update's weight in the device metric means, in examples.</param>
+    /// <param name="maxExamples">Caps an update's weight in the device metric means, in examples.</param>
     /// <param name="clipNorm">The round's clipping norm, or 0 for no clipping.</param>
     public static IReadOnlyDictionary<string, Int128> Sum(
         IEnumerable<UpdateEntry> updates,
-        int mostExamples,
+        int maxExamples,
         double clipNorm
     )
     {
         var sums = new SortedDictionary<string, Int128>(StringComparer.Ordinal);
         foreach (var update in updates)
         {
-            var facts = update.Facts;
-            Add(First, facts.A);
-            Add(Second, facts.B);
+            var metadata = update.Facts;
+            Add(First, metadata.A);
+            Add(Second, metadata.B);
             if (clipNorm > 0)
-                Add(Whole, facts.Norm <= clipNorm ? 1 : 0);
-            var weight = Math.Min(facts.Examples, mostExamples);
-            if (double.IsFinite(facts.Loss))
-                Told(Loss, facts.Loss, weight);
-            foreach (var (name, value) in facts.Metrics)
+                Add(Whole, metadata.Norm <= clipNorm ? 1 : 0);
+            var weight = Math.Min(metadata.Examples, maxExamples);
+            if (double.IsFinite(metadata.Loss))
+                Told(Loss, metadata.Loss, weight);
+            foreach (var (name, value) in metadata.Metrics)
                 Told(name, value, weight);
         }
         return sums;
@@ -74,7 +74,7 @@ internal static class LeafTotals
         );
 
     /// <summary>Counts the updates within the round's clipping norm.</summary>
-    public static int CountWhole(IReadOnlyList<LeafResult> leaves) =>
+    public static int CountUnclipped(IReadOnlyList<LeafResult> leaves) =>
         (int)ExactScalar.ToDouble(Sum(leaves, Whole));
 
     /// <summary>Averages each device metric, weighted by the example counts of the devices that reported it.</summary>

@@ -63,9 +63,9 @@ internal sealed class RoundForm
     /// <summary>Computes an update's weight. With differential privacy all weights are equal, so that sensitivity does not depend on device-reported values.</summary>
     /// <param name="baseRound">The round whose weights the update was trained from.</param>
     /// <exception cref="InvalidDataException">The update's metadata is invalid.</exception>
-    public Contribution Weigh(UpdateFacts facts, int baseRound) =>
+    public Contribution Weigh(UpdateMetadata metadata, int baseRound) =>
         Brief.Spec.Privacy is null
-            ? Strategy.Weigh(facts, Plan.Round - baseRound)
+            ? Strategy.Weigh(metadata, Plan.Round - baseRound)
             : new Contribution(1, A: 1);
 
     /// <summary>Opens an update in memory.</summary>

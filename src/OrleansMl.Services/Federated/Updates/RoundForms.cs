@@ -7,7 +7,7 @@ namespace OrleansMl.Services.Federated.Updates;
 internal sealed class RoundForms(IGrainFactory grains)
 {
     /// <summary>Far more than a silo's concurrent rounds. The cache is cleared when full.</summary>
-    private const int MostKept = 1_000;
+    private const int MaxEntries = 1_000;
 
     private readonly ConcurrentDictionary<(string Job, int Round), RoundForm> _known = new();
 
@@ -43,7 +43,7 @@ internal sealed class RoundForms(IGrainFactory grains)
     private RoundForm Keep(RoundBrief brief)
     {
         var (job, round) = (brief.Plan.Job, brief.Plan.Round);
-        if (_known.Count >= MostKept)
+        if (_known.Count >= MaxEntries)
             _known.Clear();
         // Keep the previous round for late updates.
         _known.TryRemove((job, round - 2), out _);

@@ -15,7 +15,7 @@ internal sealed partial class SecureLeaf
         {
             var (known, closed) = await ReadAsync();
             var server = await _threads.RunAsync(
-                known.Count > 0 ? FoldingService.LeastElements : 0,
+                known.Count > 0 ? FoldingService.MinElements : 0,
                 () => SecureServer.Restore(_group, known, closed, proofs: _proofs)
             );
             Moved(server);

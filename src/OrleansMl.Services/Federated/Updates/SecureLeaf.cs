@@ -120,21 +120,21 @@ internal sealed partial class SecureLeaf : IDisposable
                 server.Apply(step, device, content);
             _ = AdvanceAsync();
         }
-        return Answer(step, device, outcome);
+        return CreateResponse(step, device, outcome);
     }
 
     /// <summary>Checks whether a device may send its masked update now. Only devices that the others masked with can be unmasked.</summary>
     /// <returns>Null if allowed; the ledger then detects duplicates.</returns>
-    public async Task<UpdateAnswer?> JudgeUpdateAsync(long device)
+    public async Task<UpdateAnswer?> CheckUpdateAsync(long device)
     {
         var outcome = (await LoadAsync()).Judge(SecureStep.Update, device, default);
         return outcome is StepOutcome.Accepted or StepOutcome.Repeated
             ? null
-            : Answer(SecureStep.Update, device, outcome);
+            : CreateResponse(SecureStep.Update, device, outcome);
     }
 
     /// <summary>Records an update that is in the ledger.</summary>
-    public async Task NoteUpdateAsync(long device)
+    public async Task RecordUpdateAsync(long device)
     {
         (await LoadAsync()).Apply(SecureStep.Update, device, default);
         _ = AdvanceAsync();
@@ -142,7 +142,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     /// <summary>Waits for a device's input to a step. Returns null if the previous step is still open after 15 s.</summary>
     /// <exception cref="ConflictException">The device missed a step, or the group failed.</exception>
-    public async Task<byte[]?> AnswerAsync(
+    public async Task<byte[]?> WaitForStepInputAsync(
         SecureStep step,
         long device,
         CancellationToken cancellationToken
@@ -160,7 +160,7 @@ internal sealed partial class SecureLeaf : IDisposable
             }
             catch (SecureFailedException error)
             {
-                throw Refusal(error);
+                throw CreateError(error);
             }
             var left = LongPoll.Longest - _time.GetElapsedTime(began);
             if (left <= TimeSpan.Zero || !await _polls.WaitAsync(moved, left, cancellationToken))
@@ -204,7 +204,7 @@ internal sealed partial class SecureLeaf : IDisposable
         try
         {
             // Costs one key agreement per mask between a dropped and a surviving device.
-            return (await _threads.RunAsync(FoldingService.LeastElements, server.Unmask), null);
+            return (await _threads.RunAsync(FoldingService.MinElements, server.Unmask), null);
         }
         catch (SecureFailedException error)
         {
@@ -219,7 +219,7 @@ internal sealed partial class SecureLeaf : IDisposable
             loaded.Result.Dispose();
     }
 
-    private UpdateAnswer Answer(SecureStep step, long device, StepOutcome outcome) =>
+    private UpdateAnswer CreateResponse(SecureStep step, long device, StepOutcome outcome) =>
         outcome switch
         {
             StepOutcome.Accepted or StepOutcome.Repeated => new UpdateAnswer
@@ -262,5 +262,5 @@ internal sealed partial class SecureLeaf : IDisposable
     private static partial void LogAdvanceFailed(ILogger logger, Exception error, string group);
 
     /// <summary>Keeps only the message, because the original exception cannot be sent to another silo.</summary>
-    private static ConflictException Refusal(SecureFailedException error) => new(error.Message);
+    private static ConflictException CreateError(SecureFailedException error) => new(error.Message);
 }

@@ -15,9 +15,9 @@ internal sealed partial class UpdateAccumulator(
 ) : IDisposable
 {
     /// <summary>Maximum number of updates open at once; the rest wait.</summary>
-    private const int MostOpen = 32;
+    private const int MaxOpen = 32;
 
-    private readonly SemaphoreSlim _opening = new(MostOpen);
+    private readonly SemaphoreSlim _opening = new(MaxOpen);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<(int BaseRound, long Device), Task> _folds = [];
     private LeafSum? _sum;

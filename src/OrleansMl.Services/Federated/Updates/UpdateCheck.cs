@@ -20,10 +20,10 @@ internal static class UpdateCheck
     private const string Metric = "metric.";
 
     /// <summary>Enough for every score of a model with many outputs.</summary>
-    private const int MostMetrics = 100;
+    private const int MaxMetrics = 100;
 
     /// <summary>Larger values, multiplied by example counts, could not be summed exactly.</summary>
-    private const double MostMetric = 1_000_000;
+    private const double MaxMetric = 1_000_000;
 
     /// <summary>Validates and screens an update.</summary>
     /// <param name="form">The round that the update would count toward.</param>
@@ -32,7 +32,7 @@ internal static class UpdateCheck
     /// <param name="last">The previous round's weight change if cosine screening is on; otherwise null.</param>
     /// <param name="lossRatio">The factor by which the update changes the central loss, or null if not evaluated.</param>
     /// <returns>The update's metadata, or the rejection.</returns>
-    public static (UpdateFacts? Facts, UpdateAnswer? Refusal) Validate(
+    public static (UpdateMetadata? Facts, UpdateAnswer? Refusal) Validate(
         RoundForm form,
         int baseRound,
         UpdateFile file,
@@ -40,73 +40,73 @@ internal static class UpdateCheck
         double? lossRatio = null
     )
     {
-        UpdateFacts facts;
+        UpdateMetadata info;
         try
         {
-            facts = ReadFacts(file.Metadata);
+            info = ReadMetadata(file.Metadata);
         }
         catch (InvalidDataException error)
         {
             return (null, Reject(UpdateRefusals.Facts, error.Message));
         }
-        var figures = UpdateStatistics.Of(file, 0);
-        var verdict = form.Screen.Judge(
-            facts,
-            figures,
-            figures.Finite ? last?.Cosine(file) : null,
+        var statistics = UpdateStatistics.Of(file, 0);
+        var verdict = form.Screen.Screen(
+            info,
+            statistics,
+            statistics.Finite ? last?.Cosine(file) : null,
             form.Brief.MedianNorm,
             lossRatio
         );
-        if (verdict.Refusal is { } refusal)
-            return (null, Reject(refusal, verdict.Message));
+        if (verdict.Refusal is { } rejection)
+            return (null, Reject(rejection, verdict.Message));
         if (form.SeesClusters)
         {
             try
             {
-                facts = facts with { Metrics = AddChosenCluster(facts, file, form.Clusters) };
+                info = info with { Metrics = AddChosenCluster(info, file, form.Clusters) };
             }
             catch (InvalidDataException error)
             {
                 return (null, Reject(UpdateRefusals.Format, error.Message));
             }
         }
-        return Weigh(form, baseRound, file, facts, figures, verdict);
+        return Weigh(form, baseRound, file, info, statistics, verdict);
     }
 
-    public static UpdateAnswer Reject(string refusal, string error) =>
-        new() { Refusal = refusal, Error = error };
+    public static UpdateAnswer Reject(string rejection, string error) =>
+        new() { Refusal = rejection, Error = error };
 
     /// <summary>Adds the chosen model to the device's metrics. It is inferred from the update, so a device cannot claim a model that it did not train.</summary>
     private static Dictionary<string, double> AddChosenCluster(
-        UpdateFacts facts,
+        UpdateMetadata info,
         UpdateFile file,
         int clusters
     )
     {
         var chosen = ClusterShares.FindChosen(file, clusters);
-        var metrics = new Dictionary<string, double>(facts.Metrics);
+        var metrics = new Dictionary<string, double>(info.Metrics);
         for (var cluster = 0; cluster < clusters; cluster++)
             metrics[ClusterNames.Share(cluster)] = cluster == chosen ? 1 : 0;
         return metrics;
     }
 
-    private static (UpdateFacts? Facts, UpdateAnswer? Refusal) Weigh(
+    private static (UpdateMetadata? Facts, UpdateAnswer? Refusal) Weigh(
         RoundForm form,
         int baseRound,
         UpdateFile file,
-        UpdateFacts facts,
-        VectorStatistics figures,
+        UpdateMetadata info,
+        VectorStatistics statistics,
         ScreenVerdict verdict
     )
     {
         try
         {
-            facts = facts with { Norm = figures.Norm };
-            var weight = form.Weigh(facts, baseRound);
+            info = info with { Norm = statistics.Norm };
+            var weight = form.Weigh(info, baseRound);
             var factor = verdict.Factor;
-            if (form.ClipNorm > 0 && figures.Norm * factor > form.ClipNorm)
-                factor = form.ClipNorm / figures.Norm;
-            facts = facts with
+            if (form.ClipNorm > 0 && statistics.Norm * factor > form.ClipNorm)
+                factor = form.ClipNorm / statistics.Norm;
+            info = info with
             {
                 Coefficient = weight.Coefficient * factor,
                 Coefficient2 = weight.Coefficient2,
@@ -118,10 +118,10 @@ internal static class UpdateCheck
         {
             return (null, Reject(UpdateRefusals.Facts, error.Message));
         }
-        if (!Fits(form, figures, facts.Coefficient))
-            return (null, TooLarge(figures));
+        if (!Fits(form, statistics, info.Coefficient))
+            return (null, TooLarge(statistics));
         if (file.Sets == 1)
-            return (facts, null);
+            return (info, null);
         var second = UpdateStatistics.Of(file, 1);
         return !second.Finite
                 ? (
@@ -131,25 +131,25 @@ internal static class UpdateCheck
                         "The update's control variate contains infinite or NaN values."
                     )
                 )
-            : Fits(form, second, facts.Coefficient2) ? (facts, null)
+            : Fits(form, second, info.Coefficient2) ? (info, null)
             : (null, TooLarge(second));
     }
 
-    private static bool Fits(RoundForm form, VectorStatistics figures, double coefficient) =>
+    private static bool Fits(RoundForm form, VectorStatistics statistics, double coefficient) =>
         FixedPointScale.Fits(
-            figures.Largest,
+            statistics.Largest,
             coefficient,
             form.Plan.ScaleBits,
             RoundScale.Updates(form.Brief.Spec.Cohort)
         );
 
-    private static UpdateAnswer TooLarge(VectorStatistics figures) =>
+    private static UpdateAnswer TooLarge(VectorStatistics statistics) =>
         Reject(
             UpdateRefusals.OutOfRange,
-            $"The update contains a value of magnitude {figures.Largest:G4}, which is too large to aggregate. Check whether training diverged on the device."
+            $"The update contains a value of magnitude {statistics.Largest:G4}, which is too large to aggregate. Check whether training diverged on the device."
         );
 
-    private static UpdateFacts ReadFacts(IReadOnlyDictionary<string, string> metadata)
+    private static UpdateMetadata ReadMetadata(IReadOnlyDictionary<string, string> metadata)
     {
         var metrics = metadata
             .Where(static pair => pair.Key.StartsWith(Metric, StringComparison.Ordinal))
@@ -157,33 +157,34 @@ internal static class UpdateCheck
                 static pair => pair.Key[Metric.Length..],
                 static pair => Number(pair.Key, pair.Value)
             );
-        return metrics.Count <= MostMetrics
-            ? new UpdateFacts
+        return metrics.Count <= MaxMetrics
+            ? new UpdateMetadata
             {
-                Examples = Whole(metadata, Examples) ?? throw Wrong(Examples, "nothing"),
-                Steps = (int)Math.Min(int.MaxValue, Whole(metadata, Steps) ?? 0),
+                Examples =
+                    ReadInteger(metadata, Examples) ?? throw CreateError(Examples, "nothing"),
+                Steps = (int)Math.Min(int.MaxValue, ReadInteger(metadata, Steps) ?? 0),
                 Loss = metadata.TryGetValue(Loss, out var loss) ? Number(Loss, loss) : double.NaN,
                 Metrics = metrics,
             }
             : throw new InvalidDataException(
-                $"The update reports {metrics.Count} metrics; expected at most {MostMetrics}."
+                $"The update reports {metrics.Count} metrics; expected at most {MaxMetrics}."
             );
     }
 
-    private static long? Whole(IReadOnlyDictionary<string, string> metadata, string name) =>
+    private static long? ReadInteger(IReadOnlyDictionary<string, string> metadata, string name) =>
         !metadata.TryGetValue(name, out var text) ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             ? value
-        : throw Wrong(name, $"'{text}'");
+        : throw CreateError(name, $"'{text}'");
 
     private static double Number(string name, string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
-        && Math.Abs(value) <= MostMetric
+        && Math.Abs(value) <= MaxMetric
             ? value
             : throw new InvalidDataException(
-                $"The update reports the value '{text}' for the metric '{name}'. Expected a number whose absolute value is at most {MostMetric:N0}."
+                $"The update reports the value '{text}' for the metric '{name}'. Expected a number whose absolute value is at most {MaxMetric:N0}."
             );
 
-    private static InvalidDataException Wrong(string name, string actual) =>
+    private static InvalidDataException CreateError(string name, string actual) =>
         new($"'{name}' in the update's metadata: expected an integer, got {actual}.");
 }

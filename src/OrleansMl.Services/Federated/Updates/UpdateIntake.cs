@@ -22,7 +22,7 @@ internal sealed class UpdateIntake(
     RoundFiles files,
     UpdateBuffers buffers,
     RoundCounts counts,
-    DeviceNotes refused,
+    DeviceNotes rejected,
     UpdateValidation trials,
     IOptions<FederatedOptions> options
 ) : IUpdateIntake
@@ -38,10 +38,10 @@ internal sealed class UpdateIntake(
     {
         try
         {
-            var answer = await TakeAsync(task, body, cancellationToken);
-            if (answer.Refusal is { } reason)
-                counts.Refused(task.Job, task.Round, reason);
-            return answer;
+            var response = await TakeAsync(task, body, cancellationToken);
+            if (response.Refusal is { } reason)
+                counts.Rejected(task.Job, task.Round, reason);
+            return response;
         }
         catch (Exception error) when (error is OrleansException or TimeoutException)
         {
@@ -74,27 +74,27 @@ internal sealed class UpdateIntake(
             }
         }
         if (form is null)
-            return await AskWhatWasAsync(task, body, cancellationToken);
-        var (facts, refusal) = await CheckAsync(form, task, body, cancellationToken);
-        if (facts is null)
+            return await HandleClosedRoundAsync(task, body, cancellationToken);
+        var (metadata, rejection) = await CheckAsync(form, task, body, cancellationToken);
+        if (metadata is null)
         {
-            refused.Add(task, refusal!.Refusal!, form.Brief.Spec.Screening.QuarantineAfter);
-            return refusal;
+            rejected.Add(task, rejection!.Refusal!, form.Brief.Spec.Screening.QuarantineAfter);
+            return rejection;
         }
-        var answer = await CountAsync(form, task, body, facts, cancellationToken);
+        var response = await CountAsync(form, task, body, metadata, cancellationToken);
         // The next buffered round will accept the retry.
-        return buffered && answer.Refusal == UpdateRefusals.RoundClosed
+        return buffered && response.Refusal == UpdateRefusals.RoundClosed
             ? throw new UnavailableException(
                 $"Job '{task.Job}' is between two rounds and cannot accept updates right now; send the update again."
             )
             {
                 RetryAfter = BetweenBuffers,
             }
-            : answer;
+            : response;
     }
 
     /// <summary>Handles an update for a closed round: a retry of an accepted update gets the same response, and any other is late.</summary>
-    private Task<UpdateAnswer> AskWhatWasAsync(
+    private Task<UpdateAnswer> HandleClosedRoundAsync(
         TaskClaims task,
         UpdateBody body,
         CancellationToken cancellationToken
@@ -110,12 +110,12 @@ internal sealed class UpdateIntake(
                     Leaf = 0,
                     Content = body.Content,
                     Bytes = body.Bytes,
-                    Facts = new UpdateFacts { Examples = 0 },
+                    Facts = new UpdateMetadata { Examples = 0 },
                 },
                 cancellationToken
             );
 
-    private async Task<(UpdateFacts? Facts, UpdateAnswer? Refusal)> CheckAsync(
+    private async Task<(UpdateMetadata? Facts, UpdateAnswer? Refusal)> CheckAsync(
         RoundForm form,
         TaskClaims task,
         UpdateBody body,
@@ -144,12 +144,12 @@ internal sealed class UpdateIntake(
             try
             {
                 using var last = await files.OpenLastStepAsync(form, cancellationToken);
-                var judged = await threads.CheckAsync(
+                var checkResult = await threads.CheckAsync(
                     form.Layout.Elements,
                     () => UpdateCheck.Validate(form, task.Round, file, last)
                 );
-                if (judged.Facts is null || form.Brief.Spec.Screening.MaxLossRatio <= 0)
-                    return judged;
+                if (checkResult.Facts is null || form.Brief.Spec.Screening.MaxLossRatio <= 0)
+                    return checkResult;
                 // This check runs last because it is by far the most expensive.
                 var ratio = await trials.FindLossRatioAsync(form, file, cancellationToken);
                 return await threads.CheckAsync(
@@ -165,7 +165,7 @@ internal sealed class UpdateIntake(
     }
 
     /// <summary>Validates a masked update's format; its values cannot be inspected.</summary>
-    private static (UpdateFacts? Facts, UpdateAnswer? Refusal) CheckMasked(
+    private static (UpdateMetadata? Facts, UpdateAnswer? Refusal) CheckMasked(
         RoundForm form,
         UpdateBody body
     )
@@ -175,7 +175,7 @@ internal sealed class UpdateIntake(
             using var update = body.File is null
                 ? MaskedSum.Open(form, body.Data)
                 : MaskedSum.Open(form, File.OpenHandle(body.File));
-            return (new UpdateFacts { Examples = 0, Steps = update.Steps }, null);
+            return (new UpdateMetadata { Examples = 0, Steps = update.Steps }, null);
         }
         catch (InvalidDataException error)
         {
@@ -209,7 +209,7 @@ internal sealed class UpdateIntake(
         RoundForm form,
         TaskClaims task,
         UpdateBody body,
-        UpdateFacts facts,
+        UpdateMetadata metadata,
         CancellationToken cancellationToken
     )
     {
@@ -229,13 +229,13 @@ internal sealed class UpdateIntake(
                 !inline ? default
                 : body.File is null ? body.Data.ToArray()
                 : await File.ReadAllBytesAsync(body.File, cancellationToken),
-            Facts = facts,
+            Facts = metadata,
         };
         var offered = false;
         if (!inline)
         {
-            if (await StoreAsync(body, cancellationToken) is { } refusal)
-                return refusal;
+            if (await StoreAsync(body, cancellationToken) is { } rejection)
+                return rejection;
             offered =
                 !form.OneByOne
                 && form.Plan.Plan.Secure is null

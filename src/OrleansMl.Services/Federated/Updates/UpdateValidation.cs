@@ -21,7 +21,7 @@ internal sealed class UpdateValidation(
 ) : IDisposable
 {
     /// <summary>Capacity of the per-round baseline loss cache, which is cleared when full.</summary>
-    private const int MostKept = 1_000;
+    private const int MaxEntries = 1_000;
 
     // Each evaluation occupies a thread. Leave one core for grain calls.
     private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount - 1));
@@ -46,7 +46,7 @@ internal sealed class UpdateValidation(
             if (!_losses.TryGetValue(round, out var before))
             {
                 before = await ScoreAsync(form, weights.Path, folder, cancellationToken);
-                if (_losses.Count >= MostKept)
+                if (_losses.Count >= MaxEntries)
                     _losses.Clear();
                 _losses[round] = before;
             }
@@ -113,7 +113,7 @@ internal sealed class UpdateValidation(
                     ),
                     Folder = folder.Path,
                 },
-                new FedAvg(1, mostExamples: 1),
+                new FedAvg(1, maxExamples: 1),
                 new Median(),
                 noise: null,
                 InlineWorkers.Instance,

@@ -102,10 +102,10 @@ internal sealed class BatchExecutor(
     )
     {
         var queued = startedAt - call.ArrivedAt;
-        counters.Answered(queued, ended - call.ArrivedAt);
+        counters.RecordSuccess(queued, ended - call.ArrivedAt);
         ServingInstruments.QueueSeconds.Record(Milliseconds(queued) / 1000);
         BatchTraces.Write(call.Trace, version, calls, call.ArrivedAt, startedAt, ended, time);
-        call.Answer(result);
+        call.SetResult(result);
     }
 
     public void FailExpired(List<BatchedCall> expired)
@@ -124,7 +124,7 @@ internal sealed class BatchExecutor(
 
     public void Fail(BatchedCall call, Exception error)
     {
-        counters.Failed(time.GetTimestamp() - call.ArrivedAt);
+        counters.RecordFailure(time.GetTimestamp() - call.ArrivedAt);
         call.Fail(error);
     }
 
@@ -138,7 +138,7 @@ internal sealed class BatchExecutor(
     )
     {
         recordCost(rows, input + infer + output);
-        counters.Ran(calls, rows, closing, input, infer, output);
+        counters.RecordExecution(calls, rows, closing, input, infer, output);
     }
 
     public double Milliseconds(long ticks) => ticks * 1e3 / time.TimestampFrequency;

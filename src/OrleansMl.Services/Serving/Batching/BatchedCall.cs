@@ -25,7 +25,7 @@ internal sealed class BatchedCall(
             ? TaskCreationOptions.None
             : TaskCreationOptions.RunContinuationsAsynchronously
     );
-    private BatchResult _answer;
+    private BatchResult _result;
     private Exception? _error;
     private int _taken;
 
@@ -48,9 +48,9 @@ internal sealed class BatchedCall(
 
     public bool TryTake() => Interlocked.Exchange(ref _taken, 1) == 0;
 
-    public void Answer(BatchResult answer)
+    public void SetResult(BatchResult result)
     {
-        _answer = answer;
+        _result = result;
         Signal();
     }
 
@@ -68,7 +68,7 @@ internal sealed class BatchedCall(
         else if (_error is { } error)
             _done.SetException(error);
         else
-            _done.SetResult(_answer);
+            _done.SetResult(_result);
     }
 
     /// <summary>Waits for the result. Cancellation applies only until the request is taken into a batch.</summary>

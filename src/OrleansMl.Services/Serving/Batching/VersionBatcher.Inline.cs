@@ -57,14 +57,14 @@ internal sealed partial class VersionBatcher
             var spent = ended - arrived;
 
             _executor.RecordRun(1, rows, BatchClosing.Idle, 0, spent, 0);
-            Counters.Answered(0, spent);
+            Counters.RecordSuccess(0, spent);
             _threads.AddInline(spent);
             BatchTraces.Write(BatchTraces.Caller, _version, 1, arrived, arrived, ended, _time);
             return result;
         }
         catch
         {
-            Counters.Failed(_time.GetTimestamp() - arrived);
+            Counters.RecordFailure(_time.GetTimestamp() - arrived);
             throw;
         }
         finally

@@ -168,7 +168,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             if (closing == BatchClosing.Idle && ended is { } reason)
                 closing = reason;
             else if (closing == BatchClosing.Full && maxRows < Rules.MaxRows)
-                closing = BatchClosing.Parted;
+                closing = BatchClosing.Divided;
 
             if (batch.Count > 0)
             {
@@ -218,7 +218,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         }
         catch
         {
-            Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
+            Counters.RecordFailure(_time.GetTimestamp() - call.ArrivedAt);
             throw;
         }
         return await WaitForResultAsync(call, cancellationToken);
@@ -247,7 +247,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         }
         catch (OperationCanceledException)
         {
-            Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
+            Counters.RecordFailure(_time.GetTimestamp() - call.ArrivedAt);
             throw;
         }
     }

@@ -41,7 +41,7 @@ public sealed class ResponseCache : IDisposable
     }
 
     /// <summary>Returns a cached response, or runs the version and caches the result.</summary>
-    internal async ValueTask<InferenceResponse> AnswerAsync(
+    internal async ValueTask<InferenceResponse> GetOrRunAsync(
         CachePolicy policy,
         InferenceRoute route,
         InferenceRequest request,
@@ -97,9 +97,9 @@ public sealed class ResponseCache : IDisposable
         try
         {
             var response = await models.RunAsync(route, request, cancellationToken);
-            var answered = _time.GetTimestamp();
-            Keep(policy, key, route.Version, response, answered, drops);
-            counters.CacheMiss(looked + _time.GetTimestamp() - answered);
+            var completedAt = _time.GetTimestamp();
+            Store(policy, key, route.Version, response, completedAt, drops);
+            counters.CacheMiss(looked + _time.GetTimestamp() - completedAt);
             return response;
         }
         finally
@@ -128,7 +128,7 @@ public sealed class ResponseCache : IDisposable
             _store.Clear();
     }
 
-    private void Keep(
+    private void Store(
         CachePolicy policy,
         RequestDigest key,
         ModelVersionId version,
@@ -143,7 +143,7 @@ public sealed class ResponseCache : IDisposable
         if (bytes > policy.MaxEntryBytes)
             return;
         // The copy is made before the lock is taken.
-        var answer = CachedPrediction.Copy(
+        var prediction = CachedPrediction.Copy(
             key,
             version,
             response.Outputs,
@@ -151,10 +151,10 @@ public sealed class ResponseCache : IDisposable
         );
         lock (_gate)
         {
-            if (drops == _drops && _store.TryAdd(answer))
+            if (drops == _drops && _store.TryAdd(prediction))
                 return;
         }
-        answer.Memory.Release();
+        prediction.Memory.Release();
     }
 
     private async ValueTask WaitAsync(

@@ -14,7 +14,7 @@ namespace OrleansMl.Services.Serving.Explanations;
 /// <summary>Loads versions' trees for explanations. Thread-safe.</summary>
 public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts)
 {
-    private const int MaxRemembered = 16;
+    private const int MaxCached = 16;
     private readonly ConcurrentDictionary<ModelVersionId, ExplainedTrees> _known = new();
 
     /// <exception cref="InvalidInputException">The version has no trees, or mixes model kinds.</exception>
@@ -35,7 +35,7 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
             );
         using var lease = await artifacts.AcquireAsync(weights, cancellationToken);
         var file = SafetensorsFile.Read(lease.Path);
-        if (_known.Count >= MaxRemembered)
+        if (_known.Count >= MaxCached)
             _known.Clear();
         return _known[version] = new ExplainedTrees(
             plan,

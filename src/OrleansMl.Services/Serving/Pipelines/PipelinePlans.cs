@@ -11,7 +11,7 @@ namespace OrleansMl.Services.Serving.Pipelines;
 /// <summary>Caches pipeline plans, and which versions are not pipelines. Versions are immutable, so entries need no revalidation. Thread-safe.</summary>
 public sealed class PipelinePlans(IModelSource source)
 {
-    private const int MaxRemembered = 16_384;
+    private const int MaxCached = 16_384;
     private readonly ConcurrentDictionary<ModelVersionId, PipelinePlan?> _plans = new();
 
     /// <summary>Looks up a version in the cache. A null plan means that it is not a pipeline.</summary>
@@ -46,7 +46,7 @@ public sealed class PipelinePlans(IModelSource source)
                 );
             plan = plan.WithColumnsOf(record.Signature);
         }
-        if (_plans.Count >= MaxRemembered)
+        if (_plans.Count >= MaxCached)
             _plans.Clear();
         return _plans[version] = plan;
     }

@@ -93,13 +93,13 @@ public sealed class PipelinePredictor(
         try
         {
             var outputs = await run.RunAsync(inputs, cancellationToken);
-            counters?.Of(version).Answered(0, time.GetTimestamp() - started);
+            counters?.Of(version).RecordSuccess(0, time.GetTimestamp() - started);
             return outputs;
         }
         catch (Exception error)
             when (error is not (InvalidInputException or OperationCanceledException))
         {
-            counters?.Of(version).Failed(time.GetTimestamp() - started);
+            counters?.Of(version).RecordFailure(time.GetTimestamp() - started);
             throw;
         }
     }

@@ -52,7 +52,7 @@ internal sealed class PipelineRun(
         // Await all steps even after a failure, since they may still read the caller's tensors.
         if (waiting)
             await Task.WhenAll(pending.OfType<Task>());
-        return Answer();
+        return CollectOutputs();
     }
 
     private async Task RunAfterAsync(
@@ -84,7 +84,7 @@ internal sealed class PipelineRun(
             else if (count == 0)
                 return ValueTask.CompletedTask;
             else if (node.Operation is { } operation)
-                Keep(node, operation.Run(Inputs(node), count));
+                StoreOutputs(node, operation.Run(Inputs(node), count));
             else
                 return CallAsync(node, count, cancellationToken);
             return ValueTask.CompletedTask;
@@ -163,22 +163,22 @@ internal sealed class PipelineRun(
 
     private InferenceParameters Parameters(string step)
     {
-        var asked = request.Parameters;
-        if (asked.TimeoutMicroseconds <= 0)
-            return asked.SequenceId is null
-                ? asked
-                : asked with
+        var requested = request.Parameters;
+        if (requested.TimeoutMicroseconds <= 0)
+            return requested.SequenceId is null
+                ? requested
+                : requested with
                 {
                     SequenceId = null,
                     SequenceStart = false,
                     SequenceEnd = false,
                 };
         var left =
-            asked.TimeoutMicroseconds - (long)time.GetElapsedTime(_started).TotalMicroseconds;
+            requested.TimeoutMicroseconds - (long)time.GetElapsedTime(_started).TotalMicroseconds;
         return left > 0
-            ? new InferenceParameters { Priority = asked.Priority, TimeoutMicroseconds = left }
+            ? new InferenceParameters { Priority = requested.Priority, TimeoutMicroseconds = left }
             : throw new UnavailableException(
-                $"step '{step}' was not started: the request's timeout of {asked.TimeoutMicroseconds} µs has expired."
+                $"step '{step}' was not started: the request's timeout of {requested.TimeoutMicroseconds} µs has expired."
             )
             {
                 IsTimeout = true,
@@ -224,7 +224,7 @@ internal sealed class PipelineRun(
         var holds =
             count == 0
                 ? []
-                : node.Condition!.Judge(
+                : node.Condition!.Evaluate(
                     new ConditionRows(count, slot => Value(Planned(node, slot), node.Rows))
                 );
         var yes = holds.Count(hold => hold);
@@ -344,7 +344,7 @@ internal sealed class PipelineRun(
         };
     }
 
-    private void Keep(PlannedNode node, IReadOnlyList<InferenceTensor> outputs)
+    private void StoreOutputs(PlannedNode node, IReadOnlyList<InferenceTensor> outputs)
     {
         for (var i = 0; i < outputs.Count; i++)
             _values[node.OutputSlots[i]] = outputs[i];
@@ -381,21 +381,21 @@ internal sealed class PipelineRun(
         return [.. both];
     }
 
-    private InferenceTensor[] Answer()
+    private InferenceTensor[] CollectOutputs()
     {
         var signature = plan.Signature.Outputs;
-        var asked = request.Outputs ?? [];
-        var answer = new InferenceTensor[asked.Count > 0 ? asked.Count : signature.Count];
-        for (var i = 0; i < answer.Length; i++)
+        var requested = request.Outputs ?? [];
+        var result = new InferenceTensor[requested.Count > 0 ? requested.Count : signature.Count];
+        for (var i = 0; i < result.Length; i++)
         {
             var index = i;
-            for (var j = 0; asked.Count > 0 && j < signature.Count; j++)
+            for (var j = 0; requested.Count > 0 && j < signature.Count; j++)
             {
-                if (signature[j].Name == asked[i])
+                if (signature[j].Name == requested[i])
                     index = j;
             }
             var tensor = _values[plan.Outputs[index].Slot]!;
-            answer[i] =
+            result[i] =
                 tensor.Name == signature[index].Name
                     ? tensor
                     : tensor with
@@ -403,6 +403,6 @@ internal sealed class PipelineRun(
                         Name = signature[index].Name,
                     };
         }
-        return answer;
+        return result;
     }
 }

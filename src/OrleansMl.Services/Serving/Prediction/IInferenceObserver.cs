@@ -9,8 +9,12 @@ public interface IInferenceObserver
     /// Called on the hot path after each prediction. Must not block or throw. Tensor memory returns to a pool afterward, so copy any data to
     /// keep, or hold the request's and response's <see cref="TensorMemory"/> while reading.
     /// </summary>
-    void Answered(in InferenceRoute route, InferenceRequest request, InferenceResponse response);
+    void OnPrediction(
+        in InferenceRoute route,
+        InferenceRequest request,
+        InferenceResponse response
+    );
 
-    /// <summary>Called when rows of a table, which <see cref="Answered"/> has seen without an ID, get the route's prediction ID. The same rules apply.</summary>
+    /// <summary>Called when rows of a table, which <see cref="OnPrediction"/> has seen without an ID, get the route's prediction ID. The same rules apply.</summary>
     void Identified(in InferenceRoute route, InferenceResponse response) { }
 }

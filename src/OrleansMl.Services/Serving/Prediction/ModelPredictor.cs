@@ -205,7 +205,7 @@ public sealed class ModelPredictor(
             && cache is not null
             && request.Parameters.Explain is null
         )
-            response = await cache.AnswerAsync(caching, route, request, this, cancellationToken);
+            response = await cache.GetOrRunAsync(caching, route, request, this, cancellationToken);
         else
             response = await RunAsync(route, request, cancellationToken);
 
@@ -215,7 +215,7 @@ public sealed class ModelPredictor(
             : response;
 
         foreach (var observer in _observers)
-            observer.Answered(route, request, response);
+            observer.OnPrediction(route, request, response);
 
         return result;
     }
@@ -238,7 +238,7 @@ public sealed class ModelPredictor(
             Prediction = default,
         };
         foreach (var observer in _observers)
-            observer.Answered(servedRoute, request, response);
+            observer.OnPrediction(servedRoute, request, response);
         return response;
     }
 
@@ -283,12 +283,12 @@ public sealed class ModelPredictor(
         try
         {
             var response = await predictor.PredictAsync(route.Version, request, cancellationToken);
-            traffic.Answered(route, request, response, started);
+            traffic.RecordSuccess(route, request, response, started);
             return response;
         }
         catch (Exception error)
         {
-            traffic.Failed(route, request, error);
+            traffic.RecordFailure(route, request, error);
             throw;
         }
     }

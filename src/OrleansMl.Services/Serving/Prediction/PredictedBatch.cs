@@ -24,7 +24,7 @@ public sealed record PredictedBatch(
     /// <param name="call">Runs the model.</param>
     /// <param name="hasScored">Whether the model has scored other rows of the same table, which shows that it fits the table.</param>
     /// <exception cref="InvalidInputException">The model rejects every row, and has not scored any before.</exception>
-    public static async Task<PredictedBatch> AskAsync(
+    public static async Task<PredictedBatch> ScoreAsync(
         InputRows rows,
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> call,
         bool hasScored = false
@@ -34,7 +34,7 @@ public sealed record PredictedBatch(
         ArgumentNullException.ThrowIfNull(call);
         if (rows.Rows.Length == 0)
             return new PredictedBatch([], [], rows.Refused, []);
-        InvalidInputException refusal;
+        InvalidInputException rejection;
         try
         {
             return new PredictedBatch(
@@ -49,22 +49,22 @@ public sealed record PredictedBatch(
         }
         catch (InvalidInputException error) when (hasScored || rows.Rows.Length > 1)
         {
-            refusal = error;
+            rejection = error;
         }
         var bad = new Dictionary<int, string>();
         await FindAsync(rows.Tensors, 0, rows.Rows.Length, call, bad);
         if (bad.Count == rows.Rows.Length && !hasScored)
-            throw refusal;
+            throw rejection;
         int[] good = [.. Enumerable.Range(0, rows.Rows.Length).Where(i => !bad.ContainsKey(i))];
-        var answered = good.Select(i => rows.Rows[i]).ToHashSet();
+        var scoredRows = good.Select(i => rows.Rows[i]).ToHashSet();
         return new PredictedBatch(
             [.. good.Select(i => rows.Rows[i])],
             good.Length == 0 ? [] : await call(Take(rows.Tensors, good)),
             [.. rows.Refused, .. bad.Select(b => new CellNote(rows.Rows[b.Key], "", b.Value))],
-            [.. rows.Unseen.Where(note => answered.Contains(note.Row))]
+            [.. rows.Unseen.Where(note => scoredRows.Contains(note.Row))]
         )
         {
-            Imputed = [.. rows.Imputed.Where(note => answered.Contains(note.Row))],
+            Imputed = [.. rows.Imputed.Where(note => scoredRows.Contains(note.Row))],
         };
     }
 

@@ -27,7 +27,7 @@ internal sealed class ClusterStatistics(ServingSilos silos) : IServingStatistics
     ) =>
         StatisticsSum.Of(
             (
-                await ModelResidency.AnsweringAsync(
+                await ModelResidency.CollectResponsesAsync(
                     silos,
                     service => service.StatisticsAsync(model, version, cancellationToken)
                 )

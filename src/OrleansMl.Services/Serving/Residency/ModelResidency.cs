@@ -49,7 +49,9 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
         CancellationToken cancellationToken
     ) =>
         [
-            .. (await AnsweringAsync(silos, service => service.IndexAsync(cancellationToken)))
+            .. (
+                await CollectResponsesAsync(silos, service => service.IndexAsync(cancellationToken))
+            )
                 .SelectMany(index => index)
                 .OrderBy(there => there.Version.Name, StringComparer.Ordinal)
                 .ThenBy(there => there.Version.Version)
@@ -57,24 +59,24 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
         ];
 
     /// <summary>Collects responses from the serving silos, skipping those that fail in the meantime.</summary>
-    public static async Task<IReadOnlyList<T>> AnsweringAsync<T>(
+    public static async Task<IReadOnlyList<T>> CollectResponsesAsync<T>(
         ServingSilos silos,
         Func<IServingSiloService, Task<T>> call
     )
     {
-        var answers = new List<T>();
-        foreach (var asked in silos.Up().Select(silo => call(silos.At(silo))).ToList())
+        var responses = new List<T>();
+        foreach (var pending in silos.Up().Select(silo => call(silos.At(silo))).ToList())
         {
             try
             {
-                answers.Add(await asked);
+                responses.Add(await pending);
             }
             catch (Exception error) when (error is OrleansException or TimeoutException)
             {
                 continue;
             }
         }
-        return answers;
+        return responses;
     }
 
     private async Task<IReadOnlyList<T>> EachAsync<T>(
@@ -85,14 +87,14 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
         var up = silos.Up();
         if (up.Count == 0)
             throw new UnavailableException($"Cannot {what}: no serving silo is available.");
-        var asked = up.Select(silo => (silo.Name, Answer: call(silos.At(silo)))).ToList();
-        var answers = new List<T>();
+        var pending = up.Select(silo => (silo.Name, Answer: call(silos.At(silo)))).ToList();
+        var responses = new List<T>();
         List<string> failed = [];
-        foreach (var (name, answer) in asked)
+        foreach (var (name, answer) in pending)
         {
             try
             {
-                answers.Add(await answer);
+                responses.Add(await answer);
             }
             catch (Exception error) when (error is not OperationCanceledException)
             {
@@ -100,7 +102,7 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
             }
         }
         return failed.Count == 0
-            ? answers
+            ? responses
             : throw new UnavailableException(
                 $"Could not {what} on {failed.Count} of {up.Count} silos: {string.Join(" ", failed)} Try again."
             );

@@ -35,7 +35,7 @@ internal sealed class ServingSilo(SiloAddress address, string name)
     }
 
     /// <summary>Marks a version as loaded after the silo served it.</summary>
-    public void Answered(ModelVersionId version)
+    public void MarkLoaded(ModelVersionId version)
     {
         if (!_warm.Contains(version))
             _warm = [.. _warm, version];

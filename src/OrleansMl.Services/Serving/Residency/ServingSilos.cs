@@ -26,8 +26,8 @@ internal sealed partial class ServingSilos(
     private IReadOnlyList<ServingSilo> _silos = [];
     private object? _seen;
     private bool _whole;
-    private long _askedAt;
-    private Task _asking = Task.CompletedTask;
+    private long _queriedAt;
+    private Task _queryTask = Task.CompletedTask;
 
     public IReadOnlyList<string> Names =>
         [.. Up().Select(silo => silo.Name).Order(StringComparer.Ordinal)];
@@ -81,7 +81,7 @@ internal sealed partial class ServingSilos(
                     ? $"No silo in the cluster has the role '{SiloRoles.Serve}', so model version {version} cannot be served. Start a silo with that role and try again."
                     : $"Silo {but.Name} went down during the request to {version}, and no other serving silo is available; try again."
             );
-        AskAll(up);
+        QueryAll(up);
         return up[
             ReplicaChoice.Choose(
                 version,
@@ -134,18 +134,21 @@ internal sealed partial class ServingSilos(
         }
     }
 
-    private void AskAll(List<ServingSilo> up)
+    private void QueryAll(List<ServingSilo> up)
     {
         lock (_gate)
         {
-            if (!_asking.IsCompleted || time.GetElapsedTime(_askedAt) < ReportAge && _askedAt != 0)
+            if (
+                !_queryTask.IsCompleted
+                || time.GetElapsedTime(_queriedAt) < ReportAge && _queriedAt != 0
+            )
                 return;
-            _askedAt = time.GetTimestamp();
-            _asking = Task.Run(() => Task.WhenAll(up.Select(AskAsync)));
+            _queriedAt = time.GetTimestamp();
+            _queryTask = Task.Run(() => Task.WhenAll(up.Select(QueryAsync)));
         }
     }
 
-    private async Task AskAsync(ServingSilo silo)
+    private async Task QueryAsync(ServingSilo silo)
     {
         try
         {

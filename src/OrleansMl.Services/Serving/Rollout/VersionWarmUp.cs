@@ -39,7 +39,7 @@ public sealed class VersionWarmUp(
             using var file = await artifacts.AcquireAsync(golden, cancellationToken);
             sample = GoldenSample.Parse(await File.ReadAllBytesAsync(file.Path, cancellationToken));
         }
-        List<string> refusals = [];
+        List<string> rejections = [];
         List<string> silent = [];
         var tries = silos.Names.Select(silo =>
             (Silo: silo, Try: TryAsync(silo, version, sample, cancellationToken))
@@ -58,12 +58,12 @@ public sealed class VersionWarmUp(
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                refusals.Add($"Silo '{silo}': {error.Message}");
+                rejections.Add($"Silo '{silo}': {error.Message}");
             }
         }
-        if (refusals.Count > 0)
+        if (rejections.Count > 0)
             throw new ConflictException(
-                $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', refusals.Concat(silent))} Fix the problem, or force the change."
+                $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', rejections.Concat(silent))} Fix the problem, or force the change."
             );
         if (silent.Count > 0)
             throw new UnavailableException(
@@ -102,7 +102,7 @@ public sealed class VersionWarmUp(
         // The NaN may come from generated inputs, and a classifier would reject them.
         if (sample is null || sample.Outputs.Any(ClassScores.HasNaN))
             return;
-        var answer = await silos.PredictAsync(
+        var response = await silos.PredictAsync(
             silo,
             version,
             new InferenceRequest
@@ -112,6 +112,6 @@ public sealed class VersionWarmUp(
             },
             cancellationToken
         );
-        GoldenCheck.Verify(answer.Outputs, sample);
+        GoldenCheck.Verify(response.Outputs, sample);
     }
 }

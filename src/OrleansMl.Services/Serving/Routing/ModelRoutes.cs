@@ -75,7 +75,7 @@ public sealed partial class ModelRoutes(
     public void Changed(string model)
     {
         if (_routes.TryGetValue(model, out var route))
-            _ = Task.Run(() => RefreshAnewAsync(model, route));
+            _ = Task.Run(() => ForceRefreshAsync(model, route));
     }
 
     /// <summary>Resolves a version reference. An empty one means <c>champion</c>, or else the latest version.</summary>
@@ -150,7 +150,7 @@ public sealed partial class ModelRoutes(
         try
         {
             // Measure age from the request's start, since the response may miss later changes.
-            var asked = time.GetTimestamp();
+            var requestedAt = time.GetTimestamp();
             // These calls are shared, so no single request may cancel them. Orleans applies a timeout.
             var found = source.FindAsync(model, CancellationToken.None);
             // Avoid activating a second grain for a model that may not exist.
@@ -170,7 +170,7 @@ public sealed partial class ModelRoutes(
                 snapshot =
                     await source.FindAsync(model, CancellationToken.None)
                     ?? throw Unknown(model, route);
-            var next = new RouteSnapshot(snapshot, policy, asked)
+            var next = new RouteSnapshot(snapshot, policy, requestedAt)
             {
                 Traffic = TrafficPlan.Create(snapshot, traffic),
             };
@@ -198,7 +198,7 @@ public sealed partial class ModelRoutes(
         return new NotFoundException($"Request for unknown model: '{model}' was not found.");
     }
 
-    private async Task RefreshAnewAsync(string model, ModelRoute route)
+    private async Task ForceRefreshAsync(string model, ModelRoute route)
     {
         Task<RouteSnapshot>? running;
         lock (route)
@@ -218,9 +218,9 @@ public sealed partial class ModelRoutes(
         route.IsWarming = true;
         try
         {
-            using var patience = new CancellationTokenSource(_warm, time);
+            using var timeout = new CancellationTokenSource(_warm, time);
             foreach (var version in added)
-                await LoadAsync(new(next.Model.Name, version), patience.Token);
+                await LoadAsync(new(next.Model.Name, version), timeout.Token);
         }
         catch (Exception e)
         {
@@ -233,16 +233,16 @@ public sealed partial class ModelRoutes(
         }
     }
 
-    private async Task LoadAsync(ModelVersionId version, CancellationToken patience)
+    private async Task LoadAsync(ModelVersionId version, CancellationToken timeout)
     {
         while (true)
         {
             try
             {
-                await predictor!.Value.LoadAsync(version, patience).AsTask().WaitAsync(patience);
+                await predictor!.Value.LoadAsync(version, timeout).AsTask().WaitAsync(timeout);
                 return;
             }
-            catch (TimeoutException) when (!patience.IsCancellationRequested)
+            catch (TimeoutException) when (!timeout.IsCancellationRequested)
             {
                 // A remote call can time out during a long load. The load continues, so call again to keep waiting.
                 continue;

@@ -12,7 +12,7 @@ namespace OrleansMl.Services.Serving.Routing;
 /// <summary>Caches registered model signatures. They are immutable, so entries need no revalidation. Thread-safe.</summary>
 public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? features = null)
 {
-    private const int MaxRemembered = 4096;
+    private const int MaxCached = 4096;
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _withImages = new();
@@ -103,7 +103,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         var record =
             await source.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
-        if (_signatures.Count >= MaxRemembered)
+        if (_signatures.Count >= MaxCached)
             _signatures.Clear();
         var signature = TrainedColumns.SignatureOf(record);
         if (signature.Inputs.Any(input => input.Feature is not null))

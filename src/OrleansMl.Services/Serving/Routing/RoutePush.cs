@@ -15,7 +15,7 @@ internal sealed partial class RoutePush(
 )
 {
     // Ample for a healthy silo, yet short enough for the caller.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PushTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Notifies all silos, waiting at most one second.</summary>
     public Task SendAsync(string model) =>
@@ -25,26 +25,26 @@ internal sealed partial class RoutePush(
     public Task SendUnloadedAsync(ModelVersionId version) =>
         SendAsync(version.Name, silo => silo.UnloadedAsync(version, CancellationToken.None));
 
-    private Task SendAsync(string model, Func<ISiloRoutesGrain, Task> tell)
+    private Task SendAsync(string model, Func<ISiloRoutesGrain, Task> notify)
     {
         var silos = membership
             .CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active)
             .Select(member => metadata.NameOf(member.SiloAddress))
             .OfType<string>()
             .Distinct();
-        return Task.WhenAll(silos.Select(silo => SendAsync(silo, model, tell)));
+        return Task.WhenAll(silos.Select(silo => SendAsync(silo, model, notify)));
     }
 
-    private async Task SendAsync(string silo, string model, Func<ISiloRoutesGrain, Task> tell)
+    private async Task SendAsync(string silo, string model, Func<ISiloRoutesGrain, Task> notify)
     {
         try
         {
-            await tell(grains.GetGrain<ISiloRoutesGrain>(silo)).WaitAsync(Patience, time);
+            await notify(grains.GetGrain<ISiloRoutesGrain>(silo)).WaitAsync(PushTimeout, time);
         }
         catch (Exception error)
         {
             // The change is durable, and the silo picks it up by polling.
-            LogNotTold(silo, model, error.Message);
+            LogNotifyFailed(silo, model, error.Message);
         }
     }
 
@@ -52,5 +52,5 @@ internal sealed partial class RoutePush(
         LogLevel.Information,
         "Silo {Silo} could not be notified of a change to model {Model}. The silo will catch up within its refresh interval: {Error}"
     )]
-    private partial void LogNotTold(string silo, string model, string error);
+    private partial void LogNotifyFailed(string silo, string model, string error);
 }

@@ -38,10 +38,14 @@ public sealed partial class ShadowRunner(
             {
                 var request = await RequestForShadowAsync(call, cancellationToken);
                 var started = time.GetTimestamp();
-                var answer = await predictor.PredictAsync(call.Shadow, request, cancellationToken);
+                var response = await predictor.PredictAsync(
+                    call.Shadow,
+                    request,
+                    cancellationToken
+                );
                 var seconds = time.GetElapsedTime(started).TotalSeconds;
-                var found = OutputComparison.Compare(call.Response.Outputs, answer.Outputs);
-                answer.Release();
+                var found = OutputComparison.Compare(call.Response.Outputs, response.Outputs);
+                response.Release();
                 counts.Add(tally => found.AddTo(tally, call.Seconds, seconds));
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -57,7 +61,7 @@ public sealed partial class ShadowRunner(
             }
             finally
             {
-                queue.Done(call);
+                queue.Release(call);
             }
         }
     }

@@ -89,7 +89,7 @@ public sealed class TrafficPlan
         return
             routing.Canary is { } canary
             && policy.Canary is { } section
-            && CanaryRules.SharesCalls(canary, model.Aliases.GetValueOrDefault(section.Alias))
+            && CanaryRules.ControlsRouting(canary, model.Aliases.GetValueOrDefault(section.Alias))
             ? new WeightedSplit([
                 ("stable", 1 - canary.Share, canary.Stable),
                 ("candidate", canary.Share, canary.Candidate),

@@ -41,11 +41,11 @@ public sealed class TrafficRouter(
         );
     }
 
-    /// <summary>Returns a start timestamp for <see cref="Answered"/>.</summary>
+    /// <summary>Returns a start timestamp for <see cref="RecordSuccess"/>.</summary>
     public long Start() => time.GetTimestamp();
 
     /// <summary>Counts a successful request and mirrors it to the shadow.</summary>
-    public void Answered(
+    public void RecordSuccess(
         in InferenceRoute route,
         InferenceRequest request,
         InferenceResponse response,
@@ -56,7 +56,7 @@ public sealed class TrafficRouter(
             return;
         var stage = Stage(route, plan);
         var seconds = time.GetElapsedTime(started).TotalSeconds;
-        counters.Arm(stage, route.Version.Version).Answered(seconds);
+        counters.Arm(stage, route.Version.Version).RecordSuccess(seconds);
         if (
             plan.Shadow is not { } shadow
             || shadow == route.Version.Version
@@ -79,22 +79,24 @@ public sealed class TrafficRouter(
     }
 
     /// <summary>Counts a failed request, unless the cause was a client error, too short a timeout or a disconnect.</summary>
-    public void Failed(in InferenceRoute route, InferenceRequest request, Exception error)
+    public void RecordFailure(in InferenceRoute route, InferenceRequest request, Exception error)
     {
         ArgumentNullException.ThrowIfNull(request);
         if (
             error is InvalidInputException or OperationCanceledException
-            || (error is UnavailableException { IsTimeout: true } && IsHurried(route, request))
+            || (
+                error is UnavailableException { IsTimeout: true } && HasShortTimeout(route, request)
+            )
             || route.Prediction.IsNone
             || route.Snapshot.Traffic is not { } plan
         )
             return;
-        counters.Arm(Stage(route, plan), route.Version.Version).Failed();
+        counters.Arm(Stage(route, plan), route.Version.Version).RecordFailure();
     }
 
     // A hung version must be detected even if all callers set a timeout, as this project's clients do. A timeout of at least one second, or
     // the policy's default if that is shorter, is therefore treated like none.
-    private static bool IsHurried(in InferenceRoute route, InferenceRequest request)
+    private static bool HasShortTimeout(in InferenceRoute route, InferenceRequest request)
     {
         const long Second = 1_000_000;
         var usual = route.Snapshot.Serving.Policy.Batching?.DefaultTimeoutMicroseconds ?? 0;

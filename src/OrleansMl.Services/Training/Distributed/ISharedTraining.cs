@@ -16,7 +16,7 @@ internal interface ISharedTraining : IGrainWithStringKey
     /// <summary>Leader: assigns data partitions to the slots that have joined.</summary>
     /// <returns>The number of partitions.</returns>
     [Alias("Deal")]
-    Task<int> DealAsync();
+    Task<int> AssignPartitionsAsync();
 
     /// <summary>Leader: opens a round.</summary>
     [Alias("Open")]

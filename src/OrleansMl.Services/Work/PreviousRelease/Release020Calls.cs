@@ -46,10 +46,7 @@ internal sealed class Release020Calls(
             await current.EndAttemptAsync(work, end, cancellationToken);
     }
 
-    public async Task<WorkStanding?> RepairAsync(
-        WorkKey work,
-        CancellationToken cancellationToken
-    ) =>
+    public async Task<WorkStatus?> RepairAsync(WorkKey work, CancellationToken cancellationToken) =>
         await AppliesAsync(work, cancellationToken)
             ? (
                 await grains.GetGrain<ITrainingRunRepair>(work.Id).RepairAsync(cancellationToken)

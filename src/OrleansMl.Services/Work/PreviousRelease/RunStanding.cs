@@ -28,7 +28,7 @@ internal sealed record RunStanding
     public int Priority { get; init; }
 
     /// <summary>Converts from the status type shared by all tasks.</summary>
-    public static RunStanding From(WorkStanding status) =>
+    public static RunStanding From(WorkStatus status) =>
         new()
         {
             Phase = (TrainingRunPhase)status.Phase,
@@ -40,7 +40,7 @@ internal sealed record RunStanding
         };
 
     /// <summary>Converts to the status type shared by all tasks.</summary>
-    public WorkStanding For(WorkKey work) =>
+    public WorkStatus For(WorkKey work) =>
         new(
             (WorkPhase)Phase,
             Attempt,

@@ -92,9 +92,9 @@ internal static class Conversions
         if (type is SqlType.Boolean && values.Any(value => value.Has(SqlTraits.IntegerText)))
             type = SqlType.Integer;
 
-        var stray = values.FirstOrDefault(value => !parsesText && IsTextFor(value, type));
-        if (stray is not null)
-            throw Mismatch(user, stray, typed[0]);
+        var unexpected = values.FirstOrDefault(value => !parsesText && IsTextFor(value, type));
+        if (unexpected is not null)
+            throw Mismatch(user, unexpected, typed[0]);
         return [.. values.Select(value => Convert(value, type, scale))];
 
         bool IsUntypedNumber(TypedSql value) =>

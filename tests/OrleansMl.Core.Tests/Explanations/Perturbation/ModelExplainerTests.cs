@@ -176,7 +176,7 @@ public sealed class ModelExplainerTests
     [InlineData("output", 1, "nope", null, "explain.output")]
     [InlineData("target", 1, null, 9, "explain.target: expected 0 to 0")]
     [InlineData("patch", 1, null, null, "explain.patch")]
-    public async Task What_is_asked_wrongly_or_costs_too_much_is_refused(
+    public async Task What_is_asked_wrongly_or_costs_too_much_is_rejected(
         string what,
         int samples,
         string? output,
@@ -184,7 +184,7 @@ public sealed class ModelExplainerTests
         string expected
     )
     {
-        var refused = await Assert.ThrowsAsync<InvalidInputException>(() =>
+        var rejected = await Assert.ThrowsAsync<InvalidInputException>(() =>
             ExplainAsync(
                 new ExplanationRequest
                 {
@@ -199,11 +199,11 @@ public sealed class ModelExplainerTests
                 new ExplanationOptions { MaxEvaluations = 5_000 }
             )
         );
-        Assert.Contains(expected, refused.Message);
+        Assert.Contains(expected, rejected.Message);
     }
 
     [Fact]
-    public async Task Too_many_features_and_an_unknown_mean_are_refused_and_say_what_to_do()
+    public async Task Too_many_features_and_an_unknown_mean_are_rejected_and_say_what_to_do()
     {
         var explainer = Explainer(
             Signature(("x", "FP32", [-1, 3])),
@@ -211,7 +211,7 @@ public sealed class ModelExplainerTests
             new ExplanationOptions { MaxPlayers = 2 }
         );
         var request = Request(Vector([1, 2, 3]));
-        async Task<string> RefusedAsync(ExplanationRequest explain) =>
+        async Task<string> RejectedAsync(ExplanationRequest explain) =>
             (
                 await Assert.ThrowsAsync<InvalidInputException>(() =>
                     explainer
@@ -225,19 +225,19 @@ public sealed class ModelExplainerTests
                 )
             ).Message;
 
-        Assert.Contains("increase the patch size", await RefusedAsync(new ExplanationRequest()));
-        Assert.Contains("'zero'", await RefusedAsync(new ExplanationRequest { Patch = 2 }));
+        Assert.Contains("increase the patch size", await RejectedAsync(new ExplanationRequest()));
+        Assert.Contains("'zero'", await RejectedAsync(new ExplanationRequest { Patch = 2 }));
     }
 
     [Fact]
-    public async Task Inputs_of_which_one_has_no_batch_dimension_are_refused_with_both_counts()
+    public async Task Inputs_of_which_one_has_no_batch_dimension_are_rejected_with_both_counts()
     {
         var explainer = Explainer(
             Signature(("x", "FP32", [-1, 2]), ("weights", "FP32", [1, 2])),
             _ => throw new InvalidOperationException("Nothing may run.")
         );
 
-        var refused = await Assert.ThrowsAsync<InvalidInputException>(() =>
+        var rejected = await Assert.ThrowsAsync<InvalidInputException>(() =>
             explainer
                 .ExplainAsync(
                     Route,
@@ -248,7 +248,7 @@ public sealed class ModelExplainerTests
                 .AsTask()
         );
 
-        Assert.Contains("2 for input 'x', but 1 for input 'weights'", refused.Message);
+        Assert.Contains("2 for input 'x', but 1 for input 'weights'", rejected.Message);
     }
 
     private static InferenceRoute Route { get; } =

@@ -49,7 +49,7 @@ public sealed class ClusterRulesTests
         "evaluation: {dataset: fashion}\nscreening: {max_loss_ratio: 2}",
         "screening.max_loss_ratio"
     )]
-    public void What_would_mix_the_models_up_is_refused(string model, string more, string expected)
+    public void What_would_mix_the_models_up_is_rejected(string model, string more, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() => Parse(model, more));
 
@@ -57,7 +57,7 @@ public sealed class ClusterRulesTests
     }
 
     [Fact]
-    public void A_name_that_is_too_long_with_its_number_is_refused()
+    public void A_name_that_is_too_long_with_its_number_is_rejected()
     {
         var name = new string('a', 91);
 

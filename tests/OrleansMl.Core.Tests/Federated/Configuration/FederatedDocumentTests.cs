@@ -158,7 +158,7 @@ public sealed class FederatedDocumentTests
         "the pld accountant needs a delta of at least"
     )]
     [InlineData("strategy: {type: qfedavg, q: 10}", "Lower strategy.max_loss or strategy.q")]
-    public void What_does_not_go_together_is_refused_with_the_reason(string keys, string expected)
+    public void What_does_not_go_together_is_rejected_with_the_reason(string keys, string expected)
     {
         Assert.False(
             FederatedDocument.TryParse(

@@ -67,7 +67,7 @@ public sealed class DiscreteGaussianTests
     }
 
     [Fact]
-    public void Whole_numbers_alone_decide_as_the_estimate_does()
+    public void Integers_alone_decide_as_the_estimate_does()
     {
         // With a doubt of 1 every decision is made exactly. Both read the same bits, so both must draw the same noise.
         foreach (var deviation in new[] { 0.4, 3.3, 12_345.678, 9e12 })
@@ -117,7 +117,7 @@ public sealed class DiscreteGaussianTests
     [InlineData(-1)]
     [InlineData(double.NaN)]
     [InlineData(1e18)]
-    public void A_deviation_outside_its_range_is_refused(double deviation) =>
+    public void A_deviation_outside_its_range_is_rejected(double deviation) =>
         Assert.Throws<ArgumentOutOfRangeException>(() =>
             new DiscreteGaussian().Add(new long[1], deviation)
         );

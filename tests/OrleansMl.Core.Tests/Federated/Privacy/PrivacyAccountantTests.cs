@@ -93,7 +93,7 @@ public sealed class PrivacyAccountantTests
     [InlineData(1, 0, 1)]
     [InlineData(1, 1.1, 1)]
     [InlineData(1, 0.5, -1)]
-    public void Numbers_outside_their_range_are_refused(double noise, double rate, long steps)
+    public void Numbers_outside_their_range_are_rejected(double noise, double rate, long steps)
     {
         Assert.Throws<ArgumentOutOfRangeException>(() =>
             RdpAccountant.Empty.Add(noise, rate, steps)

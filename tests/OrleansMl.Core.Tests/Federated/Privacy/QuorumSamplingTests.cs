@@ -33,7 +33,7 @@ public sealed class QuorumSamplingTests
     {
         var spec = Job(accountant, quorum: 100);
 
-        var spent = FederatedPlanner.Spend(spec, null, 100, population: 1_000);
+        var spent = FederatedPlanner.ComputePrivacySpent(spec, null, 100, population: 1_000);
 
         // Numerical integration gives a worst-case ε of 11.79. Without the quorum, the accountants report at most 8.92.
         Assert.InRange(spent.Epsilon, 11.79, 13.3);
@@ -94,8 +94,16 @@ public sealed class QuorumSamplingTests
             }
         );
 
-        Assert.InRange(FederatedPlanner.Spend(spec, null, 100, 1_000).Epsilon, 8.8, 9);
-        Assert.InRange(FederatedPlanner.Spend(job, null, 100, 1_000).Epsilon, 11, 13.3);
+        Assert.InRange(
+            FederatedPlanner.ComputePrivacySpent(spec, null, 100, 1_000).Epsilon,
+            8.8,
+            9
+        );
+        Assert.InRange(
+            FederatedPlanner.ComputePrivacySpent(job, null, 100, 1_000).Epsilon,
+            11,
+            13.3
+        );
     }
 
     private static FederatedSpec Job(string accountant, int quorum) =>

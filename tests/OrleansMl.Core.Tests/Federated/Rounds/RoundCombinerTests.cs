@@ -154,7 +154,7 @@ public sealed class RoundCombinerTests
     }
 
     [Fact]
-    public void Sums_that_do_not_fit_the_strategy_are_refused()
+    public void Sums_that_do_not_fit_the_strategy_are_rejected()
     {
         using var world = new RoundWorld(RoundWorld.Strategy("fedavg"), [1, 2]);
         using var sum = new FixedPointSum(2);
@@ -260,7 +260,7 @@ public sealed class RoundCombinerTests
     /// <summary>Takes the first update, in pieces that no window is a multiple of, from the last to the first.</summary>
     private sealed class First : IRobustRule
     {
-        public int Least(int byzantine) => 1;
+        public int MinUpdates(int byzantine) => 1;
 
         public void Combine(
             IUpdateWindows updates,

@@ -60,7 +60,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void Keys_that_the_server_made_up_are_refused_in_the_active_mode()
+    public void Keys_that_the_server_made_up_are_rejected_in_the_active_mode()
     {
         using var round = new SecureRound(Group(active: true), 10, _authority);
         round.Run(SecureStep.Keys, 9);
@@ -73,7 +73,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void A_low_threshold_is_refused_in_the_active_mode()
+    public void A_low_threshold_is_rejected_in_the_active_mode()
     {
         using var round = new SecureRound(Group(active: true), 10, _authority);
         round.Run(SecureStep.Keys, 9);

@@ -48,7 +48,7 @@ public sealed class MaskStreamTests
     }
 
     [Fact]
-    public void An_offset_within_a_block_is_refused() =>
+    public void An_offset_within_a_block_is_rejected() =>
         Assert.Throws<ArgumentOutOfRangeException>(() =>
             MaskStream.Add([Zero], 3, new uint[4].AsSpan())
         );

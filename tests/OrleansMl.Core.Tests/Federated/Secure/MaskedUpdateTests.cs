@@ -41,25 +41,25 @@ public sealed class MaskedUpdateTests
     }
 
     [Fact]
-    public void A_file_that_says_more_than_the_ring_or_is_of_another_form_is_refused()
+    public void A_file_that_says_more_than_the_ring_or_is_of_another_form_is_rejected()
     {
         var values = MemoryMarshal.AsBytes<int>([1, 2, 3]).ToArray();
 
-        Assert.Contains("'ring' I32 [3]", Refused(Of("ring", SafetensorsType.I32, []), 4));
+        Assert.Contains("'ring' I32 [3]", Rejected(Of("ring", SafetensorsType.I32, []), 4));
         Assert.Contains(
             "expected only 'ring' I64 [3]",
-            Refused(Of("ring", SafetensorsType.I32, []), 3, 64)
+            Rejected(Of("ring", SafetensorsType.I32, []), 3, 64)
         );
-        Assert.Contains("'w' I32 [3]", Refused(Of("w", SafetensorsType.I32, []), 3));
+        Assert.Contains("'w' I32 [3]", Rejected(Of("w", SafetensorsType.I32, []), 3));
         // Each would tell of the device's examples.
         foreach (var key in (string[])["examples", "loss", "metric.accuracy"])
             Assert.Contains(
                 $"has the metadata key '{key}'",
-                Refused(Of("ring", SafetensorsType.I32, new() { [key] = "1" }), 3)
+                Rejected(Of("ring", SafetensorsType.I32, new() { [key] = "1" }), 3)
             );
         Assert.Contains(
             "'steps' is 'many'",
-            Refused(Of("ring", SafetensorsType.I32, new() { ["steps"] = "many" }), 3)
+            Rejected(Of("ring", SafetensorsType.I32, new() { ["steps"] = "many" }), 3)
         );
 
         byte[] Of(string name, SafetensorsType type, Dictionary<string, string> metadata)
@@ -70,7 +70,7 @@ public sealed class MaskedUpdateTests
         }
     }
 
-    private static string Refused(byte[] file, long elements, int ringBits = 32) =>
+    private static string Rejected(byte[] file, long elements, int ringBits = 32) =>
         Assert
             .Throws<InvalidDataException>(() => MaskedUpdate.Open(file, elements, ringBits))
             .Message;

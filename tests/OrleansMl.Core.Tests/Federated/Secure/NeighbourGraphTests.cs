@@ -45,7 +45,7 @@ public sealed class NeighbourGraphTests
     }
 
     [Fact]
-    public void A_degree_that_no_regular_ring_has_is_refused() =>
+    public void A_degree_that_no_regular_ring_has_is_rejected() =>
         Assert.Throws<ArgumentOutOfRangeException>(() =>
             new NeighbourGraph(Devices(10), 3, new byte[32])
         );

@@ -53,7 +53,7 @@ public sealed class NeighbourLimitsTests
     [InlineData(100, 0.5, 0.5)]
     [InlineData(100, double.NaN, 0.1)]
     [InlineData(100, -0.1, 0.1)]
-    public void Numbers_outside_their_range_are_refused(
+    public void Numbers_outside_their_range_are_rejected(
         int clients,
         double adversaries,
         double dropouts

@@ -88,7 +88,7 @@ public sealed class RingQuantizerTests
     [Theory]
     [InlineData(float.NaN)]
     [InlineData(float.PositiveInfinity)]
-    public void A_value_that_is_not_finite_is_refused(float value) =>
+    public void A_value_that_is_not_finite_is_rejected(float value) =>
         Assert.Throws<ArgumentException>(() =>
             new RingQuantizer(32, 1_024, 1).Quantize([value], 1, new uint[1].AsSpan())
         );

@@ -183,7 +183,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void A_repeated_message_counts_once_and_another_is_refused()
+    public void A_repeated_message_counts_once_and_another_is_rejected()
     {
         using var round = new SecureRound(Group(10), 10);
         var (device, other) = (round.Fleet.Devices[0], round.Fleet.Devices[1]);
@@ -215,7 +215,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void A_key_with_which_all_agree_on_the_same_secret_is_refused()
+    public void A_key_with_which_all_agree_on_the_same_secret_is_rejected()
     {
         using var round = new SecureRound(Group(10), 10);
         var device = round.Fleet.Devices[0];

@@ -56,7 +56,7 @@ public sealed class ShamirSharesTests
     }
 
     [Fact]
-    public void A_holder_named_twice_is_refused() =>
+    public void A_holder_named_twice_is_rejected() =>
         Assert.Throws<ArgumentException>(() => Join([1, 1], new byte[64]));
 
     private static byte[] Join(int[] holders, byte[] shares)

@@ -29,7 +29,7 @@ public sealed class SharedNoiseTests
     }
 
     [Fact]
-    public void Noise_that_could_leave_the_ring_is_refused()
+    public void Noise_that_could_leave_the_ring_is_rejected()
     {
         var spec = Spec(PrivacyKind.Central);
         SharedNoise.CheckRing(spec, 100_000);

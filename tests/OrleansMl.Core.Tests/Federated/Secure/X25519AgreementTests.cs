@@ -20,7 +20,7 @@ public sealed class X25519AgreementTests
     }
 
     [Fact]
-    public void A_key_of_another_length_is_refused()
+    public void A_key_of_another_length_is_rejected()
     {
         using var key = Open(new string('a', 64));
         Assert.Throws<InvalidDataException>(() => key.Agree(new byte[31]));

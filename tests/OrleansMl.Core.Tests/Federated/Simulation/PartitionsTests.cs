@@ -70,7 +70,7 @@ public sealed class PartitionsTests
     }
 
     [Fact]
-    public void More_devices_than_examples_are_refused()
+    public void More_devices_than_examples_are_rejected()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Partitions.Shards(Classes, 3_001, 2, 1)

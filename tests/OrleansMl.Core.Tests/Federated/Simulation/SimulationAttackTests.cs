@@ -17,21 +17,21 @@ public sealed class SimulationAttackTests
         float[] change = [0.5f, 0.25f, -1, 0];
         float[] weights = [.. Before.Zip(change, (before, by) => before + by)];
 
-        new SimulationAttack(kind, Share: 1, Factor: 3).Spoil(seed: 1, Before, weights);
+        new SimulationAttack(kind, Share: 1, Factor: 3).Poison(seed: 1, Before, weights);
 
         Assert.Equal(Before.Zip(change, (before, by) => before + (times * by)), weights);
     }
 
     [Fact]
-    public void Colluding_attackers_send_the_same_direction_whatever_they_learnt()
+    public void Colluding_attackers_send_the_same_direction_whatever_they_learned()
     {
         var attack = new SimulationAttack(AttackKind.Colluding, Share: 1, Factor: 2);
         float[] before = new float[64];
         float[] first = [.. Enumerable.Range(0, 64).Select(i => i == 0 ? 3f : 0)];
         float[] second = [.. Enumerable.Range(0, 64).Select(i => i == 9 ? -6f : 0)];
 
-        attack.Spoil(seed: 4, before, first);
-        attack.Spoil(seed: 4, before, second);
+        attack.Poison(seed: 4, before, first);
+        attack.Poison(seed: 4, before, second);
 
         Assert.Equal(first.Select(value => 2 * value), second);
         Assert.Equal(6, Math.Sqrt(first.Sum(value => (double)value * value)), 1e-5);

@@ -125,7 +125,7 @@ public sealed class SimulationDocumentTests
         "job: a.yaml\npartition: { type: column, column: x }\n",
         "IDX files have no columns"
     )]
-    public void What_doesnt_go_together_is_refused(string text, string expected)
+    public void What_doesnt_go_together_is_rejected(string text, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             SimulationDocument.Parse($"{text}data: {{ type: files, images: a, classes: b }}")

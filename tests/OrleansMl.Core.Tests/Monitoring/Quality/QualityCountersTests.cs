@@ -29,8 +29,8 @@ public sealed class QualityCountersTests
     [InlineData("ja", "nein", "NEIN", 0.2)]
     [InlineData("3", "7", "3.0", 0.8)]
     [InlineData("Left", "Stayed", "left", 0.8)]
-    [InlineData("Left", "LEFT", "left", QualityCounters.LeastProbability)]
-    [InlineData("N", "F", "no", QualityCounters.LeastProbability)]
+    [InlineData("Left", "LEFT", "left", QualityCounters.MinProbability)]
+    [InlineData("N", "F", "no", QualityCounters.MinProbability)]
     public void Ground_truth_in_another_spelling_counts_for_its_class(
         string predicted,
         string other,

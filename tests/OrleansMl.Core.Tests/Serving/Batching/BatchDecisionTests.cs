@@ -198,7 +198,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void A_policy_out_of_range_is_refused_with_its_key()
+    public void A_policy_out_of_range_is_rejected_with_its_key()
     {
         Assert.Empty(BatchingPolicyChecks.Problems(BatchingPolicy.Default));
         var problems = ServingPolicyChecks.Problems(

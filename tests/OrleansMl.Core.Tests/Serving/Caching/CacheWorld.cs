@@ -103,7 +103,7 @@ internal sealed class CacheWorld : IInferenceObserver, IDisposable
             ],
         };
 
-    public void Answered(
+    public void OnPrediction(
         in InferenceRoute route,
         InferenceRequest request,
         InferenceResponse response

@@ -188,7 +188,7 @@ public sealed class PipelinePlannerTests
     }
 
     [Fact]
-    public async Task A_pipeline_of_a_pipeline_and_a_model_without_rows_are_refused()
+    public async Task A_pipeline_of_a_pipeline_and_a_model_without_rows_are_rejected()
     {
         var world = World();
         await world.SaveAsync("{steps: [{name: a, model: net}], outputs: {p: a.p}}");
@@ -213,7 +213,7 @@ public sealed class PipelinePlannerTests
     }
 
     [Fact]
-    public async Task Too_many_and_too_deep_steps_are_refused()
+    public async Task Too_many_and_too_deep_steps_are_rejected()
     {
         var world = World();
         string Chain(int steps) =>

@@ -49,7 +49,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public void Only_unsure_rows_of_a_cascade_go_on_and_every_row_has_its_own_answer_in_its_place()
+    public void Only_unsure_rows_of_a_cascade_continue_and_every_row_has_its_own_answer_in_its_place()
     {
         // A row [a, id]: the stage that is sure of it is a; its answer tells stage and row.
         Gen.Int[1, 3]
@@ -236,7 +236,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task A_request_that_does_not_fit_is_refused_in_the_pipelines_own_name()
+    public async Task A_request_that_does_not_fit_is_rejected_in_the_pipelines_own_name()
     {
         var world = new PipelineWorld();
         world.AddModel("net", 2, 2, row => row);
@@ -251,7 +251,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task What_is_left_of_a_timeout_goes_on_and_a_step_after_it_is_not_begun()
+    public async Task What_is_left_of_a_timeout_continues_and_a_step_after_it_is_not_begun()
     {
         var world = new PipelineWorld();
         world.AddModel("a", 1, 1, row => row);

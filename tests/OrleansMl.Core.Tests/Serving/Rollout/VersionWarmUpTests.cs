@@ -57,7 +57,7 @@ public sealed class VersionWarmUpTests
     }
 
     [Fact]
-    public async Task A_silo_that_refuses_outweighs_one_that_is_silent()
+    public async Task A_silo_that_rejects_outweighs_one_that_is_silent()
     {
         _silos.Names = ["a", "b"];
         _silos.Faults["a"] = () => new SiloUnreachableException("connection refused");

@@ -12,14 +12,14 @@ public sealed class VersionCountersTests
         var time = new FakeTimeProvider();
         var counters = new VersionCounters(new ModelVersionId("churn", 1), time);
         var millisecond = time.TimestampFrequency / 1000;
-        counters.Failed(millisecond);
+        counters.RecordFailure(millisecond);
         for (var minute = 0; minute < 7; minute++)
         {
             for (var i = 0; i < 100; i++)
-                counters.Answered(0, (minute == 0 ? 100 : 2) * millisecond);
+                counters.RecordSuccess(0, (minute == 0 ? 100 : 2) * millisecond);
             time.Advance(TimeSpan.FromMinutes(1));
         }
-        counters.Answered(0, 2 * millisecond);
+        counters.RecordSuccess(0, 2 * millisecond);
 
         var read = counters.Read();
 

@@ -134,7 +134,7 @@ public sealed class TrafficPolicyTests
     }
 
     [Fact]
-    public void Wrong_outcomes_are_refused_with_their_place()
+    public void Wrong_outcomes_are_rejected_with_their_place()
     {
         var future = new PredictionId(2, 5, Now.AddHours(1).ToUnixTimeMilliseconds(), 9);
         foreach (

@@ -130,10 +130,10 @@ public sealed class TrafficRouterTests
         var route = _router.Route(new InferenceCall("churn", ""), snapshot);
         var started = _router.Start();
         _time.Advance(TimeSpan.FromMilliseconds(10));
-        _router.Answered(route, Request(), Response(1), started);
-        _router.Failed(route, Request(), new UnavailableException("broken"));
-        _router.Failed(route, Request(), new InvalidInputException("the caller's fault"));
-        _router.Failed(route, Request(), new OperationCanceledException());
+        _router.RecordSuccess(route, Request(), Response(1), started);
+        _router.RecordFailure(route, Request(), new UnavailableException("broken"));
+        _router.RecordFailure(route, Request(), new InvalidInputException("the caller's fault"));
+        _router.RecordFailure(route, Request(), new OperationCanceledException());
 
         var counts = Assert.Single(_counters.Take());
         var arm = Assert.Single(counts.Arms);
@@ -175,7 +175,7 @@ public sealed class TrafficRouterTests
         };
         var route = _router.Route(new InferenceCall("churn", ""), snapshot);
 
-        _router.Failed(
+        _router.RecordFailure(
             route,
             Request() with
             {
@@ -292,7 +292,7 @@ public sealed class TrafficRouterTests
         );
         var route = _router.Route(new InferenceCall("churn", ""), snapshot);
         Assert.Equal(1, route.Version.Version);
-        _router.Answered(route, Request() with { Memory = memory }, response, _router.Start());
+        _router.RecordSuccess(route, Request() with { Memory = memory }, response, _router.Start());
     }
 
     private ShadowRunner Runner(IVersionPredictor predictor) =>

@@ -38,7 +38,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void A_run_that_silos_of_release_0_1_0_may_go_on_with_is_planned_as_there()
+    public void A_run_that_silos_of_release_0_1_0_may_continue_with_is_planned_as_there()
     {
         var plan = TrainingPlanner.Plan(Smallest, Data(1000), dataDecides: false);
 
@@ -109,7 +109,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void Newton_is_refused_for_what_it_can_not_solve()
+    public void Newton_is_rejected_for_what_it_can_not_solve()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             TrainingPlanner.Plan(

@@ -147,7 +147,7 @@ public sealed class TrainingPlannerPropertyTests
             config with
             {
                 StartFrom = null,
-                Rows = LearntRows.All,
+                Rows = TrainingRowScope.All,
             },
             Manifests.Of(config.Dataset.Name, 54_000, 6_000, columns)
         );

@@ -261,7 +261,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void A_column_that_never_varies_has_no_say()
+    public void A_column_that_never_varies_has_no_effect()
     {
         var data = Manifests.Of(
             "table",
@@ -346,7 +346,7 @@ public sealed class TrainingPlannerTests
         "batch_norm: true, channels: [4]",
         "batch normalization requires a batch size of at least 2"
     )]
-    public void What_the_data_rules_out_is_refused(string from, string to, string expected)
+    public void What_the_data_rules_out_is_rejected(string from, string to, string expected)
     {
         var yaml = Fashion.Replace(from, to);
         if (to.StartsWith("batch_norm", StringComparison.Ordinal))
@@ -360,7 +360,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void Early_stopping_without_validation_rows_is_refused()
+    public void Early_stopping_without_validation_rows_is_rejected()
     {
         var data = Manifests.Of("line", 100, 0, Manifests.Number("x"), Manifests.Number("y"));
         const string Yaml = """
@@ -378,7 +378,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void A_dataset_without_training_rows_is_refused()
+    public void A_dataset_without_training_rows_is_rejected()
     {
         var data = Manifests.Of("line", 0, 10, Manifests.Number("x"), Manifests.Number("y"));
 
@@ -398,7 +398,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void Outputs_that_can_not_be_learned_are_refused()
+    public void Outputs_that_can_not_be_learned_are_rejected()
     {
         const string Yaml = """
             model: m

@@ -32,7 +32,7 @@ internal static class ReferenceTables
             WriteRule(text, $"{path}.{key.Name}", key.Rule);
         foreach (var word in mapping.Words)
         {
-            if (mapping.Only(word) is not { Count: > 0 } keys)
+            if (mapping.GetVariantKeys(word) is not { Count: > 0 } keys)
                 continue;
             WriteTable(text, $"`{path}` of type `{word}`", keys);
             foreach (var key in keys)

@@ -18,18 +18,18 @@ public sealed class RepresentationTests
     [Fact]
     public void It_needs_no_column_and_written_out_it_is_the_same()
     {
-        var plan = TrainingPlanner.Plan(Smallest, Pictures());
+        var plan = TrainingPlanner.Plan(Smallest, Images());
 
         var output = Assert.Single(PlanSignature.Of(plan.Model).Outputs);
         Assert.Equal(("code", "FP32", null), (output.Name, output.Datatype, output.Column));
         Assert.Equal([-1, 7 * 7 * 64], output.Shape);
         Assert.True(plan.Trainer.Augmentation!.CropPadding > 0);
         var config = TrainingConfigParser.Parse(Smallest);
-        var again = TrainingPlanner.Plan(CompletedConfiguration.Write(config, plan), Pictures());
+        var again = TrainingPlanner.Plan(CompletedConfiguration.Write(config, plan), Images());
         Assert.Equal(plan.Trainer, again.Trainer);
         Assert.Equal(PlanFile.Write(plan.Model), PlanFile.Write(again.Model));
         Assert.Empty(again.Chosen);
-        var check = TrainingCheck.Of(config, Pictures(), plan);
+        var check = TrainingCheck.Of(config, Images(), plan);
         Assert.Equal(7 * 7 * 64, Assert.Single(check.Outputs).Width);
     }
 
@@ -42,7 +42,7 @@ public sealed class RepresentationTests
             StringComparison.Ordinal
         );
 
-        var plan = TrainingPlanner.Plan(yaml, Pictures());
+        var plan = TrainingPlanner.Plan(yaml, Images());
 
         Assert.Equal("picture", Assert.Single(plan.Model.Inputs).Name);
         Assert.Contains("'price', which is not an image column", Assert.Single(plan.Notes));
@@ -70,7 +70,7 @@ public sealed class RepresentationTests
         "consolidation"
     )]
     [InlineData("model: m", "model: m\nstart_from: n\ndistillation: 1", "distillation")]
-    public void What_it_cannot_be_learnt_from_or_beside_is_refused_at_its_place(
+    public void What_it_cannot_be_learned_from_or_beside_is_rejected_at_its_place(
         string text,
         string instead,
         string place
@@ -78,11 +78,11 @@ public sealed class RepresentationTests
     {
         var yaml = Smallest.Replace(text, instead, StringComparison.Ordinal);
         if (TrainingConfigParser.TryParse(yaml, out var config, out var errors))
-            TrainingPlanner.TryPlan(config, Pictures(), out _, out errors);
+            TrainingPlanner.TryPlan(config, Images(), out _, out errors);
 
         Assert.Equal(place, Assert.Single(errors).Path);
     }
 
-    private static DatasetManifest Pictures() =>
+    private static DatasetManifest Images() =>
         Manifests.Of("d", Manifests.Image("picture"), Manifests.Number("price"));
 }

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Tests.Training.Configuration;
 public sealed class TrainingConfigLimitsTests
 {
     [Fact]
-    public void A_document_over_a_mebibyte_is_refused_unread()
+    public void A_document_over_a_mebibyte_is_rejected_unread()
     {
         var yaml = "model: " + new string('m', 1024 * 1024);
 
@@ -22,7 +22,7 @@ public sealed class TrainingConfigLimitsTests
     }
 
     [Fact]
-    public void Aliases_that_multiply_are_refused()
+    public void Aliases_that_multiply_are_rejected()
     {
         var yaml = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
         for (var i = 1; i < 12; i++)
@@ -41,7 +41,7 @@ public sealed class TrainingConfigLimitsTests
     [Theory]
     [InlineData(40)]
     [InlineData(100_000)]
-    public void Nesting_too_deep_is_refused(int depth)
+    public void Nesting_too_deep_is_rejected(int depth)
     {
         var yaml = "model: " + new string('[', depth) + new string(']', depth);
 
@@ -71,7 +71,7 @@ public sealed class TrainingConfigLimitsTests
     }
 
     [Fact]
-    public void A_list_of_too_many_layers_is_refused()
+    public void A_list_of_too_many_layers_is_rejected()
     {
         var hidden = string.Join(", ", Enumerable.Repeat("8", 65));
 

@@ -194,7 +194,7 @@ public sealed class TrainingConfigParserTests
     }
 
     [Fact]
-    public void A_spec_of_another_dataset_version_is_refused()
+    public void A_spec_of_another_dataset_version_is_rejected()
     {
         var config = TrainingConfigParser.Parse(Minimal.Replace("points", "points@3"));
 
@@ -313,7 +313,7 @@ public sealed class TrainingConfigParserTests
     )]
     [InlineData("trainer: !!map {}", "is not supported; write the value without it")]
     [InlineData("? [a]\n: 1", "a key must be a single word")]
-    public void A_wrong_value_is_refused_with_what_was_expected(string line, string expected)
+    public void A_wrong_value_is_rejected_with_what_was_expected(string line, string expected)
     {
         var errors = Errors(Minimal + "\n" + line);
 
@@ -369,7 +369,7 @@ public sealed class TrainingConfigParserTests
         "- { name: x }",
         "the key 'type' is missing: expected one of number, category, binary, image, vector"
     )]
-    public void Features_that_contradict_each_other_are_refused(
+    public void Features_that_contradict_each_other_are_rejected(
         string from,
         string to,
         string expected
@@ -390,7 +390,7 @@ public sealed class TrainingConfigParserTests
     [InlineData("a: *b", "must refer to an anchor")]
     [InlineData("a: &x [*x]", "must refer to an anchor")]
     [InlineData("model: a\n---\nmodel: b", "a second YAML document starts here")]
-    public void What_is_no_single_document_is_refused(string yaml, string expected) =>
+    public void What_is_no_single_document_is_rejected(string yaml, string expected) =>
         Assert.Contains(expected, Errors(yaml)[0].Message);
 
     [Fact]

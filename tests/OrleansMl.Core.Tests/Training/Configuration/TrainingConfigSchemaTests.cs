@@ -120,7 +120,7 @@ public sealed class TrainingConfigSchemaTests
             TrainingConfigSchema.ToJson(),
             TestContext.Current.CancellationToken
         );
-        var reading = new DocumentReading(TrainingConfigLimits.Default);
+        var reading = new DocumentParseContext(TrainingConfigLimits.Default);
         var root = DocumentReader.Read(yaml, TrainingConfigLimits.Default, reading);
         return schema.Validate(ToJson(root!)?.ToJsonString() ?? "null");
     }

@@ -23,7 +23,7 @@ public sealed class BaselineNotesTests
         );
 
     [Fact]
-    public void Numbers_that_were_read_as_text_are_named_with_the_option_that_mends_it() =>
+    public void Numbers_that_were_read_as_text_are_named_with_the_option_that_fixes_it() =>
         Assert.Contains(
             "--column price=number",
             Assert.Single(Notes(Data(500, 500, word: "about 4"), Settled, 0.5)),

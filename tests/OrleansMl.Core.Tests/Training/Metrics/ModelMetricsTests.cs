@@ -88,7 +88,7 @@ public sealed class ModelMetricsTests
     }
 
     [Fact]
-    public void Scores_that_are_no_numbers_have_no_area_and_a_wrong_class_is_refused()
+    public void Scores_that_are_no_numbers_have_no_area_and_a_wrong_class_is_rejected()
     {
         Assert.Null(RocAuc.Compute([float.NaN, 1f], [true, false]));
         Assert.Throws<ArgumentOutOfRangeException>(() =>

@@ -155,7 +155,7 @@ public sealed class SafetensorsFileTests : IDisposable
         """{"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}} x""",
         "not valid safetensors JSON"
     )]
-    public void A_malformed_header_is_refused_saying_what_is_wrong(string header, string expected)
+    public void A_malformed_header_is_rejected_saying_what_is_wrong(string header, string expected)
     {
         byte[] bytes = header.Length == 0 ? [1, 2, 3] : WithHeader(header, new byte[8]);
         File.WriteAllBytes(FilePath, bytes);
@@ -179,7 +179,7 @@ public sealed class SafetensorsFileTests : IDisposable
     }
 
     [Fact]
-    public void Any_cut_of_a_file_is_refused()
+    public void Any_cut_of_a_file_is_rejected()
     {
         new SafetensorsFile([SafetensorsTensor.Of("a", [3], [1f, 2f, 3f])]).Write(FilePath);
         var bytes = File.ReadAllBytes(FilePath);
@@ -202,7 +202,7 @@ public sealed class SafetensorsFileTests : IDisposable
     }
 
     [Fact]
-    public void Bytes_that_do_not_fit_the_shape_are_refused_in_memory_too() =>
+    public void Bytes_that_do_not_fit_the_shape_are_rejected_in_memory_too() =>
         Assert.Throws<ArgumentException>(() =>
             new SafetensorsFile([new SafetensorsTensor("a", SafetensorsType.F32, [2], new byte[7])])
         );

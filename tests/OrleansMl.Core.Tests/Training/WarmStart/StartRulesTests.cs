@@ -49,7 +49,7 @@ public sealed class StartRulesTests
     }
 
     [Fact]
-    public void A_network_of_which_nothing_fits_is_refused()
+    public void A_network_of_which_nothing_fits_is_rejected()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Plan($"{First.Replace("[32]", "[16]")}\nstart_from: fashion@1")
@@ -62,7 +62,7 @@ public sealed class StartRulesTests
     }
 
     [Fact]
-    public void Trees_go_on_from_trees_with_the_inputs_and_classes_that_they_know()
+    public void Trees_continue_from_trees_with_the_inputs_and_classes_that_they_know()
     {
         const string Trees = """
             model: m
@@ -78,19 +78,19 @@ public sealed class StartRulesTests
             Manifests.Values("segment", ColumnKind.Text, ("gold", 300), ("none", 700))
         );
         var start = new ModelStart("m@1", TrainingPlanner.Plan(Trees, customers).Model, null);
-        Refuse("", "m@1 is a boosted tree model; set 'model_type: trees'", "model_type: trees");
-        Refuse(
+        Reject("", "m@1 is a boosted tree model; set 'model_type: trees'", "model_type: trees");
+        Reject(
             "",
             "the trees of m@1 also need the columns 'city'",
             ", { name: city, type: category }"
         );
-        Refuse(
+        Reject(
             "trees: { monotone_constraints: { age: 1 } }",
             "trained without this monotone constraint on 'age'"
         );
-        Refuse("distillation: 1", "applies only to a neural network's weights");
+        Reject("distillation: 1", "applies only to a neural network's weights");
 
-        void Refuse(string more, string message, string without = "\n\n")
+        void Reject(string more, string message, string without = "\n\n")
         {
             var yaml =
                 $"{Trees.Replace(without, "", StringComparison.Ordinal)}\nstart_from: m@1\n{more}";

@@ -5,7 +5,7 @@ namespace OrleansMl.Data.Tests.Datasets.Fuzzing;
 public sealed class TableFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Absurd_and_damaged_text_files_are_read_or_refused()
+    public void Absurd_and_damaged_text_files_are_read_or_rejected()
     {
         const int cases = 2_000;
         using var fuzz = new TableFuzz(20260101, output.WriteLine);

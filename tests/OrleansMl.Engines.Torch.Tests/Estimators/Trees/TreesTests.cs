@@ -115,7 +115,7 @@ public sealed class TreesTests : IDisposable
             Assert.InRange(answers.Zip(served, (a, b) => Math.Abs(a - b)).Max() / scale, 0, 1e-5);
             Assert.True(served.Distinct().Count() > 50);
             // Our own reading of the text, which a resumed training begins with, is the library's, too.
-            Assert.Equal(scores, trees.Answer(rows), (a, b) => Math.Abs(a - b) < 1e-12);
+            Assert.Equal(scores, trees.Predict(rows), (a, b) => Math.Abs(a - b) < 1e-12);
         }
     }
 
@@ -165,7 +165,9 @@ public sealed class TreesTests : IDisposable
         var trees = HeadTrees.Read(SafetensorsFile.Read(outcome.WeightsPath).Get, "heads.price");
         double[] answers =
         [
-            .. Enumerable.Range(0, 50).Select(size => trees.Trees.Sum(tree => tree.Answer([size]))),
+            .. Enumerable
+                .Range(0, 50)
+                .Select(size => trees.Trees.Sum(tree => tree.Predict([size]))),
         ];
         Assert.Equal(answers.Order(), answers);
         Assert.True(answers[^1] > answers[0]);

@@ -48,10 +48,10 @@ public sealed class JwtLimitTests(GatewayCluster cluster)
             using var taken = await AskAsync(gateway, Sign(subject, id));
             Assert.Equal(HttpStatusCode.OK, taken.StatusCode);
         }
-        using var refused = await AskAsync(gateway, Sign(subject, "3"));
+        using var rejected = await AskAsync(gateway, Sign(subject, "3"));
         using var other = await AskAsync(gateway, Sign($"{subject}-other", "1"));
 
-        Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
+        Assert.Equal(HttpStatusCode.TooManyRequests, rejected.StatusCode);
         Assert.Equal(HttpStatusCode.OK, other.StatusCode);
         var text = await other.Content.ReadAsStringAsync(Token);
         var usage = JsonSerializer.Deserialize<UsageAnswer>(text, ContractsJson.Options)!;

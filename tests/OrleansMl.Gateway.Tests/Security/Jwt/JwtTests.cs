@@ -60,7 +60,7 @@ public sealed class JwtTests(GatewayCluster cluster)
         );
     }
 
-    private static async Task AssertRefusedAsync(TestGateway gateway, string token, string why)
+    private static async Task AssertRejectedAsync(TestGateway gateway, string token, string why)
     {
         var (status, challenge, body) = await AskAsync(gateway, token);
         Assert.True(status == HttpStatusCode.Unauthorized, $"{status}: {body}");
@@ -116,58 +116,58 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Wrong_claims_are_refused_each_by_its_reason()
+    public async Task Wrong_claims_are_rejected_each_by_its_reason()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
         await using var gateway = await StartAsync(issuer);
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
-        async Task Refused(string why, params (string, object)[] claims) =>
-            await AssertRefusedAsync(gateway, issuer.Sign("e1", issuer.Claims(claims)), why);
+        async Task Rejected(string why, params (string, object)[] claims) =>
+            await AssertRejectedAsync(gateway, issuer.Sign("e1", issuer.Claims(claims)), why);
 
-        await Refused("expired at", ("exp", now - 100), ("nbf", now - 200));
-        await Refused("is not valid before", ("nbf", now + 300));
-        await Refused("audience is 'another'", ("aud", "another"));
-        await Refused("issuer (iss)", ("iss", "https://evil.example"));
-        await Refused("no string claim 'sub'", ("sub", ""));
+        await Rejected("expired at", ("exp", now - 100), ("nbf", now - 200));
+        await Rejected("is not valid before", ("nbf", now + 300));
+        await Rejected("audience is 'another'", ("aud", "another"));
+        await Rejected("issuer (iss)", ("iss", "https://evil.example"));
+        await Rejected("no string claim 'sub'", ("sub", ""));
         var endless = issuer.Claims();
         endless.Remove("exp");
-        await AssertRefusedAsync(gateway, issuer.Sign("e1", endless), "no expiry");
+        await AssertRejectedAsync(gateway, issuer.Sign("e1", endless), "no expiry");
         var anywhere = issuer.Claims();
         anywhere.Remove("aud");
-        await AssertRefusedAsync(gateway, issuer.Sign("e1", anywhere), "token");
+        await AssertRejectedAsync(gateway, issuer.Sign("e1", anywhere), "token");
     }
 
     [Fact]
-    public async Task Forged_tokens_are_refused()
+    public async Task Forged_tokens_are_rejected()
     {
         await using var issuer = await TestIssuer.StartAsync();
-        await using var stranger = await TestIssuer.StartAsync();
+        await using var anonymous = await TestIssuer.StartAsync();
         issuer.AddRsa("r1");
-        stranger.AddRsa("r1");
+        anonymous.AddRsa("r1");
         await using var gateway = await StartAsync(issuer);
         var good = issuer.Sign("r1", issuer.Claims());
         await AssertTakenAsync(gateway, good);
 
-        await AssertRefusedAsync(gateway, TestIssuer.Unsigned(issuer.Claims()), "token");
-        await AssertRefusedAsync(gateway, good[..(good.LastIndexOf('.') + 1)], "token");
-        await AssertRefusedAsync(gateway, issuer.Confused("r1", issuer.Claims(), pem: true), "");
-        await AssertRefusedAsync(gateway, issuer.Confused("r1", issuer.Claims(), pem: false), "");
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(gateway, TestIssuer.Unsigned(issuer.Claims()), "token");
+        await AssertRejectedAsync(gateway, good[..(good.LastIndexOf('.') + 1)], "token");
+        await AssertRejectedAsync(gateway, issuer.Confused("r1", issuer.Claims(), pem: true), "");
+        await AssertRejectedAsync(gateway, issuer.Confused("r1", issuer.Claims(), pem: false), "");
+        await AssertRejectedAsync(
             gateway,
-            stranger.Sign("r1", issuer.Claims()),
+            anonymous.Sign("r1", issuer.Claims()),
             "signature is invalid"
         );
         var parts = good.Split('.');
         var admin = issuer.Sign("r1", issuer.Claims(("roles", new[] { "admin" }))).Split('.');
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(
             gateway,
             $"{parts[0]}.{admin[1]}.{parts[2]}",
             "signature is invalid"
         );
-        await AssertRefusedAsync(gateway, "a.b.c", "is malformed");
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(gateway, "a.b.c", "is malformed");
+        await AssertRejectedAsync(
             gateway,
             $"{good[..40]}{new string('A', 20_000)}.b.c",
             "the maximum is"
@@ -175,42 +175,42 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Headers_lead_nowhere_and_other_kinds_of_tokens_are_refused()
+    public async Task Headers_lead_nowhere_and_other_kinds_of_tokens_are_rejected()
     {
         await using var issuer = await TestIssuer.StartAsync();
-        await using var stranger = await TestIssuer.StartAsync();
+        await using var anonymous = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
-        stranger.AddEc("s1");
+        anonymous.AddEc("s1");
         await using var gateway = await StartAsync(issuer);
         await AssertTakenAsync(gateway, issuer.Sign("e1", issuer.Claims()));
 
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(
             gateway,
-            stranger.Sign(
+            anonymous.Sign(
                 "s1",
                 issuer.Claims(),
-                ("jku", $"{stranger.Url}/keys"),
-                ("x5u", $"{stranger.Url}/keys")
+                ("jku", $"{anonymous.Url}/keys"),
+                ("x5u", $"{anonymous.Url}/keys")
             ),
             "does not publish"
         );
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(
             gateway,
-            stranger.Sign("s1", issuer.Claims(), ("kid", "../../etc/passwd")),
+            anonymous.Sign("s1", issuer.Claims(), ("kid", "../../etc/passwd")),
             "does not publish"
         );
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(
             gateway,
             issuer.Sign("e1", issuer.Claims(), ("typ", "logout+jwt")),
             "logout+jwt"
         );
-        await AssertRefusedAsync(
+        await AssertRejectedAsync(
             gateway,
             issuer.Sign("e1", issuer.Claims(), ("crit", new[] { "b64" })),
             "crit"
         );
 
-        Assert.Empty(stranger.Asked);
+        Assert.Empty(anonymous.Asked);
     }
 
     [Fact]
@@ -233,7 +233,7 @@ public sealed class JwtTests(GatewayCluster cluster)
         // An unknown key makes the gateway read again, as its timer does.
         issuer.AddEc("e3");
         await AssertTakenAsync(gateway, issuer.Sign("e3", issuer.Claims()));
-        await AssertRefusedAsync(gateway, old, "does not publish");
+        await AssertRejectedAsync(gateway, old, "does not publish");
         await AssertTakenAsync(gateway, young);
     }
 
@@ -241,18 +241,18 @@ public sealed class JwtTests(GatewayCluster cluster)
     public async Task Unknown_keys_do_not_make_the_gateway_ask_all_the_time()
     {
         await using var issuer = await TestIssuer.StartAsync();
-        await using var stranger = await TestIssuer.StartAsync();
+        await using var anonymous = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
-        stranger.AddEc("s1");
+        anonymous.AddEc("s1");
         var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         await using var gateway = await StartAsync(issuer, time: time);
         await AssertTakenAsync(gateway, issuer.Sign("e1", issuer.Claims()));
         var before = issuer.Reads;
 
         for (var i = 0; i < 20; i++)
-            await AssertRefusedAsync(
+            await AssertRejectedAsync(
                 gateway,
-                stranger.Sign("s1", issuer.Claims(("jti", $"{i}"))),
+                anonymous.Sign("s1", issuer.Claims(("jti", $"{i}"))),
                 "does not publish"
             );
 
@@ -313,7 +313,11 @@ public sealed class JwtTests(GatewayCluster cluster)
         await using var gateway = await StartAsync(issuer);
 
         await AssertTakenAsync(gateway, issuer.Sign("e1", issuer.Claims()));
-        await AssertRefusedAsync(gateway, issuer.Sign("weak", issuer.Claims()), "does not publish");
+        await AssertRejectedAsync(
+            gateway,
+            issuer.Sign("weak", issuer.Claims()),
+            "does not publish"
+        );
         Assert.Throws<InvalidDataException>(() =>
             IssuerKeyReader.Read("""{"keys":[{"kty":"oct","k":"c2VjcmV0","kid":"s"}]}""")
         );
@@ -390,7 +394,7 @@ public sealed class JwtTests(GatewayCluster cluster)
         await AssertTakenAsync(gateway, issuer.Sign("r1", issuer.Claims()));
         await AssertTakenAsync(gateway, second.Sign("e1", second.Claims()));
         // One issuer's key is none of the other's.
-        await AssertRefusedAsync(gateway, second.Sign("e1", issuer.Claims()), "does not publish");
+        await AssertRejectedAsync(gateway, second.Sign("e1", issuer.Claims()), "does not publish");
         Assert.Empty(issuer.Asked);
         File.Delete(file);
     }
@@ -455,21 +459,21 @@ public sealed class JwtTests(GatewayCluster cluster)
             TestGateway.Json("""{"roles":["predictor"],"models":["m-*"],"lifetimeSeconds":60}"""),
             201
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/cluster-tokens",
             TestGateway.Json("""{"roles":["admin"]}"""),
             403,
             "forbidden"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/cluster-tokens",
             TestGateway.Json("""{"lifetimeSeconds":100000}"""),
             400,
             "invalid_request"
         );
-        await gateway.RefusedAsync(
+        await gateway.RejectedAsync(
             HttpMethod.Post,
             "/api/v1/cluster-tokens/key/rotate",
             null,

@@ -31,7 +31,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         return request;
     }
 
-    private static async Task<RpcException> RefusedAsync(
+    private static async Task<RpcException> RejectedAsync(
         Func<Task> call,
         StatusCode status,
         string text
@@ -76,7 +76,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         var ask = AskTyped(GrpcWorld.Raw(model, datatype, data, 2));
         if (datatype is "FP16" or "BF16")
         {
-            await RefusedAsync(
+            await RejectedAsync(
                 () => world.Client.ModelInferAsync(ask, cancellationToken: Token).ResponseAsync,
                 StatusCode.InvalidArgument,
                 $"{datatype} cannot be returned as typed contents"
@@ -101,7 +101,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     [InlineData("INT16", 40_000)]
     [InlineData("UINT8", 256)]
     [InlineData("UINT16", 65_536)]
-    public async Task Elements_out_of_a_narrow_types_range_are_refused(string datatype, int value)
+    public async Task Elements_out_of_a_narrow_types_range_are_rejected(string datatype, int value)
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         var model = $"g-narrow-{datatype.ToLowerInvariant()}";
@@ -113,7 +113,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
                 ? new InferTensorContents { UintContents = { (uint)value } }
                 : new InferTensorContents { IntContents = { value } };
 
-        await RefusedAsync(
+        await RejectedAsync(
             () => world.Client.ModelInferAsync(request, cancellationToken: Token).ResponseAsync,
             StatusCode.InvalidArgument,
             $"element 0 is {value}, which is out of range for {datatype}"
@@ -129,7 +129,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         {
             var request = GrpcWorld.Number("g-wrong", 1);
             spoil(request);
-            await RefusedAsync(
+            await RejectedAsync(
                 () => world.Client.ModelInferAsync(request, cancellationToken: Token).ResponseAsync,
                 status,
                 text
@@ -217,7 +217,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         var request = GrpcWorld.Number("g-long", 1);
         request.Inputs[0].Name = new string('ü', 1_000_000);
 
-        await RefusedAsync(
+        await RejectedAsync(
             () => world.Client.ModelInferAsync(request, cancellationToken: Token).ResponseAsync,
             StatusCode.InvalidArgument,
             "üüü"
@@ -241,7 +241,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         {
             GrpcWorld.AddEcho(cluster, "g-throws", "FP32", (_, _) => throw thrown);
 
-            var error = await RefusedAsync(
+            var error = await RejectedAsync(
                 () =>
                     world
                         .Client.ModelInferAsync(
@@ -351,7 +351,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         );
 
         Assert.Equal(7, answer.RawOutputContents[0][^1]);
-        await RefusedAsync(
+        await RejectedAsync(
             () =>
                 world
                     .Client.ModelInferAsync(
@@ -363,7 +363,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
             "Gateway:MaxInferenceBytes"
         );
         // Small on the wire, large once unpacked.
-        await RefusedAsync(
+        await RejectedAsync(
             () =>
                 world
                     .Client.ModelInferAsync(

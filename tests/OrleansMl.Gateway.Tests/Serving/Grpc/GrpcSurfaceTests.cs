@@ -222,7 +222,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
                 """{"parameters":{"file:1/model.onnx":"AAAA"}}""",
             }
         )
-            await gateway.RefusedAsync(
+            await gateway.RejectedAsync(
                 HttpMethod.Post,
                 "/v2/repository/models/gm-repo/load",
                 TestGateway.Json(body),
@@ -238,7 +238,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
             }
         )
         {
-            var refused = await Assert.ThrowsAsync<RpcException>(() =>
+            var rejected = await Assert.ThrowsAsync<RpcException>(() =>
                 world
                     .Client.RepositoryModelUnloadAsync(
                         new() { ModelName = "gm-repo", Parameters = { [name] = value } },
@@ -246,12 +246,12 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
                     )
                     .ResponseAsync
             );
-            Assert.Equal(StatusCode.InvalidArgument, refused.StatusCode);
+            Assert.Equal(StatusCode.InvalidArgument, rejected.StatusCode);
         }
     }
 
     [Fact]
-    public async Task An_index_longer_than_the_limit_is_refused()
+    public async Task An_index_longer_than_the_limit_is_rejected()
     {
         await using var world = await GrpcWorld.StartAsync(
             cluster,

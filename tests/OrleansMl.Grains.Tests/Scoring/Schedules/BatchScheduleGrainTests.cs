@@ -107,7 +107,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_job_that_goes_on_is_not_disturbed_by_a_schedule_that_skips()
+    public async Task A_job_that_continues_is_not_disturbed_by_a_schedule_that_skips()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
@@ -306,7 +306,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task The_same_again_changes_nothing_and_a_stale_revision_is_refused()
+    public async Task The_same_again_changes_nothing_and_a_stale_revision_is_rejected()
     {
         await using var cluster = await StartAsync();
         var first = await cluster.SetAsync(Spec, expected: 0);

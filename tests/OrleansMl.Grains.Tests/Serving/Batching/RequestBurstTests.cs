@@ -40,14 +40,14 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public async Task A_refused_call_of_a_burst_fails_alone_and_one_given_up_is_not_run()
+    public async Task A_rejected_call_of_a_burst_fails_alone_and_one_given_up_is_not_run()
     {
         using var batcher = await QuickAsync(8);
         using var gone = new CancellationTokenSource();
-        var (left, refused, fine) = Burst();
+        var (left, rejected, fine) = Burst();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
-        await Assert.ThrowsAsync<InvalidInputException>(() => refused);
+        await Assert.ThrowsAsync<InvalidInputException>(() => rejected);
         Assert.Equal(4, First(await fine));
         Assert.DoesNotContain(1f, _session.Firsts.Skip(1));
 

@@ -39,7 +39,7 @@ public sealed class ServingInstrumentsTests
         listener.SetMeasurementEventCallback<double>((at, value, tags, _) => Note(at, value, tags));
         listener.Start();
 
-        counters.Of(version).Ran(5, 5, BatchClosing.Full, 0, 10, 0);
+        counters.Of(version).RecordExecution(5, 5, BatchClosing.Full, 0, 10, 0);
         threads.AddInline(time.TimestampFrequency);
         time.Advance(TimeSpan.FromSeconds(2));
         listener.RecordObservableInstruments();

@@ -158,7 +158,7 @@ public sealed class VersionBatcherTests : IDisposable
         var answers = await Task.WhenAll(calls);
 
         Assert.Equal([1, 2, 4, 8, 16, 16], _session.Rows);
-        Assert.Equal(1, batcher.Counters.Closed(BatchClosing.Parted));
+        Assert.Equal(1, batcher.Counters.Closed(BatchClosing.Divided));
         Assert.Equal(Enumerable.Range(1, 32).Select(i => (float)i), answers.Select(First));
     }
 
@@ -250,7 +250,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_can_not_be_met_by_the_measured_costs_is_refused_at_once()
+    public async Task What_can_not_be_met_by_the_measured_costs_is_rejected_at_once()
     {
         using var batcher = Batcher(new BatchingPolicy { MaxBatchSize = 1 });
         _session.OnRun = () => _time.Advance(TimeSpan.FromMilliseconds(10));
@@ -297,7 +297,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_whose_values_are_refused_does_not_fail_its_neighbours()
+    public async Task A_call_whose_values_are_rejected_does_not_fail_its_neighbours()
     {
         using var batcher = Batcher();
         _session.Gated = true;

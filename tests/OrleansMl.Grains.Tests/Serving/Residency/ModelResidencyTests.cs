@@ -16,7 +16,7 @@ public sealed class ModelResidencyTests
     private static readonly ModelVersionId First = new("churn", 1);
 
     [Fact]
-    public async Task Loading_and_unloading_reach_every_serving_silo_and_an_unloaded_version_is_refused()
+    public async Task Loading_and_unloading_reach_every_serving_silo_and_an_unloaded_version_is_rejected()
     {
         await using var cluster = await StartAsync("gateway", "serve", "serve");
         var residency = Service<IModelResidency>(cluster, "gateway");
@@ -32,8 +32,8 @@ public sealed class ModelResidencyTests
         Assert.Empty(await residency.IndexAsync(GrainCluster.Cancel));
         Assert.Equal(2, cluster.Engine.Disposals.Count);
         Assert.False(await residency.IsAllowedAsync(First, GrainCluster.Cancel));
-        var refused = await Assert.ThrowsAsync<UnavailableException>(() => PredictAsync(cluster));
-        Assert.Contains("unloaded by an operator", refused.Message, StringComparison.Ordinal);
+        var rejected = await Assert.ThrowsAsync<UnavailableException>(() => PredictAsync(cluster));
+        Assert.Contains("unloaded by an operator", rejected.Message, StringComparison.Ordinal);
 
         await residency.LoadAsync(First, GrainCluster.Cancel);
         Assert.Equal(1, (await PredictAsync(cluster)).Version);
@@ -55,7 +55,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task Without_a_serving_silo_a_call_is_refused_at_once()
+    public async Task Without_a_serving_silo_a_call_is_rejected_at_once()
     {
         await using var cluster = await StartAsync("gateway", "train");
 
@@ -65,7 +65,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task A_model_larger_than_the_budget_is_refused_with_the_figures()
+    public async Task A_model_larger_than_the_budget_is_rejected_with_the_figures()
     {
         await using var cluster = await StartAsync(
             options => (options.MaxSessionBytes, options.SessionOverheadBytes) = (1 << 20, 2 << 20),

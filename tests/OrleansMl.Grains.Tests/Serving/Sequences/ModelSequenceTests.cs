@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Tests.Serving.Sequences;
 public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<SharedSequences>
 {
     [Fact]
-    public async Task A_sequence_goes_on_wherever_its_calls_come_in_and_shows_no_state()
+    public async Task A_sequence_continues_wherever_its_calls_come_in_and_shows_no_state()
     {
         var world = shared.World;
 
@@ -27,19 +27,19 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Only_a_sequence_that_runs_goes_on()
+    public async Task Only_a_sequence_that_runs_continues()
     {
         var world = shared.World;
 
-        await RefusedAsync(world, Request("runs", 1), "was never started");
+        await RejectedAsync(world, Request("runs", 1), "was never started");
         await world.CallAsync(Request("runs", 1, start: true));
         await world.CallAsync(Request("runs", 1, end: true, id: "e"));
-        await RefusedAsync(world, Request("runs", 1), "has ended");
+        await RejectedAsync(world, Request("runs", 1), "has ended");
         await world.CallAsync(Request("runs", 1, start: true));
         await world.CallAsync(Request("runs", 1, end: true));
         // Nothing of it is left.
         Assert.Equal(0, world.Stored("runs"));
-        await RefusedAsync(world, Request("runs", 1), "was never started");
+        await RejectedAsync(world, Request("runs", 1), "was never started");
 
         Assert.Equal(5, await world.SumAsync(Request("runs", 5, start: true)));
         // A start flag in mid-sequence restarts it.
@@ -125,7 +125,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
                 KeptAnswers = 2,
             }
         );
-        await RefusedAsync(
+        await RejectedAsync(
             world,
             Request("s", 1, start: true, step: 2),
             "sequence_step 1 when sequence_start is set, got 2"
@@ -272,7 +272,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
 
         world.Cluster.Time.Advance(TimeSpan.FromSeconds(2));
 
-        await RefusedAsync(world, Request("s", 1), "is not running");
+        await RejectedAsync(world, Request("s", 1), "is not running");
         // The timer has fired, and gives no other signal.
         while (world.Stored("s") > 0)
             await Task.Delay(
@@ -284,7 +284,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task More_sequences_than_may_run_are_refused_until_one_ends()
+    public async Task More_sequences_than_may_run_are_rejected_until_one_ends()
     {
         await using var world = await SequenceWorld.StartAsync(
             Accumulator.Policy with
@@ -364,7 +364,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         await using var world = await SequenceWorld.StartAsync();
         var start = Request("s", 1, start: true);
 
-        await RefusedAsync(
+        await RejectedAsync(
             world,
             start with
             {
@@ -372,8 +372,8 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
             },
             "Remove it from the request"
         );
-        await RefusedAsync(world, start with { Outputs = ["total_out"] }, "returnState");
-        await RefusedAsync(
+        await RejectedAsync(world, start with { Outputs = ["total_out"] }, "returnState");
+        await RejectedAsync(
             world,
             start with
             {
@@ -405,7 +405,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_version_that_does_not_fit_the_policy_is_refused_when_it_is_set_and_when_a_sequence_begins()
+    public async Task A_version_that_does_not_fit_the_policy_is_rejected_when_it_is_set_and_when_a_sequence_begins()
     {
         await using var world = await SequenceWorld.StartAsync();
 
@@ -449,7 +449,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         Assert.Equal(3, Accumulator.Number(Assert.Single(answer.Outputs)));
     }
 
-    private static async Task RefusedAsync(
+    private static async Task RejectedAsync(
         SequenceWorld world,
         InferenceRequest request,
         string why

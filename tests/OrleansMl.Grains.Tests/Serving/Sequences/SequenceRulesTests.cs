@@ -21,7 +21,7 @@ public sealed class SequenceRulesTests
     };
 
     [Fact]
-    public void State_larger_than_may_be_kept_is_refused_with_the_figures()
+    public void State_larger_than_may_be_kept_is_rejected_with_the_figures()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Next(Accumulator.Policy with { MaxStateBytes = 3 }, Answer(1))
@@ -36,7 +36,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void State_that_the_next_call_could_not_take_is_refused()
+    public void State_that_the_next_call_could_not_take_is_rejected()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Next(Accumulator.Policy, Answer(float.NaN))
@@ -47,7 +47,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void An_answer_that_cannot_be_kept_for_a_repeat_is_refused_only_where_there_may_be_one()
+    public void An_answer_that_cannot_be_kept_for_a_repeat_is_rejected_only_where_there_may_be_one()
     {
         var policy = Accumulator.Policy with { MaxAnswerBytes = 3 };
 

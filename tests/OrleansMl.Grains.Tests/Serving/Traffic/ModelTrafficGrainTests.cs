@@ -77,7 +77,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task A_policy_that_names_a_version_that_is_not_there_is_refused()
+    public async Task A_policy_that_names_a_version_that_is_not_there_is_rejected()
     {
         var cluster = await StartAsync();
 
@@ -354,7 +354,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task Without_a_section_outcomes_are_refused()
+    public async Task Without_a_section_outcomes_are_rejected()
     {
         var cluster = await StartAsync();
 

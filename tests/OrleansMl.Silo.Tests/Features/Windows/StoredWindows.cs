@@ -87,7 +87,7 @@ internal sealed class StoredWindows : IDisposable
         _merged[Encoding.UTF8.GetString(key)] = block.WrittenSpan.ToArray();
     }
 
-    private void Feed(FeatureRows rows, List<Sale> sales, FeatureRows.Taker take) =>
+    private void Feed(FeatureRows rows, List<Sale> sales, FeatureRows.EventCallback take) =>
         rows.Read([.. _plan.Columns.Select(column => ToBatch(column, sales))], sales.Count, take);
 
     private static ColumnBatch ToBatch(DatasetColumn column, List<Sale> sales)
@@ -114,7 +114,7 @@ internal sealed class StoredWindows : IDisposable
                     batch.Texts![row] = text;
                     break;
                 default:
-                    batch.Miss(row);
+                    batch.SetMissing(row);
                     break;
             }
         }

@@ -10,7 +10,7 @@ internal sealed class LastCallObserver : IInferenceObserver
 {
     public ConcurrentDictionary<string, InferenceCall> Calls { get; } = new();
 
-    public void Answered(
+    public void OnPrediction(
         in InferenceRoute route,
         InferenceRequest request,
         InferenceResponse response

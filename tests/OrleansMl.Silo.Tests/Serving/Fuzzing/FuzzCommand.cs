@@ -34,7 +34,7 @@ internal static class FuzzCommand
             else if (args[i] == "--replay" && i + 1 < args.Length)
                 return await ReplayAsync(args[++i]);
             else
-                return Refuse(args[i]);
+                return Reject(args[i]);
         }
         System.Console.WriteLine(
             $"seed {seed}, {cases:N0} cases of each: {string.Join(", ", targets.Select(t => t.Name))}"
@@ -88,7 +88,7 @@ internal static class FuzzCommand
         return 1;
     }
 
-    private static int Refuse(string argument)
+    private static int Reject(string argument)
     {
         System.Console.Error.WriteLine(
             $"fuzz: expected {string.Join(", ", FuzzTarget.All.Select(t => t.Name))}, all, --cases N (100 or more), --seed N or --replay FILE, got '{argument}'."

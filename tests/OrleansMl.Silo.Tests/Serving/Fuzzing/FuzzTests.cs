@@ -24,7 +24,7 @@ public sealed class FuzzTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Random_requests_are_answered_or_refused_as_the_protocol_says_and_leave_nothing()
+    public async Task Random_requests_are_answered_or_rejected_as_the_protocol_says_and_leave_nothing()
     {
         foreach (var target in FuzzTarget.All)
         {

@@ -40,7 +40,7 @@ internal sealed class FaultyRound(Database database, int seed)
     public int Acknowledged => _acknowledged.Count;
 
     /// <summary>Devices that came too late.</summary>
-    public int Refused => _closed.Count;
+    public int Rejected => _closed.Count;
 
     /// <summary>Runs the round and tells what was wrong with it.</summary>
     public async Task<IReadOnlyCollection<string>> RunAsync(CancellationToken token)
@@ -234,7 +234,7 @@ internal sealed class FaultyRound(Database database, int seed)
             Content = ArtifactId.Of(data),
             Bytes = data.Length,
             Inline = device % 2 == 0 ? data : default(ReadOnlyMemory<byte>),
-            Facts = new UpdateFacts { Examples = device },
+            Facts = new UpdateMetadata { Examples = device },
         };
     }
 

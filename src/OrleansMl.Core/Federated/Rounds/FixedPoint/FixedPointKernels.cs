@@ -41,7 +41,7 @@ internal static class FixedPointKernels
                 ).StoreUnsafe(ref place);
             }
         }
-        AddPlainly(sums[i..], values[i..], factor);
+        AddScalar(sums[i..], values[i..], factor);
     }
 
     /// <summary>Adds four updates with one load and store of the sums, which dominate the cost of adding one.</summary>
@@ -76,14 +76,14 @@ internal static class FixedPointKernels
                 (Vector256.LoadUnsafe(ref place) - bits + (a + b)).StoreUnsafe(ref place);
             }
         }
-        AddPlainly(sums[i..], values0[i..], factors[0]);
-        AddPlainly(sums[i..], values1[i..], factors[1]);
-        AddPlainly(sums[i..], values2[i..], factors[2]);
-        AddPlainly(sums[i..], values3[i..], factors[3]);
+        AddScalar(sums[i..], values0[i..], factors[0]);
+        AddScalar(sums[i..], values1[i..], factors[1]);
+        AddScalar(sums[i..], values2[i..], factors[2]);
+        AddScalar(sums[i..], values3[i..], factors[3]);
     }
 
     /// <summary>The scalar reference that the other kernels must match.</summary>
-    public static void AddPlainly(Span<long> sums, ReadOnlySpan<float> values, double factor)
+    public static void AddScalar(Span<long> sums, ReadOnlySpan<float> values, double factor)
     {
         for (var i = 0; i < sums.Length; i++)
             sums[i] = unchecked(

@@ -10,7 +10,7 @@ public static class FixedPointScale
     public const double UsualValue = 1_024;
 
     /// <summary>With a coarser unit than 2⁻²⁰ small changes would vanish.</summary>
-    public const int LeastBits = 20;
+    public const int MinBits = 20;
 
     private const int ContributionBits = 50;
     private const int SumBits = 62;
@@ -19,7 +19,7 @@ public static class FixedPointScale
     /// <param name="maxCoefficient">The largest coefficient of an update; over 0, finite.</param>
     /// <param name="maxValue">The largest magnitude in an update; over 0, finite.</param>
     /// <param name="updates">The maximum number of updates summed, at least 1.</param>
-    /// <returns>At least <see cref="LeastBits"/>.</returns>
+    /// <returns>At least <see cref="MinBits"/>.</returns>
     /// <exception cref="ArgumentException">The unit would be coarser than 2⁻²⁰.</exception>
     public static int Bits(double maxCoefficient, double maxValue, int updates)
     {
@@ -36,9 +36,9 @@ public static class FixedPointScale
             ContributionBits - LogCeiling(largest),
             SumBits - LogCeiling(largest) - LogCeiling(updates)
         );
-        if (bits < LeastBits)
+        if (bits < MinBits)
             throw new ArgumentException(
-                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Updates have aggregation weights of up to {maxCoefficient} and values of up to {maxValue}. Reduce the number of updates (currently {updates}) or the maximum number of examples per update.",
+                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{MinBits} or finer. Updates have aggregation weights of up to {maxCoefficient} and values of up to {maxValue}. Reduce the number of updates (currently {updates}) or the maximum number of examples per update.",
                 nameof(maxCoefficient)
             );
         // A finer scale gains nothing, and the cap keeps 2^bits finite.

@@ -12,7 +12,7 @@ public sealed class FixedPointSum : IDisposable
     /// </summary>
     private const int Tile = 16_384;
 
-    private const int Together = 4;
+    private const int BatchSize = 4;
 
     private readonly SumMemory _memory;
 
@@ -140,14 +140,14 @@ public sealed class FixedPointSum : IDisposable
     )
     {
         var unit = FixedPointScale.Unit(bits);
-        Span<double> factors = stackalloc double[Together];
+        Span<double> factors = stackalloc double[BatchSize];
         while (count > 0)
         {
             var sums = Part(offset, Math.Min(Tile, count));
             var i = 0;
-            for (; i <= slices.Length - Together; i += Together)
+            for (; i <= slices.Length - BatchSize; i += BatchSize)
             {
-                for (var k = 0; k < Together; k++)
+                for (var k = 0; k < BatchSize; k++)
                     factors[k] = slices[i + k].Coefficient * unit;
                 FixedPointKernels.Add(
                     sums,
@@ -171,7 +171,7 @@ public sealed class FixedPointSum : IDisposable
     }
 
     /// <summary>Returns the sums from an offset, up to the end of its window at most.</summary>
-    private Span<long> Part(long offset, int most)
+    private Span<long> Part(long offset, int max)
     {
         var window = offset / RoundWindow.Elements;
         var (begin, count) = RoundWindow.At(window, Elements);
@@ -180,7 +180,7 @@ public sealed class FixedPointSum : IDisposable
             _memory.Slice(begin, count).Clear();
             _begun[window] = true;
         }
-        return _memory.Slice(offset, (int)Math.Min(most, begin + count - offset));
+        return _memory.Slice(offset, (int)Math.Min(max, begin + count - offset));
     }
 
     private void Check(long offset, int count)

@@ -22,7 +22,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
         var memory = new SumMemory();
         memory.SetHandle(Marshal.AllocHGlobal((nint)bytes));
         if (HostPlatform.HasLinuxFacilities && bytes >= LargeBytes)
-            AskForLargePages(memory.handle, bytes);
+            RequestLargePages(memory.handle, bytes);
         return memory;
     }
 
@@ -47,7 +47,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
     /// ignore this advice harmlessly.
     /// </summary>
     [SupportedOSPlatform("linux")]
-    private static void AskForLargePages(nint address, long bytes)
+    private static void RequestLargePages(nint address, long bytes)
     {
         const int HugePage = 14;
         long page = Environment.SystemPageSize;

@@ -20,13 +20,13 @@ public static class UpdateStatistics
     /// <summary>Measures a whole update.</summary>
     public static VectorStatistics Of(ReadOnlySpan<float> values)
     {
-        var figures = new VectorStatistics(Finite: true, 0, 0);
+        var statistics = new VectorStatistics(Finite: true, 0, 0);
         for (; values.Length > 0; values = values[Math.Min(RoundWindow.Elements, values.Length)..])
-            figures = Join(
-                figures,
+            statistics = Join(
+                statistics,
                 OfWindow(values[..Math.Min(RoundWindow.Elements, values.Length)])
             );
-        return figures;
+        return statistics;
     }
 
     /// <summary>Measures one tensor set of an update, window by window.</summary>
@@ -38,19 +38,19 @@ public static class UpdateStatistics
         if (file.TryGetFloats(set, out var floats))
             return Of(floats.Span);
         var elements = file.Layout.Elements;
-        var figures = new VectorStatistics(Finite: true, 0, 0);
+        var statistics = new VectorStatistics(Finite: true, 0, 0);
         var values = new float[Math.Min(RoundWindow.Elements, elements)];
         for (long window = 0; window < RoundWindow.Count(elements); window++)
         {
             var (offset, count) = RoundWindow.At(window, elements);
             file.Read(set, offset, values.AsSpan(0, count));
-            figures = Join(figures, OfWindow(values.AsSpan(0, count)));
+            statistics = Join(statistics, OfWindow(values.AsSpan(0, count)));
         }
-        return figures;
+        return statistics;
     }
 
     /// <summary>The scalar reference that <see cref="OfWindow"/> must match.</summary>
-    internal static VectorStatistics OfWindowPlainly(ReadOnlySpan<float> values)
+    internal static VectorStatistics OfWindowScalar(ReadOnlySpan<float> values)
     {
         Span<double> sums = stackalloc double[Lanes];
         sums.Clear();
@@ -60,7 +60,7 @@ public static class UpdateStatistics
     private static VectorStatistics OfWindow(ReadOnlySpan<float> values)
     {
         if (!Vector256.IsHardwareAccelerated)
-            return OfWindowPlainly(values);
+            return OfWindowScalar(values);
         var low = Vector256<double>.Zero;
         var high = Vector256<double>.Zero;
         var largest = Vector256<int>.Zero;
@@ -77,10 +77,10 @@ public static class UpdateStatistics
         Span<double> sums = stackalloc double[Lanes];
         low.CopyTo(sums);
         high.CopyTo(sums[4..]);
-        var most = 0;
+        var max = 0;
         for (var lane = 0; lane < Lanes; lane++)
-            most = Math.Max(most, largest[lane]);
-        return Finish(sums, most, values[i..]);
+            max = Math.Max(max, largest[lane]);
+        return Finish(sums, max, values[i..]);
     }
 
     private static VectorStatistics Finish(Span<double> sums, int largest, ReadOnlySpan<float> rest)

@@ -22,7 +22,7 @@ public sealed class Bulyan : IRobustRule
     }
 
     /// <inheritdoc/>
-    public int Least(int byzantine) => checked((4 * byzantine) + 3);
+    public int MinUpdates(int byzantine) => checked((4 * byzantine) + 3);
 
     /// <inheritdoc/>
     public void Combine(

@@ -43,8 +43,8 @@ internal static class ColumnSort
         {
             ref var from = ref Unsafe.Add(ref source, ((nint)row * stride) + column);
             ref var to = ref Unsafe.Add(ref target, row * Columns);
-            Turn(Vector256.LoadUnsafe(ref from)).StoreUnsafe(ref to);
-            Turn(Vector256.LoadUnsafe(ref from, Half)).StoreUnsafe(ref to, Half);
+            ToSortableBits(Vector256.LoadUnsafe(ref from)).StoreUnsafe(ref to);
+            ToSortableBits(Vector256.LoadUnsafe(ref from, Half)).StoreUnsafe(ref to, Half);
         }
     }
 
@@ -74,11 +74,12 @@ internal static class ColumnSort
     /// <summary>Eight values of a row of a sorted tile: half 0 has columns 0 to 7, half 1 the others.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<float> Values(ReadOnlySpan<int> tile, int row, int half) =>
-        Turn(Vector256.Create(tile.Slice((row * Columns) + (half * Half), Half))).AsSingle();
+        ToSortableBits(Vector256.Create(tile.Slice((row * Columns) + (half * Half), Half)))
+            .AsSingle();
 
     // Self-inverse: negative floats sort in the reverse order of their bits.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<int> Turn(Vector256<int> bits) =>
+    private static Vector256<int> ToSortableBits(Vector256<int> bits) =>
         bits ^ ((bits >> 31) & Vector256.Create(int.MaxValue));
 
     private static void Exchange(ref int first, int from, int to, int distance)

@@ -20,7 +20,7 @@ public sealed class GeometricMedian : IRobustRule
     private const double Precision = 1e-10;
 
     /// <inheritdoc/>
-    public int Least(int byzantine) => checked((2 * byzantine) + 1);
+    public int MinUpdates(int byzantine) => checked((2 * byzantine) + 1);
 
     /// <inheritdoc/>
     public void Combine(

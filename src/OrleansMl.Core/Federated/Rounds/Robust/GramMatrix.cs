@@ -17,7 +17,7 @@ public sealed class GramMatrix
     /// The maximum number of coordinate stripes that threads process independently. Each has its own products, so above 500 updates fewer are
     /// used, to fit <see cref="StripeBytes"/>.
     /// </summary>
-    private const int MostStripes = 32;
+    private const int MaxStripes = 32;
 
     private const int StripeBytes = 32 << 20;
 
@@ -69,12 +69,12 @@ public sealed class GramMatrix
         ArgumentNullException.ThrowIfNull(updates);
         ArgumentNullException.ThrowIfNull(workers);
         var slices = (updates.Elements + GramStripe.Slice - 1) / GramStripe.Slice;
-        var most = Math.Clamp(
+        var max = Math.Clamp(
             StripeBytes / (GramStripe.Pairs(updates.Count) * sizeof(double)),
             1,
-            MostStripes
+            MaxStripes
         );
-        var length = (slices + most - 1) / most * GramStripe.Slice;
+        var length = (slices + max - 1) / max * GramStripe.Slice;
         var stripes = new GramStripe[length == 0 ? 0 : (updates.Elements + length - 1) / length];
         var idle = new ConcurrentBag<GramStripe.Scratch>();
         workers.ForEach(

@@ -8,11 +8,11 @@ public interface IRobustRule
 {
     /// <summary>Returns the minimum number of updates for the rule's guarantee to hold.</summary>
     /// <param name="byzantine">The number of Byzantine updates tolerated; at least 0.</param>
-    int Least(int byzantine);
+    int MinUpdates(int byzantine);
 
     /// <param name="updates">The updates, read in windows and at most twice.</param>
     /// <param name="sink">Gets every element once.</param>
-    /// <exception cref="InvalidOperationException">There are fewer updates than <see cref="Least"/> requires.</exception>
+    /// <exception cref="InvalidOperationException">There are fewer updates than <see cref="MinUpdates"/> requires.</exception>
     void Combine(
         IUpdateWindows updates,
         IWindowSink sink,

@@ -30,14 +30,15 @@ public sealed class Krum : IRobustRule
     /// <summary>Creates Multi-Krum, which averages the best updates.</summary>
     /// <param name="byzantine">f, the number of Byzantine updates tolerated; at least 0.</param>
     /// <param name="keep">The number of updates to average, at least 1. Keeping more than n − f admits a Byzantine update.</param>
-    public static Krum Several(int byzantine, int keep)
+    public static Krum CreateMultiKrum(int byzantine, int keep)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(keep, 1);
         return new Krum(SeveralName, byzantine, keep);
     }
 
     /// <inheritdoc/>
-    public int Least(int byzantine) => checked(Math.Max((2 * byzantine) + 3, _keep + byzantine));
+    public int MinUpdates(int byzantine) =>
+        checked(Math.Max((2 * byzantine) + 3, _keep + byzantine));
 
     /// <inheritdoc/>
     public void Combine(

@@ -12,7 +12,7 @@ public sealed class Median : IRobustRule
     public const string Name = "median";
 
     /// <inheritdoc/>
-    public int Least(int byzantine) => checked((2 * byzantine) + 1);
+    public int MinUpdates(int byzantine) => checked((2 * byzantine) + 1);
 
     /// <inheritdoc/>
     public void Combine(

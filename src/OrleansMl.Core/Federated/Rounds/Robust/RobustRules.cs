@@ -27,9 +27,12 @@ public static class RobustRules
             Mean => null,
             Median.Name => new Median(),
             TrimmedMean.Name => new TrimmedMean(spec.Parameters.GetValueOrDefault(Share, 0.1)),
-            Krum.Name => new Krum(Whole(spec, Byzantine, 0)),
-            Krum.SeveralName => Krum.Several(Whole(spec, Byzantine, 0), Whole(spec, Keep, 1)),
-            Bulyan.Name => new Bulyan(Whole(spec, Byzantine, 0)),
+            Krum.Name => new Krum(ReadInteger(spec, Byzantine, 0)),
+            Krum.SeveralName => Krum.CreateMultiKrum(
+                ReadInteger(spec, Byzantine, 0),
+                ReadInteger(spec, Keep, 1)
+            ),
+            Bulyan.Name => new Bulyan(ReadInteger(spec, Byzantine, 0)),
             GeometricMedian.Name => new GeometricMedian(),
             _ => throw new InvalidInputException(
                 $"aggregation.rule: unknown rule '{spec.Rule}'; expected one of {string.Join(", ", Names)}."
@@ -44,7 +47,7 @@ public static class RobustRules
     {
         var rule = Create(spec);
         var byzantine = (int)spec.Parameters.GetValueOrDefault(Byzantine, 0);
-        if (rule is not null && FindLack(rule, spec.Rule, byzantine, quorum) is { } lack)
+        if (rule is not null && FindQuorumProblem(rule, spec.Rule, byzantine, quorum) is { } lack)
             throw new InvalidInputException($"cohort.quorum: {lack}");
     }
 
@@ -53,26 +56,31 @@ public static class RobustRules
     internal static void Check(IRobustRule rule, string name, int byzantine, IUpdateWindows updates)
     {
         ArgumentNullException.ThrowIfNull(updates);
-        if (FindLack(rule, name, byzantine, updates.Count) is { } lack)
+        if (FindQuorumProblem(rule, name, byzantine, updates.Count) is { } lack)
             throw new InvalidOperationException(lack);
     }
 
-    private static string? FindLack(IRobustRule rule, string name, int byzantine, int updates)
+    private static string? FindQuorumProblem(
+        IRobustRule rule,
+        string name,
+        int byzantine,
+        int updates
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(byzantine);
-        var least = rule.Least(byzantine);
-        return updates >= least
+        var min = rule.MinUpdates(byzantine);
+        return updates >= min
             ? null
-            : $"{name} needs at least {least} updates to tolerate {byzantine} Byzantine updates, got {updates}; raise the quorum or lower aggregation.byzantine.";
+            : $"{name} needs at least {min} updates to tolerate {byzantine} Byzantine updates, got {updates}; raise the quorum or lower aggregation.byzantine.";
     }
 
-    private static int Whole(AggregationSpec spec, string key, int least) =>
+    private static int ReadInteger(AggregationSpec spec, string key, int min) =>
         spec.Parameters.TryGetValue(key, out var value)
-        && value >= least
+        && value >= min
         && value <= 1_000_000
         && value == Math.Floor(value)
             ? (int)value
             : throw new InvalidInputException(
-                $"aggregation.{key}: the rule '{spec.Rule}' requires an integer from {least} to 1,000,000, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
+                $"aggregation.{key}: the rule '{spec.Rule}' requires an integer from {min} to 1,000,000, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
             );
 }

@@ -12,7 +12,7 @@ internal static class SortedColumns
     /// <summary>Bytes of updates buffered per thread: 4,096 coordinates of 100 updates. Larger windows overflow the cache; smaller ones need more reads.</summary>
     private const int WindowBytes = 2 << 20;
 
-    private const int LeastWindow = 256;
+    private const int MinWindow = 256;
     private const int LargestWindow = 16_384;
 
     /// <summary>Reduces 16 sorted columns to one value each.</summary>
@@ -68,7 +68,7 @@ internal static class SortedColumns
     private static int Window(int updates, long elements)
     {
         var fitting = (int)
-            Math.Clamp(WindowBytes / sizeof(float) / updates, LeastWindow, LargestWindow);
+            Math.Clamp(WindowBytes / sizeof(float) / updates, MinWindow, LargestWindow);
         var needed = (int)Math.Clamp(elements, ColumnSort.Columns, LargestWindow);
         return Math.Min(
             1 << BitOperations.Log2((uint)fitting),

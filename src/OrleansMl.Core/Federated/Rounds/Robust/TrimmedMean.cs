@@ -33,7 +33,7 @@ public sealed class TrimmedMean : IRobustRule
     /// if the trim fraction is 0.
     /// </summary>
     /// <param name="byzantine">The number of Byzantine updates tolerated; at least 0.</param>
-    public int Least(int byzantine) =>
+    public int MinUpdates(int byzantine) =>
         byzantine == 0
             ? 1
             : (int)Math.Min(int.MaxValue, Math.Ceiling((byzantine - Slack) / _share));

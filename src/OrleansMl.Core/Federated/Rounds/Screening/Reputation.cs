@@ -18,9 +18,9 @@ public static class Reputation
     /// Checks whether a rejection lowers reputation. Only content problems do, not timing or transport. Nor does a second update for the same
     /// task, since a restarted app retrains.
     /// </summary>
-    /// <param name="refusal">One of <see cref="UpdateRefusals"/>.</param>
-    public static bool Counts(string refusal) =>
-        refusal
+    /// <param name="rejection">One of <see cref="UpdateRefusals"/>.</param>
+    public static bool Counts(string rejection) =>
+        rejection
             is UpdateRefusals.Format
                 or UpdateRefusals.Shape
                 or UpdateRefusals.NotFinite
@@ -33,21 +33,21 @@ public static class Reputation
     /// <summary>Computes the reputation after a round.</summary>
     /// <param name="reputation">The previous reputation, in (0, 1].</param>
     /// <param name="days">Days since it was stored, at least 0.</param>
-    /// <param name="refusals">Rejections for content in this round.</param>
-    public static double After(double reputation, int days, int refusals)
+    /// <param name="rejections">Rejections for content in this round.</param>
+    public static double After(double reputation, int days, int rejections)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(days);
-        ArgumentOutOfRangeException.ThrowIfNegative(refusals);
-        return 1 / (1 + Math.Max(0, Refusals(reputation) - ((double)days / Memory)) + refusals);
+        ArgumentOutOfRangeException.ThrowIfNegative(rejections);
+        return 1 / (1 + Math.Max(0, Rejections(reputation) - ((double)days / Memory)) + rejections);
     }
 
     /// <summary>Whether a device is to be quarantined.</summary>
     /// <param name="reputation">A result of <see cref="After"/>.</param>
     /// <param name="quarantineAfter">The number of rejections within 30 days that bars a device. 0 disables quarantine.</param>
     public static bool IsBarred(double reputation, int quarantineAfter) =>
-        quarantineAfter > 0 && Refusals(reputation) > quarantineAfter - 1 + Slack;
+        quarantineAfter > 0 && Rejections(reputation) > quarantineAfter - 1 + Slack;
 
-    private static double Refusals(double reputation)
+    private static double Rejections(double reputation)
     {
         if (!(reputation > 0 && reputation <= 1))
             throw new ArgumentOutOfRangeException(

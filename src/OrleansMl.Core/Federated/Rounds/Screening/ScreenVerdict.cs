@@ -21,6 +21,6 @@ public sealed record ScreenVerdict
     internal static ScreenVerdict Scale(double factor) => new() { Factor = factor };
 
     /// <summary>Rejects the update.</summary>
-    internal static ScreenVerdict Refuse(string refusal, string message) =>
-        new() { Refusal = refusal, Message = message };
+    internal static ScreenVerdict Reject(string rejection, string message) =>
+        new() { Refusal = rejection, Message = message };
 }

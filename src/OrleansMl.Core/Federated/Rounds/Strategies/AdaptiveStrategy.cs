@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary><c>m ← β₁m + (1 − β₁)Δ; v ← …; w += ηm/(√v + τ)</c> (Reddi et al. 2021, Algorithm 2). The three optimizers differ in how they update v.</summary>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
-public abstract class AdaptiveStrategy(AdaptiveRates rates, int mostExamples)
-    : MeanStrategy(mostExamples)
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
+public abstract class AdaptiveStrategy(AdaptiveRates rates, int maxExamples)
+    : MeanStrategy(maxExamples)
 {
     /// <inheritdoc/>
     public override IReadOnlyList<StrategySlot> Slots { get; } =

@@ -3,9 +3,9 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// <summary><c>v += Δ²</c>, without momentum (Reddi et al. 2021, Algorithm 2).</summary>
 /// <param name="learningRate">η.</param>
 /// <param name="tau">τ.</param>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
-public sealed class FedAdagrad(double learningRate, double tau, int mostExamples)
-    : AdaptiveStrategy(new AdaptiveRates(learningRate, 0, 1, tau), mostExamples)
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
+public sealed class FedAdagrad(double learningRate, double tau, int maxExamples)
+    : AdaptiveStrategy(new AdaptiveRates(learningRate, 0, 1, tau), maxExamples)
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedadagrad";

@@ -5,10 +5,10 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// Algorithm 2) has the same server step; its proximal term applies on the devices.
 /// </summary>
 /// <param name="learningRate">η.</param>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
 /// <param name="name"><c>fedavg</c> or <c>fedprox</c>.</param>
-public sealed class FedAvg(double learningRate, int mostExamples, string name = FedAvg.Type)
-    : MeanStrategy(mostExamples)
+public sealed class FedAvg(double learningRate, int maxExamples, string name = FedAvg.Type)
+    : MeanStrategy(maxExamples)
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedavg";

@@ -6,14 +6,14 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// </summary>
 /// <param name="learningRate">η.</param>
 /// <param name="momentum">β.</param>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
 /// <param name="nesterov">Whether to use Nesterov momentum.</param>
 public sealed class FedAvgMomentum(
     double learningRate,
     double momentum,
-    int mostExamples,
+    int maxExamples,
     bool nesterov = false
-) : MeanStrategy(mostExamples)
+) : MeanStrategy(maxExamples)
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedavgm";

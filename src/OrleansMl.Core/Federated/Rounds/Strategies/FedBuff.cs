@@ -23,7 +23,7 @@ public sealed class FedBuff(double learningRate) : IServerStrategy
     public double MaxCoefficient => 1;
 
     /// <inheritdoc/>
-    public Contribution Weigh(UpdateFacts facts, int staleness)
+    public Contribution Weigh(UpdateMetadata metadata, int staleness)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(staleness);
         return new(1 / Math.Sqrt(1.0 + staleness), A: 1);

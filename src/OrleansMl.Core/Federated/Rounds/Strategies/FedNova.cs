@@ -5,8 +5,8 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// Δₖ/aₖ</c>, with aₖ local steps of plain SGD, pₖ the fraction of examples and τ = Σ pₖaₖ (Wang et al. 2020, equation 7).
 /// </summary>
 /// <param name="learningRate">Multiplies the step; 1 in the paper.</param>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
-public sealed class FedNova(double learningRate, int mostExamples) : MeanStrategy(mostExamples)
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
+public sealed class FedNova(double learningRate, int maxExamples) : MeanStrategy(maxExamples)
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fednova";
@@ -15,13 +15,13 @@ public sealed class FedNova(double learningRate, int mostExamples) : MeanStrateg
     public override string Name => Type;
 
     /// <inheritdoc/>
-    public override Contribution Weigh(UpdateFacts facts, int staleness)
+    public override Contribution Weigh(UpdateMetadata metadata, int staleness)
     {
-        var weight = Weight(facts);
-        return facts.Steps >= 1
-            ? new(weight / facts.Steps, A: weight, B: weight * facts.Steps)
+        var weight = Weight(metadata);
+        return metadata.Steps >= 1
+            ? new(weight / metadata.Steps, A: weight, B: weight * metadata.Steps)
             : throw new InvalidDataException(
-                $"The update reports {facts.Steps} training steps; {Type} expects at least 1."
+                $"The update reports {metadata.Steps} training steps; {Type} expects at least 1."
             );
     }
 

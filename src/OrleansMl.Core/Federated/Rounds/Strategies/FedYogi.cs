@@ -1,9 +1,9 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary><c>v −= (1 − β₂)Δ² sign(v − Δ²)</c> (Reddi et al. 2021, Algorithm 2).</summary>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
-public sealed class FedYogi(AdaptiveRates rates, int mostExamples)
-    : AdaptiveStrategy(rates, mostExamples)
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
+public sealed class FedYogi(AdaptiveRates rates, int maxExamples)
+    : AdaptiveStrategy(rates, maxExamples)
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "fedyogi";

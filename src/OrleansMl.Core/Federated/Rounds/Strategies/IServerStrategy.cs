@@ -20,10 +20,10 @@ public interface IServerStrategy
     double MaxCoefficient { get; }
 
     /// <summary>Computes an update's weights. Called once on arrival; the result is stored with the update.</summary>
-    /// <param name="facts">Supplies the example count, steps, loss and norm.</param>
+    /// <param name="metadata">Supplies the example count, steps, loss and norm.</param>
     /// <param name="staleness">Versions since the device's base version. 0 except in buffered rounds.</param>
     /// <exception cref="InvalidDataException">The metadata is invalid: no examples, or a NaN loss where one is required. The message gives the expected and actual values.</exception>
-    Contribution Weigh(UpdateFacts facts, int staleness);
+    Contribution Weigh(UpdateMetadata metadata, int staleness);
 
     /// <summary>Returns the factor that turns <c>Σ coefficient · update</c> into the mean delta. Robust rules compute the delta directly and do not use it.</summary>
     /// <param name="set">0 for the weights, 1 for the control variate.</param>

@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
 /// <summary>The base class for strategies that use the example-weighted mean.</summary>
-/// <param name="mostExamples">The cap on an update's weight, in examples.</param>
-public abstract class MeanStrategy(int mostExamples) : IServerStrategy
+/// <param name="maxExamples">The cap on an update's weight, in examples.</param>
+public abstract class MeanStrategy(int maxExamples) : IServerStrategy
 {
     /// <inheritdoc/>
     public abstract string Name { get; }
@@ -14,12 +14,12 @@ public abstract class MeanStrategy(int mostExamples) : IServerStrategy
     public virtual IReadOnlyList<StrategySlot> Slots => [];
 
     /// <inheritdoc/>
-    public double MaxCoefficient => mostExamples;
+    public double MaxCoefficient => maxExamples;
 
     /// <inheritdoc/>
-    public virtual Contribution Weigh(UpdateFacts facts, int staleness)
+    public virtual Contribution Weigh(UpdateMetadata metadata, int staleness)
     {
-        var weight = Weight(facts);
+        var weight = Weight(metadata);
         return new(weight, A: weight);
     }
 
@@ -35,13 +35,13 @@ public abstract class MeanStrategy(int mostExamples) : IServerStrategy
 
     /// <summary>Returns an update's capped example count.</summary>
     /// <exception cref="InvalidDataException">The update has no examples.</exception>
-    protected double Weight(UpdateFacts facts)
+    protected double Weight(UpdateMetadata metadata)
     {
-        ArgumentNullException.ThrowIfNull(facts);
-        return facts.Examples >= 1
-            ? Math.Min(facts.Examples, mostExamples)
+        ArgumentNullException.ThrowIfNull(metadata);
+        return metadata.Examples >= 1
+            ? Math.Min(metadata.Examples, maxExamples)
             : throw new InvalidDataException(
-                $"The update was trained on {facts.Examples} examples; expected at least 1."
+                $"The update was trained on {metadata.Examples} examples; expected at least 1."
             );
     }
 }

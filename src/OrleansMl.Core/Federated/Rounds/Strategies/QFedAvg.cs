@@ -7,14 +7,14 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// </summary>
 /// <param name="q">The fairness exponent. 0 weights all devices equally; larger values emphasize high losses.</param>
 /// <param name="smoothness">L.</param>
-/// <param name="mostLoss">The cap on the loss, which bounds one device's weight.</param>
-public sealed class QFedAvg(double q, double smoothness, double mostLoss) : IServerStrategy
+/// <param name="maxLoss">The cap on the loss, which bounds one device's weight.</param>
+public sealed class QFedAvg(double q, double smoothness, double maxLoss) : IServerStrategy
 {
     /// <summary>The strategy's name in a configuration.</summary>
     public const string Type = "qfedavg";
 
     /// <summary>Keeps the power of a loss of 0 finite, as the authors' own code does.</summary>
-    private const double LeastLoss = 1e-10;
+    private const double MinLoss = 1e-10;
 
     /// <inheritdoc/>
     public string Name => Type;
@@ -26,19 +26,19 @@ public sealed class QFedAvg(double q, double smoothness, double mostLoss) : ISer
     public IReadOnlyList<StrategySlot> Slots => [];
 
     /// <inheritdoc/>
-    public double MaxCoefficient => Math.Pow(mostLoss + LeastLoss, q) * smoothness;
+    public double MaxCoefficient => Math.Pow(maxLoss + MinLoss, q) * smoothness;
 
     /// <inheritdoc/>
-    public Contribution Weigh(UpdateFacts facts, int staleness)
+    public Contribution Weigh(UpdateMetadata metadata, int staleness)
     {
-        ArgumentNullException.ThrowIfNull(facts);
-        if (!(facts.Loss >= 0))
+        ArgumentNullException.ThrowIfNull(metadata);
+        if (!(metadata.Loss >= 0))
             throw new InvalidDataException(
-                $"The update reports a loss of {facts.Loss}, but {Type} requires a loss of at least 0. Report the loss measured before training."
+                $"The update reports a loss of {metadata.Loss}, but {Type} requires a loss of at least 0. Report the loss measured before training."
             );
-        var loss = Math.Min(facts.Loss, mostLoss) + LeastLoss;
+        var loss = Math.Min(metadata.Loss, maxLoss) + MinLoss;
         var coefficient = Math.Pow(loss, q) * smoothness;
-        var length = smoothness * facts.Norm;
+        var length = smoothness * metadata.Norm;
         return new(coefficient, A: (q * Math.Pow(loss, q - 1) * length * length) + coefficient);
     }
 

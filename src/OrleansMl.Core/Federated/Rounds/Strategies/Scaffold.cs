@@ -23,7 +23,7 @@ public sealed class Scaffold(double learningRate) : IServerStrategy
     public double MaxCoefficient => 1;
 
     /// <inheritdoc/>
-    public Contribution Weigh(UpdateFacts facts, int staleness) => new(1, 1, A: 1);
+    public Contribution Weigh(UpdateMetadata metadata, int staleness) => new(1, 1, A: 1);
 
     /// <inheritdoc/>
     public double Factor(int set, RoundTotals totals)

@@ -13,7 +13,7 @@ public static class ServerStrategies
     private const string Tau = "tau";
     private const string BiasCorrection = "bias_correction";
     private const string Fairness = "q";
-    private const string MostLoss = "max_loss";
+    private const string MaxLoss = "max_loss";
 
     /// <summary>FedBuff's key: updates whose base is more than this many versions old are rejected on arrival.</summary>
     internal const string MaxStaleness = "max_staleness";
@@ -27,19 +27,19 @@ public static class ServerStrategies
     {
         ArgumentNullException.ThrowIfNull(spec);
         ArgumentNullException.ThrowIfNull(work);
-        var most = work.MaxExamples;
+        var max = work.MaxExamples;
         return spec.Type switch
         {
-            FedAvg.Type or FedAvg.ProximalType => new FedAvg(Get(LearningRate), most, spec.Type),
-            FedAvgMomentum.Type => new FedAvgMomentum(Get(LearningRate), Get(Momentum), most),
-            FedAdagrad.Type => new FedAdagrad(Get(LearningRate), Get(Tau), most),
-            FedAdam.Type => new FedAdam(Rates(), most),
-            FedYogi.Type => new FedYogi(Rates(), most),
+            FedAvg.Type or FedAvg.ProximalType => new FedAvg(Get(LearningRate), max, spec.Type),
+            FedAvgMomentum.Type => new FedAvgMomentum(Get(LearningRate), Get(Momentum), max),
+            FedAdagrad.Type => new FedAdagrad(Get(LearningRate), Get(Tau), max),
+            FedAdam.Type => new FedAdam(Rates(), max),
+            FedYogi.Type => new FedYogi(Rates(), max),
             Scaffold.Type => new Scaffold(Get(LearningRate)),
-            FedNova.Type => new FedNova(Get(LearningRate), most),
-            QFedAvg.Type => new QFedAvg(Get(Fairness), 1 / work.LearningRate, Get(MostLoss)),
+            FedNova.Type => new FedNova(Get(LearningRate), max),
+            QFedAvg.Type => new QFedAvg(Get(Fairness), 1 / work.LearningRate, Get(MaxLoss)),
             FedBuff.Type => new FedBuff(Get(LearningRate)),
-            UnboundCustomStrategy.Type => new UnboundCustomStrategy(most),
+            UnboundCustomStrategy.Type => new UnboundCustomStrategy(max),
             _ => throw new ArgumentException(
                 $"Unknown strategy '{spec.Type}'; expected one of {string.Join(", ", Types)}.",
                 nameof(spec)

@@ -23,7 +23,7 @@ internal sealed class SliceSearch
     private const int MaxFinalists = 20;
 
     /// <summary>A bound is left out of a condition if it adds less evidence than the best of several arbitrary bounds typically does.</summary>
-    private const double LeastEvidenceOfBound = 3;
+    private const double MinEvidenceOfBound = 3;
 
     private readonly IReadOnlyList<BinnedColumn> _columns;
     private readonly BinRange[][] _ranges;
@@ -140,7 +140,7 @@ internal sealed class SliceSearch
                 )
                 .Select(slice => slice with { Evidence = evidenceOf(slice) })
                 .MaxBy(slice => slice.Evidence)!;
-            if (wider.Evidence > best.Evidence - LeastEvidenceOfBound && IsSignificant(wider))
+            if (wider.Evidence > best.Evidence - MinEvidenceOfBound && IsSignificant(wider))
                 best = wider;
         }
         return best;

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Reports.Performance.Slices;
 internal sealed class SliceTest
 {
     /// <summary>Slices with a smaller z-score have no chance of being significant after any correction.</summary>
-    private const double LeastZ = 2;
+    private const double MinZ = 2;
 
     private readonly int[] _rows;
     private readonly double _total;
@@ -57,7 +57,7 @@ internal sealed class SliceTest
     public double Evidence(int count, double sum)
     {
         var z = Z(count, sum);
-        if (z < LeastZ)
+        if (z < MinZ)
             return 0;
 
         // The normal density divided by z is an upper bound of the tail, and it does not underflow.

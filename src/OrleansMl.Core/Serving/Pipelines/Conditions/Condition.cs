@@ -14,5 +14,5 @@ internal sealed record Condition(ConditionNode Root)
     public static IReadOnlyList<string> Names(string text) =>
         [.. ExpressionParser.Parse(text, Language).Names.Select(name => name.Text)];
 
-    public bool[] Judge(ConditionRows rows) => Root.Booleans(rows);
+    public bool[] Evaluate(ConditionRows rows) => Root.Booleans(rows);
 }

@@ -47,7 +47,7 @@ internal static class ImageFileInputs
     )
     {
         if (input.Preprocessing.Scaling is ScalingKind.Standardize)
-            return column.Refuse<ImageTransform>(
+            return column.Reject<ImageTransform>(
                 "preprocessing",
                 $"'{column.Name}' contains image files, which have no pixel statistics; use 'scaling: unit'."
             );

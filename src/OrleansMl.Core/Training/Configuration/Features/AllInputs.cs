@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 internal static class AllInputs
 {
     private const string Key = "input_features";
-    private const int MostNamed = 20;
+    private const int MaxListed = 20;
 
     /// <summary>Returns the configuration with explicit inputs, the chosen key, and notes for the user. An explicit list is left unchanged.</summary>
     public static (
@@ -19,7 +19,7 @@ internal static class AllInputs
     ) List(
         TrainingConfig config,
         DatasetManifest dataset,
-        DocumentReading reading,
+        DocumentParseContext reading,
         IReadOnlyDictionary<string, string>? inherited = null,
         IReadOnlyDictionary<string, FeatureType>? inheritedTypes = null
     )
@@ -148,10 +148,10 @@ internal static class AllInputs
     private static string Named(List<ColumnChoice> left) =>
         string.Join(
             "; ",
-            left.Take(MostNamed)
+            left.Take(MaxListed)
                 .GroupBy(choice => choice.Reason)
                 .Select(reason =>
                     $"{string.Join(", ", reason.Select(choice => $"'{choice.Column}'"))}{(reason.Count() == 1 ? ", which" : ", each of which")} {reason.Key}"
                 )
-        ) + (left.Count > MostNamed ? $"; and {left.Count - MostNamed} more" : "");
+        ) + (left.Count > MaxListed ? $"; and {left.Count - MaxListed} more" : "");
 }

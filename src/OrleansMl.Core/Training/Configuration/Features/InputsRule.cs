@@ -26,7 +26,7 @@ internal sealed class InputsRule : ValueRule
 
     public override (string Suffix, MappingRule Rule)? Below => List.Below;
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node switch
         {
             SequenceNode => List.Read(node, path, reading) is IReadOnlyList<object> features

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Training.Configuration.Features;
 internal static class TargetChooser
 {
     /// <summary>The maximum number of distinct integers to treat as classes.</summary>
-    private const int MostNumberedClasses = 10;
+    private const int MaxNumberedClasses = 10;
 
     /// <summary>The minimum average number of training rows per integer class.</summary>
     private const int RowsAClass = 5;
@@ -57,7 +57,7 @@ internal static class TargetChooser
             ColumnKind.Integer => train switch
             {
                 { ValuesTruncated: false, Minimum: 0, Maximum: 1 } => FeatureType.Binary,
-                { ValuesTruncated: false, Values.Count: > 1 and <= MostNumberedClasses }
+                { ValuesTruncated: false, Values.Count: > 1 and <= MaxNumberedClasses }
                     when train.Count >= RowsAClass * train.Values.Count => FeatureType.Category,
                 _ => FeatureType.Number,
             },

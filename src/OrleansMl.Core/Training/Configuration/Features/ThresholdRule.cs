@@ -18,7 +18,7 @@ internal sealed class ThresholdRule : ValueRule
 
     public override (string Suffix, MappingRule Rule)? Below => ("", Goal);
 
-    public override object? Read(DocumentNode node, string path, DocumentReading reading) =>
+    public override object? Read(DocumentNode node, string path, DocumentParseContext reading) =>
         node switch
         {
             ScalarNode { Number: > 0 and < 1 } scalar => new ThresholdConfig
@@ -43,7 +43,7 @@ internal sealed class ThresholdRule : ValueRule
     private static ThresholdConfig? ReadGoal(
         DocumentNode node,
         string path,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (Goal.Read(node, path, reading) is not ThresholdConfig config)

@@ -11,7 +11,7 @@ internal static class CrossValidationPlanner
     public static CrossValidationConfig? Plan(
         CrossValidationConfig? config,
         DatasetManifest dataset,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (config is null)

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Configuration.Kinds;
 public sealed record MemberConfig
 {
     /// <summary>The maximum number of members.</summary>
-    public const int Most = 32;
+    public const int MaxMembers = 32;
 
     /// <summary>The member's weight in the average.</summary>
     [Key("The member's weight in the ensemble's average.")]

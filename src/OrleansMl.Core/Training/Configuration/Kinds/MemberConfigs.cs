@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Training.Configuration.Kinds;
 internal static class MemberConfigs
 {
     /// <summary>Keys that are set per member.</summary>
-    private static readonly string[] Own =
+    private static readonly string[] PerMemberKeys =
     [
         "model_type",
         "trees",
@@ -25,7 +25,7 @@ internal static class MemberConfigs
             Trainer = keys.Trainer,
             Members = [],
             Places = config
-                .Places.Where(place => !Own.Contains(place.Key.Split('.', '[')[0]))
+                .Places.Where(place => !PerMemberKeys.Contains(place.Key.Split('.', '[')[0]))
                 .Concat(
                     config
                         .Places.Where(place => place.Key.StartsWith(path, StringComparison.Ordinal))

@@ -19,7 +19,7 @@ internal static class ModelKindRules
         "distillation",
     ];
 
-    public static void Check(TrainingConfig config, DocumentReading reading)
+    public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
         if (config.ModelType is not ModelKind.Trees && config.HasKey("trees"))
             reading.ReportKey(
@@ -85,7 +85,7 @@ internal static class ModelKindRules
             CheckTrees(config, config.Trees, "", reading);
     }
 
-    private static void CheckParts(CrossValidationConfig parts, DocumentReading reading)
+    private static void CheckParts(CrossValidationConfig parts, DocumentParseContext reading)
     {
         if (parts.Tried > parts.Folds)
             reading.ReportKey(
@@ -98,12 +98,12 @@ internal static class ModelKindRules
     private static void CheckStartOfFolds(
         TrainingConfig config,
         StartConfig start,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         const string Advice =
             "cannot be combined with cross-validation or a search, because every fold must start from a version that has not seen the dataset; remove it.";
-        if (config.Rows is LearntRows.New)
+        if (config.Rows is TrainingRowScope.New)
             reading.ReportKey("", "rows", $"'rows: new' {Advice}");
         if (start.IfThere)
             reading.ReportKey("start_from", "optional", $"this setting {Advice}");
@@ -111,9 +111,9 @@ internal static class ModelKindRules
             reading.ReportKey("start_from", "fallback", $"this setting {Advice}");
     }
 
-    private static void CheckMembers(TrainingConfig config, DocumentReading reading)
+    private static void CheckMembers(TrainingConfig config, DocumentParseContext reading)
     {
-        Refuse(
+        Reject(
             config,
             ["trainer", "combiner"],
             "in an ensemble, each member has its own value for this setting; move the setting to the entries of 'members'",
@@ -138,7 +138,7 @@ internal static class ModelKindRules
         TrainingConfig config,
         TreesConfig trees,
         string path,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         if (config.HasKey("combiner"))
@@ -202,7 +202,7 @@ internal static class ModelKindRules
         TrainingConfig config,
         TreesConfig trees,
         string path,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         string[] names =
@@ -224,11 +224,11 @@ internal static class ModelKindRules
         }
     }
 
-    private static void Refuse(
+    private static void Reject(
         TrainingConfig config,
         IEnumerable<string> keys,
         string why,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         foreach (var key in keys.Where(config.HasKey))

@@ -13,7 +13,7 @@ internal static class TreeRules
         TrainingConfig config,
         TreesConfig trees,
         long trainRows,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         ModelKindRules.CheckDirections(config, trees, "", reading);
@@ -30,7 +30,7 @@ internal static class TreeRules
     private static void CheckConstraints(
         TrainingConfig config,
         TreesConfig trees,
-        DocumentReading reading
+        DocumentParseContext reading
     )
     {
         var constrained = config

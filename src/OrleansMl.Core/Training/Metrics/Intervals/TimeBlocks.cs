@@ -4,13 +4,14 @@ namespace OrleansMl.Core.Training.Metrics.Intervals;
 internal static class TimeBlocks
 {
     /// <summary>Few long periods, because neighbouring short ones resemble each other and would understate the variation.</summary>
-    public const int Most = 8;
+    public const int MaxBlocks = 8;
 
-    private const int Fewest = 4;
+    private const int MinBlocks = 4;
     private const int RowsPerBlock = 25;
 
     /// <summary>Returns how many periods to cut this many rows into.</summary>
-    public static int CountFor(long rows) => (int)Math.Clamp(rows / RowsPerBlock, Fewest, Most);
+    public static int CountFor(long rows) =>
+        (int)Math.Clamp(rows / RowsPerBlock, MinBlocks, MaxBlocks);
 
     /// <summary>Returns the rows of each period, oldest first. Periods have about equal sizes, and rows with the same time stay together.</summary>
     public static List<int[]> Of(IReadOnlyList<double> times)

@@ -23,7 +23,7 @@ internal static class BooleanWords
     }
 
     /// <summary>Whether a column's only value may turn out to be one of a pair.</summary>
-    public static bool IsHalf(string word) => BooleanText.ReadWord(word) is not null;
+    public static bool MayBePartOfPair(string word) => BooleanText.ReadWord(word) is not null;
 
     /// <summary>Reads any of the words, and 1 and 0.</summary>
     public static bool TryParse(ReadOnlySpan<char> cell, out bool value)

@@ -5,12 +5,12 @@ using OrleansMl.Core.Datasets;
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
 /// <summary>Parses and stores one column's cells and counts missing values. Not thread-safe.</summary>
-/// <param name="quotesTell">Whether the file quotes only strings, so that a quoted "NA" is a value.</param>
+/// <param name="quotesOnlyStrings">Whether the file quotes only strings, so that a quoted "NA" is a value.</param>
 /// <param name="pool">The string pool shared by all columns.</param>
 internal sealed class CellReader(
     ColumnReading reading,
     MissingWords missing,
-    bool quotesTell,
+    bool quotesOnlyStrings,
     TextPool pool
 )
 {
@@ -58,14 +58,14 @@ internal sealed class CellReader(
                 values.Missing![row] = !isDate;
                 return isDate || IsMissing(cell);
             default:
-                var isTruth = TryTruth(cell, out values.Booleans![row]) && IsValue(cell);
-                values.Missing![row] = !isTruth;
-                return isTruth || IsMissing(cell);
+                var isBoolean = TryBoolean(cell, out values.Booleans![row]) && IsValue(cell);
+                values.Missing![row] = !isBoolean;
+                return isBoolean || IsMissing(cell);
         }
     }
 
     private bool IsValue(ReadOnlySpan<char> cell) =>
-        !cell.IsEmpty && !(missing.MayBeNumbers && missing.IsAsked(cell));
+        !cell.IsEmpty && !(missing.MayBeNumbers && missing.IsCustomMarker(cell));
 
     private bool IsMissing(ReadOnlySpan<char> cell)
     {
@@ -77,7 +77,7 @@ internal sealed class CellReader(
 
     private void StoreText(ReadOnlySpan<char> cell, bool isQuoted, ColumnBatch values, int row)
     {
-        if (missing.AmongTexts(cell) && !(isQuoted && quotesTell && !cell.IsEmpty))
+        if (missing.AmongTexts(cell) && !(isQuoted && quotesOnlyStrings && !cell.IsEmpty))
         {
             values.Texts![row] = null;
             Missing++;
@@ -185,7 +185,7 @@ internal sealed class CellReader(
         return known is not null;
     }
 
-    private bool TryTruth(ReadOnlySpan<char> cell, out bool value)
+    private bool TryBoolean(ReadOnlySpan<char> cell, out bool value)
     {
         if (reading.IsSet)
             return BooleanWords.TryParse(cell, out value);

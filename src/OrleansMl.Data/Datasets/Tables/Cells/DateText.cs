@@ -140,10 +140,10 @@ internal static class DateText
             return false;
         rest = rest[1..].Trim();
         var hours = TakeNumber(ref rest, out var digits);
-        if (digits is not (1 or 2) || hours > 24 || !TrySixty(ref rest, out var minutes))
+        if (digits is not (1 or 2) || hours > 24 || !TryMinutesOrSeconds(ref rest, out var minutes))
             return false;
         var seconds = 0L;
-        if (rest is [':', ..] && !TrySixty(ref rest, out seconds))
+        if (rest is [':', ..] && !TryMinutesOrSeconds(ref rest, out seconds))
             return false;
         var part = 0L;
         if (rest is ['.' or ',', >= '0' and <= '9', ..])
@@ -154,7 +154,7 @@ internal static class DateText
                 part += (rest[0] - '0') * scale;
         }
         rest = rest.TrimStart();
-        if (TryHalf(ref rest, out var afternoon))
+        if (TryAmPm(ref rest, out var afternoon))
         {
             if (hours is 0 or > 12)
                 return false;
@@ -168,7 +168,7 @@ internal static class DateText
         return true;
     }
 
-    private static bool TrySixty(ref ReadOnlySpan<char> rest, out long value)
+    private static bool TryMinutesOrSeconds(ref ReadOnlySpan<char> rest, out long value)
     {
         value = 0;
         if (rest is not [':', ..])
@@ -178,7 +178,7 @@ internal static class DateText
         return digits == 2 && value < 60;
     }
 
-    private static bool TryHalf(ref ReadOnlySpan<char> rest, out bool afternoon)
+    private static bool TryAmPm(ref ReadOnlySpan<char> rest, out bool afternoon)
     {
         afternoon = rest is ['P' or 'p', ..];
         var length = rest switch
@@ -206,7 +206,7 @@ internal static class DateText
             minutes = (number / 100 * 60) + (number % 100);
         else if (digits == 2 && rest.IsEmpty)
             minutes = number * 60;
-        else if (digits == 2 && TrySixty(ref rest, out var more))
+        else if (digits == 2 && TryMinutesOrSeconds(ref rest, out var more))
             minutes = (number * 60) + (int)more;
         else
             return false;

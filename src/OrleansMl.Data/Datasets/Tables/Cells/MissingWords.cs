@@ -6,40 +6,41 @@ namespace OrleansMl.Data.Datasets.Tables.Cells;
 internal sealed class MissingWords
 {
     // Unambiguous in numeric, date and boolean columns.
-    private static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> Usual = Lookup([
-        "NA",
-        "N/A",
-        "N.A.",
-        "#N/A",
-        "<NA>",
-        "NULL",
-        "(null)",
-        "None",
-        "nil",
-        "NaN",
-        "NaT",
-        "-nan",
-        "missing",
-        "-",
-        "--",
-        "---",
-        "–",
-        "—",
-        ".",
-        "..",
-        "?",
-        "*",
-        "\\N",
-        "#NULL!",
-        "#DIV/0!",
-        "#VALUE!",
-        "#REF!",
-        "#NAME?",
-        "#NUM!",
-    ]);
+    private static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> DefaultMarkers =
+        Lookup([
+            "NA",
+            "N/A",
+            "N.A.",
+            "#N/A",
+            "<NA>",
+            "NULL",
+            "(null)",
+            "None",
+            "nil",
+            "NaN",
+            "NaT",
+            "-nan",
+            "missing",
+            "-",
+            "--",
+            "---",
+            "–",
+            "—",
+            ".",
+            "..",
+            "?",
+            "*",
+            "\\N",
+            "#NULL!",
+            "#DIV/0!",
+            "#VALUE!",
+            "#REF!",
+            "#NAME?",
+            "#NUM!",
+        ]);
 
     // Text columns use only these, since others, such as "None", may be real categories.
-    private static readonly string[] UsualInTexts =
+    private static readonly string[] DefaultTextMarkers =
     [
         "NA",
         "N/A",
@@ -54,33 +55,35 @@ internal sealed class MissingWords
     private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _everywhere;
     private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _inTexts;
 
-    /// <param name="asked">The caller's markers, which apply to every column.</param>
+    /// <param name="requested">The caller's markers, which apply to every column.</param>
     /// <param name="keepWords">Whether text columns use only the caller's markers.</param>
     /// <param name="configured">The cluster's markers for text columns; null for the defaults.</param>
     public MissingWords(
-        IReadOnlyList<string> asked,
+        IReadOnlyList<string> requested,
         bool keepWords,
         IReadOnlyList<string>? configured
     )
     {
-        _everywhere = Lookup(asked);
-        _inTexts = Lookup([.. asked, .. keepWords ? [] : configured ?? UsualInTexts]);
-        MayBeNumbers = asked.Any(NumberOrDate);
+        _everywhere = Lookup(requested);
+        _inTexts = Lookup([.. requested, .. keepWords ? [] : configured ?? DefaultTextMarkers]);
+        MayBeNumbers = requested.Any(NumberOrDate);
     }
 
     /// <summary>Whether a caller's marker, such as -999, would otherwise parse as a number or date.</summary>
     public bool MayBeNumbers { get; }
 
     /// <summary>Checks for a default missing-value marker of numeric columns.</summary>
-    public static bool IsUsual(ReadOnlySpan<char> cell) =>
-        cell.IsEmpty || (cell.Length < 9 && !char.IsAsciiDigit(cell[0]) && Usual.Contains(cell));
+    public static bool IsDefaultMarker(ReadOnlySpan<char> cell) =>
+        cell.IsEmpty
+        || (cell.Length < 9 && !char.IsAsciiDigit(cell[0]) && DefaultMarkers.Contains(cell));
 
     /// <summary>Checks for a caller-supplied marker.</summary>
-    public bool IsAsked(ReadOnlySpan<char> cell) =>
+    public bool IsCustomMarker(ReadOnlySpan<char> cell) =>
         _everywhere.Set.Count > 0 && _everywhere.Contains(cell);
 
     /// <summary>Checks whether a numeric, date or boolean cell is missing.</summary>
-    public bool AmongValues(ReadOnlySpan<char> cell) => IsUsual(cell) || IsAsked(cell);
+    public bool AmongValues(ReadOnlySpan<char> cell) =>
+        IsDefaultMarker(cell) || IsCustomMarker(cell);
 
     /// <summary>Whether a cell of a text column has no value.</summary>
     public bool AmongTexts(ReadOnlySpan<char> cell) => cell.IsEmpty || _inTexts.Contains(cell);

@@ -59,7 +59,7 @@ internal static class NumberText
     public static bool TryRead(ReadOnlySpan<char> cell, out NumberCell found)
     {
         found = default;
-        if (!TryUndress(cell, out var core, out _, out var sign))
+        if (!TryStripSymbols(cell, out var core, out _, out var sign))
             return false;
         var point = ShapeOf(core, Point);
         // Without either mark both readings are the same.
@@ -81,7 +81,7 @@ internal static class NumberText
     )
     {
         value = 0;
-        if (!TryUndress(cell, out var core, out var negative, out sign))
+        if (!TryStripSymbols(cell, out var core, out var negative, out sign))
             return false;
         if (!ShapeOf(core, mark).IsNumber)
             return false;
@@ -113,7 +113,7 @@ internal static class NumberText
     )
     {
         value = 0;
-        if (!TryUndress(cell, out var core, out var negative, out sign))
+        if (!TryStripSymbols(cell, out var core, out var negative, out sign))
             return false;
         var shape = ShapeOf(core, mark);
         if (!shape.IsNumber || shape.HasDecimals)
@@ -131,7 +131,7 @@ internal static class NumberText
     }
 
     // Strips signs, spaces, percent and currency symbols.
-    private static bool TryUndress(
+    private static bool TryStripSymbols(
         ReadOnlySpan<char> cell,
         out ReadOnlySpan<char> core,
         out bool negative,

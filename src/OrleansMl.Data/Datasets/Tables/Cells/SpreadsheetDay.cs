@@ -50,12 +50,12 @@ internal static class SpreadsheetDay
     public static bool IsRecent(double day) => day is >= FirstRecentDay and <= LastRecentDay;
 
     /// <summary>Returns a note that a numeric column may hold dates; null if neither its name nor its values suggest so.</summary>
-    public static string? Note(string name, ColumnTypeEvidence facts) =>
-        facts.FirstWord is { } first
+    public static string? Note(string name, ColumnTypeEvidence evidence) =>
+        evidence.FirstWord is { } first
         && TryRead(first, out var day)
         && day is > FirstDay and < LastDay
         && (
-            facts is { AreRecentDays: true, HasMoreWords: true }
+            evidence is { AreRecentDays: true, HasMoreWords: true }
             || DayNames.Any(d => name.Contains(d, StringComparison.OrdinalIgnoreCase))
         )
             ? $"but {day} may be a spreadsheet serial date for {DateTime.FromOADate(day):d MMMM yyyy} (format it as a date in the spreadsheet and save the file again)"

@@ -32,7 +32,7 @@ public sealed class ClusterSharesTests
     }
 
     [Fact]
-    public void An_update_of_two_models_is_refused()
+    public void An_update_of_two_models_is_rejected()
     {
         using var update = Write(UpdateEncoding.Float32, 0, 2);
 

@@ -53,7 +53,7 @@ public sealed class ClusterStartsTests : IDisposable
     }
 
     [Fact]
-    public void Weights_that_are_all_0_are_refused()
+    public void Weights_that_are_all_0_are_rejected()
     {
         var start = Start(_ => 0);
 

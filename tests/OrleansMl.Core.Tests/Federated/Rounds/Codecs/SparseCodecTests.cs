@@ -43,7 +43,7 @@ public sealed class SparseCodecTests
     [InlineData(0, 7, 5, 9)]
     [InlineData(-1, 2, 3, 4)]
     [InlineData(0, 2, 3, 10)]
-    public void Places_that_dont_rise_or_lie_outside_are_refused(params int[] places)
+    public void Places_that_dont_rise_or_lie_outside_are_rejected(params int[] places)
     {
         var layout = EncodedUpdate.Layout(10);
         var codec = new TopKCodec(0.4);

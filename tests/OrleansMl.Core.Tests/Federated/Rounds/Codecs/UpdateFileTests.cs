@@ -58,7 +58,7 @@ public sealed class UpdateFileTests
     [InlineData("weight:3,2 bias:2", "'weight' is F32 [3, 2]", "expected F32 [2, 3]")]
     [InlineData("weight:2,3 bias:2 more:1", "'more'", "unexpected array")]
     [InlineData("weight:2,3 bias:2 control/weight:2,3", "'control/weight'", "unexpected array")]
-    public void A_file_that_isn_t_the_plan_s_is_refused_by_name(
+    public void A_file_that_isn_t_the_plan_s_is_rejected_by_name(
         string arrays,
         string what,
         string expected
@@ -86,7 +86,7 @@ public sealed class UpdateFileTests
     }
 
     [Fact]
-    public void Numbers_of_another_type_are_refused()
+    public void Numbers_of_another_type_are_rejected()
     {
         var builder = new SafetensorsBuilder();
         builder.Add("weight", SafetensorsType.I32, [2, 3]);
@@ -98,7 +98,7 @@ public sealed class UpdateFileTests
     }
 
     [Fact]
-    public void Cut_and_swollen_files_are_refused_and_a_right_one_is_never_longer_than_foretold()
+    public void Cut_and_swollen_files_are_rejected_and_a_right_one_is_never_longer_than_foretold()
     {
         var builder = new SafetensorsBuilder();
         var random = new SplitMix64(0);

@@ -32,16 +32,16 @@ public sealed class WeightsDeltaTests
     }
 
     [Fact]
-    public void Another_old_file_is_refused()
+    public void Another_old_file_is_rejected()
     {
         var delta = Delta(Weights(100, 1), Weights(100, 2));
 
         Assert.Contains(
             "The old weights do not match the checksum",
-            Refusal(Weights(100, 3), delta),
+            Rejection(Weights(100, 3), delta),
             StringComparison.Ordinal
         );
-        Assert.Contains("are truncated", Refusal([1, 2, 3], delta), StringComparison.Ordinal);
+        Assert.Contains("are truncated", Rejection([1, 2, 3], delta), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class WeightsDeltaTests
         return into.ToArray();
     }
 
-    private static string Refusal(byte[] before, byte[] delta) =>
+    private static string Rejection(byte[] before, byte[] delta) =>
         Assert.Throws<InvalidDataException>(() => Apply(before, delta)).Message;
 
     private static byte[] Weights(int elements, int seed, string note = "") =>

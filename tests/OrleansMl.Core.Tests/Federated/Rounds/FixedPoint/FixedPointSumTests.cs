@@ -62,7 +62,7 @@ public sealed class FixedPointSumTests
                     sum.AddMany(0, Slices(updates), Bits);
                     var plain = new long[updates[0].Values.Length];
                     foreach (var (values, coefficient) in updates)
-                        FixedPointKernels.AddPlainly(
+                        FixedPointKernels.AddScalar(
                             plain,
                             values,
                             coefficient * Math.ScaleB(1, Bits)
@@ -77,7 +77,7 @@ public sealed class FixedPointSumTests
     {
         float[] values = [0.5f, 1.5f, -0.5f, -1.5f, 2.5f, 0.4999f, 1_000_000f, -3f];
         var sums = new long[values.Length];
-        FixedPointKernels.AddPlainly(sums, values, 1);
+        FixedPointKernels.AddScalar(sums, values, 1);
         Assert.Equal([0, 2, 0, -2, 2, 0, 1_000_000, -3], sums);
     }
 
@@ -97,7 +97,7 @@ public sealed class FixedPointSumTests
     }
 
     [Fact]
-    public void A_sum_of_nothing_is_zero_and_one_past_its_end_is_refused()
+    public void A_sum_of_nothing_is_zero_and_one_past_its_end_is_rejected()
     {
         using var sum = new FixedPointSum(5);
         Assert.Equal(new long[5], Read(sum));
@@ -119,7 +119,7 @@ public sealed class FixedPointSumTests
                     if (coefficient * value > 1e7)
                         return;
                     var bits = FixedPointScale.Bits(coefficient, value, updates);
-                    Assert.True(bits >= FixedPointScale.LeastBits);
+                    Assert.True(bits >= FixedPointScale.MinBits);
                     var largest = coefficient * value * Math.Pow(2, bits);
                     Assert.True(largest <= Math.Pow(2, 50));
                     Assert.True(largest * updates <= Math.Pow(2, 62));
@@ -137,7 +137,7 @@ public sealed class FixedPointSumTests
             );
 
     [Fact]
-    public void A_scale_that_would_lose_small_changes_is_refused()
+    public void A_scale_that_would_lose_small_changes_is_rejected()
     {
         var error = Assert.Throws<ArgumentException>(() =>
             FixedPointScale.Bits(1e9, 1_024, 100_000)
@@ -164,7 +164,7 @@ public sealed class FixedPointSumTests
             );
 
     [Fact]
-    public void A_scalar_that_is_no_number_is_refused()
+    public void A_scalar_that_is_no_number_is_rejected()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => ExactScalar.Of(double.NaN));
         Assert.Throws<ArgumentOutOfRangeException>(() => ExactScalar.Of(1e15));

@@ -17,7 +17,7 @@ public sealed class UpdateStatisticsTests
             .Sample(values =>
             {
                 var figures = UpdateStatistics.Of(values);
-                Assert.Equal(UpdateStatistics.OfWindowPlainly(values), figures);
+                Assert.Equal(UpdateStatistics.OfWindowScalar(values), figures);
                 Assert.True(figures.Finite);
                 Assert.Equal(values.Select(Math.Abs).DefaultIfEmpty(0).Max(), figures.Largest);
                 var squares = values.Sum(v => (double)v * v);

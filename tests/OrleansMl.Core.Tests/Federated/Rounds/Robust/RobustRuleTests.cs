@@ -27,7 +27,7 @@ public sealed class RobustRuleTests
         Compare(
             15,
             30,
-            static f => Krum.Several(f, 5),
+            static f => Krum.CreateMultiKrum(f, 5),
             static (updates, f) => PlainRules.MultiKrum(updates, f, 5)
         );
     }
@@ -123,26 +123,30 @@ public sealed class RobustRuleTests
     }
 
     [Fact]
-    public void Too_few_updates_are_refused_with_the_number_that_is_needed()
+    public void Too_few_updates_are_rejected_with_the_number_that_is_needed()
     {
-        Assert.Contains("krum needs at least 7", Refusal(new Krum(2), 6), StringComparison.Ordinal);
+        Assert.Contains(
+            "krum needs at least 7",
+            Rejection(new Krum(2), 6),
+            StringComparison.Ordinal
+        );
         Assert.Contains(
             "multi_krum needs at least 10",
-            Refusal(Krum.Several(2, 8), 9),
+            Rejection(Krum.CreateMultiKrum(2, 8), 9),
             StringComparison.Ordinal
         );
         Assert.Contains(
             "bulyan needs at least 11",
-            Refusal(new Bulyan(2), 10),
+            Rejection(new Bulyan(2), 10),
             StringComparison.Ordinal
         );
         Assert.Contains(
             "median needs at least 1",
-            Refusal(new Median(), 0),
+            Rejection(new Median(), 0),
             StringComparison.Ordinal
         );
 
-        static string Refusal(IRobustRule rule, int count) =>
+        static string Rejection(IRobustRule rule, int count) =>
             Assert
                 .Throws<InvalidOperationException>(() =>
                     CombinedUpdate.Of(rule, SampleUpdates.Normal(count, 3, 1))
@@ -157,7 +161,7 @@ public sealed class RobustRuleTests
     [InlineData(0, 0, 1)]
     [InlineData(0, 1, int.MaxValue)]
     public void A_trimmed_mean_needs_updates_by_its_share(double share, int byzantine, int least) =>
-        Assert.Equal(least, new TrimmedMean(share).Least(byzantine));
+        Assert.Equal(least, new TrimmedMean(share).MinUpdates(byzantine));
 
     public static TheoryData<string> Rules { get; } =
     ["median", "trimmed_mean", "krum", "multi_krum", "bulyan", "geometric_median"];
@@ -169,11 +173,11 @@ public sealed class RobustRuleTests
             "median" => new Median(),
             "trimmed_mean" => new TrimmedMean(0.2),
             "krum" => new Krum(byzantine),
-            "multi_krum" => Krum.Several(byzantine, 5),
+            "multi_krum" => Krum.CreateMultiKrum(byzantine, 5),
             "bulyan" => new Bulyan(byzantine),
             _ => new GeometricMedian(),
         };
-        return (rule, rule.Least(byzantine));
+        return (rule, rule.MinUpdates(byzantine));
     }
 
     private static void AssertSmallestSumOfDistances(int count, int elements, int seed)

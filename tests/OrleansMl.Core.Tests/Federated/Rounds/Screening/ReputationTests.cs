@@ -28,7 +28,7 @@ public sealed class ReputationTests
             );
 
     [Fact]
-    public void One_refusal_in_30_days_never_bars_a_device_that_may_have_two()
+    public void One_rejection_in_30_days_never_bars_a_device_that_may_have_two()
     {
         var reputation = 1.0;
         for (var month = 0; month < 100; month++)

@@ -7,12 +7,12 @@ namespace OrleansMl.Core.Tests.Federated.Rounds.Screening;
 
 public sealed class UpdateScreenTests
 {
-    private static readonly UpdateFacts Facts = new() { Examples = 10, Steps = 3 };
+    private static readonly UpdateMetadata Facts = new() { Examples = 10, Steps = 3 };
 
     [Fact]
     public void Without_limits_any_finite_update_counts_as_it_is()
     {
-        var verdict = new UpdateScreen(new ScreeningSpec()).Judge(
+        var verdict = new UpdateScreen(new ScreeningSpec()).Screen(
             Facts,
             Norm(1e30),
             cosine: -1,
@@ -25,19 +25,19 @@ public sealed class UpdateScreenTests
     }
 
     [Fact]
-    public void A_longer_update_is_scaled_to_the_limit_or_refused()
+    public void A_longer_update_is_scaled_to_the_limit_or_rejected()
     {
         var spec = new ScreeningSpec { MaxNorm = 2 };
-        var refusing = new UpdateScreen(spec with { Clip = OversizedUpdate.Refuse });
+        var rejecting = new UpdateScreen(spec with { Clip = OversizedUpdate.Refuse });
 
-        Assert.Equal(1, new UpdateScreen(spec).Judge(Facts, Norm(2)).Factor);
-        Assert.Equal(0.25, new UpdateScreen(spec).Judge(Facts, Norm(8)).Factor);
-        Assert.Null(refusing.Judge(Facts, Norm(2)).Refusal);
-        Assert.Equal(UpdateRefusals.Norm, refusing.Judge(Facts, Norm(8)).Refusal);
+        Assert.Equal(1, new UpdateScreen(spec).Screen(Facts, Norm(2)).Factor);
+        Assert.Equal(0.25, new UpdateScreen(spec).Screen(Facts, Norm(8)).Factor);
+        Assert.Null(rejecting.Screen(Facts, Norm(2)).Refusal);
+        Assert.Equal(UpdateRefusals.Norm, rejecting.Screen(Facts, Norm(8)).Refusal);
     }
 
     [Fact]
-    public void Each_limit_refuses_what_is_past_it_alone()
+    public void Each_limit_rejects_what_is_past_it_alone()
     {
         var screen = new UpdateScreen(
             new ScreeningSpec
@@ -48,24 +48,27 @@ public sealed class UpdateScreenTests
             }
         );
 
-        Assert.Null(screen.Judge(Facts, Norm(3), 0.1, 1, 1.5).Refusal);
-        Assert.Null(screen.Judge(Facts, Norm(3)).Refusal);
-        Assert.Equal(UpdateRefusals.Norm, screen.Judge(Facts, Norm(3.01), 0.1, 1, 1.5).Refusal);
-        Assert.Equal(UpdateRefusals.Cosine, screen.Judge(Facts, Norm(3), 0.09, 1, 1.5).Refusal);
-        Assert.Equal(UpdateRefusals.Loss, screen.Judge(Facts, Norm(3), 0.1, 1, 1.51).Refusal);
-        Assert.Equal(UpdateRefusals.Loss, screen.Judge(Facts, Norm(3), 0.1, 1, double.NaN).Refusal);
+        Assert.Null(screen.Screen(Facts, Norm(3), 0.1, 1, 1.5).Refusal);
+        Assert.Null(screen.Screen(Facts, Norm(3)).Refusal);
+        Assert.Equal(UpdateRefusals.Norm, screen.Screen(Facts, Norm(3.01), 0.1, 1, 1.5).Refusal);
+        Assert.Equal(UpdateRefusals.Cosine, screen.Screen(Facts, Norm(3), 0.09, 1, 1.5).Refusal);
+        Assert.Equal(UpdateRefusals.Loss, screen.Screen(Facts, Norm(3), 0.1, 1, 1.51).Refusal);
+        Assert.Equal(
+            UpdateRefusals.Loss,
+            screen.Screen(Facts, Norm(3), 0.1, 1, double.NaN).Refusal
+        );
     }
 
     [Fact]
-    public void Impossible_updates_and_facts_are_refused()
+    public void Impossible_updates_and_facts_are_rejected()
     {
         var screen = new UpdateScreen(new ScreeningSpec());
 
         Assert.Equal(
             UpdateRefusals.NotFinite,
-            screen.Judge(Facts, new VectorStatistics(false, 0, 0)).Refusal
+            screen.Screen(Facts, new VectorStatistics(false, 0, 0)).Refusal
         );
-        UpdateFacts[] impossible =
+        UpdateMetadata[] impossible =
         [
             Facts with
             {
@@ -86,7 +89,7 @@ public sealed class UpdateScreenTests
         ];
         Assert.All(
             impossible,
-            facts => Assert.Equal(UpdateRefusals.Facts, screen.Judge(facts, Norm(1)).Refusal)
+            facts => Assert.Equal(UpdateRefusals.Facts, screen.Screen(facts, Norm(1)).Refusal)
         );
     }
 

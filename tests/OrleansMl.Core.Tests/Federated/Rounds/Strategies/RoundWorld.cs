@@ -97,7 +97,7 @@ internal sealed class RoundWorld : IDisposable
         {
             var figures = UpdateStatistics.Of(sent.Delta);
             var part = _strategy.Weigh(
-                new UpdateFacts
+                new UpdateMetadata
                 {
                     Examples = sent.Examples,
                     Steps = sent.Steps,

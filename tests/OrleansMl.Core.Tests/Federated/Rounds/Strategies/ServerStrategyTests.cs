@@ -221,7 +221,7 @@ public sealed class ServerStrategyTests
         var strategy = RoundWorld.Strategy("fedavg", new LocalWork { MaxExamples = 50 });
         Assert.Equal(
             new Contribution(50, A: 50),
-            strategy.Weigh(new UpdateFacts { Examples = long.MaxValue }, 0)
+            strategy.Weigh(new UpdateMetadata { Examples = long.MaxValue }, 0)
         );
         Assert.Equal(50, strategy.MaxCoefficient);
     }
@@ -231,9 +231,14 @@ public sealed class ServerStrategyTests
     [InlineData("fednova", 10, 0, 1.0)]
     [InlineData("qfedavg", 10, 1, double.NaN)]
     [InlineData("qfedavg", 10, 1, -1.0)]
-    public void Facts_that_cannot_be_are_refused(string type, long examples, int steps, double loss)
+    public void Facts_that_cannot_be_are_rejected(
+        string type,
+        long examples,
+        int steps,
+        double loss
+    )
     {
-        var facts = new UpdateFacts
+        var facts = new UpdateMetadata
         {
             Examples = examples,
             Steps = steps,
@@ -243,7 +248,7 @@ public sealed class ServerStrategyTests
     }
 
     [Fact]
-    public void Every_type_in_the_configuration_has_its_strategy_and_others_are_refused()
+    public void Every_type_in_the_configuration_has_its_strategy_and_others_are_rejected()
     {
         foreach (var type in ServerStrategies.Types)
             Assert.Equal(type, RoundWorld.Strategy(type).Name);

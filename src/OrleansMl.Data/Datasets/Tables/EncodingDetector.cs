@@ -8,24 +8,25 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// Detects a text file's encoding: the caller's choice or a byte order mark, then UTF-16 by its zero bytes, then UTF-8 if fully valid, then
 /// Windows-1252 if plausible.
 /// </summary>
-internal static class TextForms
+internal static class EncodingDetector
 {
     private const int Sample = 1 << 20;
     private const int Windows1252 = 1252;
 
     /// <summary>The form of text that is already decoded.</summary>
-    public static TextForm Unicode { get; } = new("utf-8", Strict(65001), 0, IsSettled: true);
+    public static DetectedEncoding Unicode { get; } =
+        new("utf-8", Strict(65001), 0, IsSettled: true);
 
-    /// <param name="asked">The requested encoding, if any.</param>
+    /// <param name="requested">The requested encoding, if any.</param>
     /// <param name="whole">Whether to scan the whole file even if its start is conclusive.</param>
-    public static TextForm Find(DatasetSourceFile file, string? asked, bool whole)
+    public static DetectedEncoding Find(DatasetSourceFile file, string? requested, bool whole)
     {
         var first = new byte[4096];
         using (var stream = new SourceStream(file))
             first = first[..stream.Read(first)];
-        if (asked is not null)
-            return Asked(asked, first);
-        if (ByMark(first) is { } marked)
+        if (requested is not null)
+            return FromRequested(requested, first);
+        if (FromByteOrderMark(first) is { } marked)
             return marked;
         if (ByZeros(first) is { } wide)
             return wide;
@@ -33,11 +34,11 @@ internal static class TextForms
         if (letters is { Bad: > 0, Ended: false })
             letters = Count(file, long.MaxValue);
         if (letters.Bad == 0)
-            return new TextForm("utf-8", Strict(Encoding.UTF8.CodePage), 0, letters.Ended);
+            return new DetectedEncoding("utf-8", Strict(Encoding.UTF8.CodePage), 0, letters.Ended);
         return Legacy(file.Name, letters);
     }
 
-    private static TextForm Legacy(string name, Utf8ByteStatistics letters)
+    private static DetectedEncoding Legacy(string name, Utf8ByteStatistics letters)
     {
         // A legacy encoding may form a few valid UTF-8 sequences by accident. More than that indicates corrupt UTF-8.
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
@@ -49,38 +50,43 @@ internal static class TextForms
             throw new InvalidInputException(
                 $"{name}: the encoding is neither UTF-8 nor Windows-1252 (the first invalid byte is 0x{letters.FirstBad:X2} in line {letters.FirstBadLine}). Specify the encoding, for example encoding=windows-1250, windows-1251, ibm850, macintosh, shift_jis or gb18030."
             );
-        return new TextForm("windows-1252", Strict(Windows1252), 0, IsSettled: true);
+        return new DetectedEncoding("windows-1252", Strict(Windows1252), 0, IsSettled: true);
     }
 
-    private static TextForm Asked(string asked, byte[] first)
+    private static DetectedEncoding FromRequested(string requested, byte[] first)
     {
         Encoding encoding;
         try
         {
             encoding =
-                CodePagesEncodingProvider.Instance.GetEncoding(asked.Trim())
-                ?? Encoding.GetEncoding(asked.Trim());
+                CodePagesEncodingProvider.Instance.GetEncoding(requested.Trim())
+                ?? Encoding.GetEncoding(requested.Trim());
         }
         catch (ArgumentException e)
         {
             throw new InvalidInputException(
-                $"The option 'encoding' must name an encoding such as utf-8, utf-16 or windows-1252, got '{asked}'.",
+                $"The option 'encoding' must name an encoding such as utf-8, utf-16 or windows-1252, got '{requested}'.",
                 e
             );
         }
         // The byte order mark determines UTF-16's endianness.
-        var marked = ByMark(first);
+        var marked = FromByteOrderMark(first);
         if (
             marked is not null
             && (marked.Encoding.CodePage == encoding.CodePage || IsWide(encoding))
         )
             return marked;
-        return new TextForm(encoding.WebName, Strict(encoding.CodePage), 0, IsSettled: true);
+        return new DetectedEncoding(
+            encoding.WebName,
+            Strict(encoding.CodePage),
+            0,
+            IsSettled: true
+        );
     }
 
     private static bool IsWide(Encoding encoding) => encoding.CodePage is 1200 or 1201;
 
-    private static TextForm? ByMark(ReadOnlySpan<byte> first) =>
+    private static DetectedEncoding? FromByteOrderMark(ReadOnlySpan<byte> first) =>
         first switch
         {
             [0xEF, 0xBB, 0xBF, ..] => new("utf-8", Strict(65001), 3, IsSettled: true),
@@ -91,7 +97,7 @@ internal static class TextForms
         };
 
     // Tables are mostly digits, punctuation and Latin letters, so in UTF-16 every other byte is zero.
-    private static TextForm? ByZeros(ReadOnlySpan<byte> first)
+    private static DetectedEncoding? ByZeros(ReadOnlySpan<byte> first)
     {
         int even = 0,
             odd = 0;
@@ -102,19 +108,19 @@ internal static class TextForms
         }
         var half = first.Length / 4;
         if (half > 0 && odd > half && even == 0)
-            return new TextForm("utf-16", Strict(1200), 0, IsSettled: true);
+            return new DetectedEncoding("utf-16", Strict(1200), 0, IsSettled: true);
         return half > 0 && even > half && odd == 0
-            ? new TextForm("utf-16be", Strict(1201), 0, IsSettled: true)
+            ? new DetectedEncoding("utf-16be", Strict(1201), 0, IsSettled: true)
             : null;
     }
 
-    private static Utf8ByteStatistics Count(DatasetSourceFile file, long most)
+    private static Utf8ByteStatistics Count(DatasetSourceFile file, long max)
     {
         using var stream = new SourceStream(file);
         var letters = new Utf8ByteStatistics();
         var buffer = new byte[1 << 16];
         var kept = 0;
-        while (stream.ContentRead < most)
+        while (stream.ContentRead < max)
         {
             var read = stream.Read(buffer.AsSpan(kept));
             var end = kept + read;

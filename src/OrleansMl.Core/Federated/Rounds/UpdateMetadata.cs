@@ -3,7 +3,7 @@ namespace OrleansMl.Core.Federated.Rounds;
 /// <summary>Metadata for aggregating and screening an update, computed once on arrival and stored with it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UpdateFacts")]
-public sealed record UpdateFacts
+public sealed record UpdateMetadata
 {
     /// <summary>The training example count reported by the device.</summary>
     [Id(0)]

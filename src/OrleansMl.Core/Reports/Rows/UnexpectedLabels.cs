@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Reports.Rows;
 /// <param name="Labels">Their labels.</param>
 /// <param name="Rows">Their number.</param>
 /// <param name="Total">The number of labeled rows, including these.</param>
-internal sealed record StrayLabels(IReadOnlyList<string> Labels, int Rows, int Total)
+internal sealed record UnexpectedLabels(IReadOnlyList<string> Labels, int Rows, int Total)
 {
     // Leaving out more rows than this would hide too many errors.
     private const double MaxFraction = 0.05;
@@ -13,17 +13,17 @@ internal sealed record StrayLabels(IReadOnlyList<string> Labels, int Rows, int T
     /// <param name="reader">The reader that labeled the samples.</param>
     /// <param name="samples">The samples, the evaluated one first.</param>
     /// <returns>What was removed from the evaluated sample; null if nothing was.</returns>
-    public static StrayLabels? Remove(OutputReader reader, List<ReportRows> samples)
+    public static UnexpectedLabels? Remove(OutputReader reader, List<ReportRows> samples)
     {
         if (reader.ModelClassCount != 2 || reader.Classes.Count == 2)
             return null;
 
         var total = samples[0].Count;
-        var stray = Array.FindAll(samples[0].Targets, target => target >= 2);
-        if (stray.Length == total || stray.Length > Math.Max(1, MaxFraction * total))
+        var unexpected = Array.FindAll(samples[0].Targets, target => target >= 2);
+        if (unexpected.Length == total || unexpected.Length > Math.Max(1, MaxFraction * total))
             return null;
 
-        string[] labels = [.. stray.Distinct().Select(target => reader.Classes[(int)target])];
+        string[] labels = [.. unexpected.Distinct().Select(target => reader.Classes[(int)target])];
         for (var i = 0; i < samples.Count; i++)
         {
             var rows = samples[i];
@@ -32,6 +32,6 @@ internal sealed record StrayLabels(IReadOnlyList<string> Labels, int Rows, int T
                 samples[i] = rows.Take(kept);
         }
         reader.ForgetOtherLabels();
-        return stray.Length == 0 ? null : new(labels, stray.Length, total);
+        return unexpected.Length == 0 ? null : new(labels, unexpected.Length, total);
     }
 }

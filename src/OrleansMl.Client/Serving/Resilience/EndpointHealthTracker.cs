@@ -10,7 +10,7 @@ namespace OrleansMl.Client.Serving.Resilience;
 /// Holds the circuits of all endpoints and selects endpoints round-robin. Endpoints that were already tried or have an open circuit are
 /// selected last. Instances are thread-safe.
 /// </summary>
-internal sealed partial class EndpointHealths(
+internal sealed partial class EndpointHealthTracker(
     OrleansMlClientOptions options,
     ClientMetrics metrics,
     ILogger logger
@@ -50,7 +50,7 @@ internal sealed partial class EndpointHealths(
     }
 
     /// <summary>Forgets endpoints that are gone.</summary>
-    public void Keep(IReadOnlyList<Uri> endpoints)
+    public void RetainOnly(IReadOnlyList<Uri> endpoints)
     {
         if (_healths.Count <= endpoints.Count)
             return;

@@ -11,7 +11,7 @@ using OrleansMl.Engines.Torch.Training;
 namespace OrleansMl.Benchmarks.Training;
 
 /// <summary>A chain of warm-started versions trained on a growing dataset, evaluated through their ONNX files.</summary>
-internal sealed class LearntVersions(GrowingFashion dataset) : IDisposable
+internal sealed class TrainedVersions(GrowingFashion dataset) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-bench-");
 

@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Monitoring;
 
 /// <summary>A model's active alerts, as listed in the catalog.</summary>
 /// <param name="Newest">The most recent alerts, newest first.</param>
-public sealed record StandingAlerts(string Model, int Count, IReadOnlyList<AlertSnapshot> Newest)
+public sealed record ActiveAlerts(string Model, int Count, IReadOnlyList<AlertSnapshot> Newest)
 {
     /// <summary>All of them in words; null in a row that an earlier release wrote.</summary>
     public string? Summary { get; init; }

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Services.Datasets;
 
 /// <summary>Prunes versions of automatically growing datasets, where the latest version contains all earlier rows.</summary>
-internal static class OutgrownVersions
+internal static class DatasetVersionPruner
 {
     /// <summary>Marks a deletion that bypasses the trash.</summary>
     public const string PruningHeader = "oml.pruning";

@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Configuration;
 
 /// <summary>Selects the training rows to use.</summary>
-public enum LearntRows
+public enum TrainingRowScope
 {
     All,
 

@@ -1,7 +1,7 @@
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>A response to another silo's artifact request.</summary>
-public sealed class ArtifactPeerAnswer : IAsyncDisposable
+public sealed class ArtifactPeerResponse : IAsyncDisposable
 {
     /// <summary>200, 206, 400, 401, 404 or 416.</summary>
     public required int Status { get; init; }

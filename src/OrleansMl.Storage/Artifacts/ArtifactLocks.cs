@@ -3,13 +3,13 @@ using OrleansMl.Contracts.Artifacts;
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>Per-artifact async locks. Keeps no state for unlocked artifacts. Thread-safe.</summary>
-internal sealed class ArtifactTurns
+internal sealed class ArtifactLocks
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ArtifactId, (SemaphoreSlim Gate, int Users)> _gates = [];
 
     /// <summary>Acquires an artifact's lock, held until the result is disposed.</summary>
-    public async Task<IDisposable> TakeAsync(ArtifactId id, CancellationToken cancellationToken)
+    public async Task<IDisposable> AcquireAsync(ArtifactId id, CancellationToken cancellationToken)
     {
         SemaphoreSlim gate;
         lock (_lock)
@@ -24,13 +24,13 @@ internal sealed class ArtifactTurns
         }
         catch
         {
-            Leave(id);
+            Release(id);
             throw;
         }
-        return new Turn(this, id, gate);
+        return new Releaser(this, id, gate);
     }
 
-    private void Leave(ArtifactId id)
+    private void Release(ArtifactId id)
     {
         lock (_lock)
         {
@@ -45,12 +45,13 @@ internal sealed class ArtifactTurns
         }
     }
 
-    private sealed class Turn(ArtifactTurns turns, ArtifactId id, SemaphoreSlim gate) : IDisposable
+    private sealed class Releaser(ArtifactLocks turns, ArtifactId id, SemaphoreSlim gate)
+        : IDisposable
     {
         public void Dispose()
         {
             gate.Release();
-            turns.Leave(id);
+            turns.Release(id);
         }
     }
 }

@@ -1,14 +1,16 @@
 namespace OrleansMl.Core.Documents;
 
 /// <summary>Collects errors and key positions while a document is parsed.</summary>
-internal class DocumentReading(
+internal class DocumentParseContext(
     DocumentLimits limits,
     IReadOnlyDictionary<string, (int Line, int Column)>? places = null
 )
 {
     private readonly List<DocumentError> _errors = [];
-    private readonly Dictionary<string, (int Line, int Column)> _places = new(places ?? Nowhere);
-    private static readonly Dictionary<string, (int Line, int Column)> Nowhere = [];
+    private readonly Dictionary<string, (int Line, int Column)> _positions = new(
+        places ?? NoPositions
+    );
+    private static readonly Dictionary<string, (int Line, int Column)> NoPositions = [];
     private int _unlisted;
 
     public DocumentLimits Limits => limits;
@@ -18,20 +20,21 @@ internal class DocumentReading(
 
     public bool Failed => _errors.Count > 0;
 
-    public IReadOnlyDictionary<string, (int Line, int Column)> Places => _places;
+    public IReadOnlyDictionary<string, (int Line, int Column)> Places => _positions;
 
     /// <summary>The names of all keys at any depth, as the document spells them.</summary>
     public HashSet<string> Spellings { get; } = [];
 
-    public void Place(string path, DocumentNode node) => _places[path] = (node.Line, node.Column);
+    public void RecordPosition(string path, DocumentNode node) =>
+        _positions[path] = (node.Line, node.Column);
 
     /// <summary>Reports an error at a key's position, or at its mapping's if the key was omitted.</summary>
     public void ReportKey(string path, string key, string message)
     {
         var full = path.Length == 0 ? key : $"{path}.{key}";
         var (line, column) =
-            _places.TryGetValue(full, out var place) ? place
-            : _places.TryGetValue(path, out var outer) ? outer
+            _positions.TryGetValue(full, out var place) ? place
+            : _positions.TryGetValue(path, out var outer) ? outer
             : (1, 1);
         Report(line, column, full, message);
     }
@@ -44,7 +47,7 @@ internal class DocumentReading(
     }
 
     /// <summary>Calls <see cref="ReportKey(string, string, string)"/> and returns null or false, for callers that cannot continue.</summary>
-    public T? Refuse<T>(string path, string key, string message)
+    public T? Reject<T>(string path, string key, string message)
     {
         ReportKey(path, key, message);
         return default;

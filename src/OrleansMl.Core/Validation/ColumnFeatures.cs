@@ -8,20 +8,20 @@ namespace OrleansMl.Core.Validation;
 /// <param name="Values">Each feature's reference rows followed by its new rows, centered on the reference mean.</param>
 /// <param name="Told">The number of leading features that encode the value itself.</param>
 /// <param name="Gaps">The features that indicate a possibly lost value, with their descriptions.</param>
-internal sealed record ColumnAspects(
+internal sealed record ColumnFeatures(
     int Column,
     IReadOnlyList<double[]> Values,
     int Told,
     IReadOnlyList<(int Aspect, string What)> Gaps
 )
 {
-    private const int MostCategories = 12;
+    private const int MaxCategories = 12;
     private const int FewValues = 5;
 
     // Keeps standardization from inflating rare indicators.
-    private const double LeastSpread = 0.2;
+    private const double MinSpread = 0.2;
 
-    public static ColumnAspects Of(
+    public static ColumnFeatures Of(
         int place,
         CheckedColumn column,
         RowSample rows,
@@ -31,15 +31,15 @@ internal sealed record ColumnAspects(
         double[] values = [.. before[place], .. rows[place]];
         List<double[]> aspects = [];
         List<(int, string)> gaps = [];
-        int told;
+        int valueFeatureCount;
         if (column.IsCategory)
         {
             var frequent = column
-                .Statistics.Values.Take(MostCategories)
+                .Statistics.Values.Take(MaxCategories)
                 .Count(value => value.Count > 2);
             foreach (var category in Enumerable.Range(0, frequent))
                 Add(values.Select(value => value == category ? 1.0 : 0));
-            told = aspects.Count;
+            valueFeatureCount = aspects.Count;
         }
         else
         {
@@ -55,7 +55,7 @@ internal sealed record ColumnAspects(
                         ) / (2.0 * Math.Max(1, sorted.Length))
             );
             Add(ranks);
-            told = aspects.Count;
+            valueFeatureCount = aspects.Count;
             Add(ranks.Select(rank => Math.Abs(rank - 0.5)));
             // In a low-cardinality column, 0 is an ordinary value.
             if (
@@ -67,7 +67,7 @@ internal sealed record ColumnAspects(
         var isAllowed = rows[place].Count(double.IsNaN) <= column.Expected.Missing * rows.Rows;
         if (Add(values.Select(value => double.IsNaN(value) ? 1.0 : 0)) && !isAllowed)
             gaps.Add((aspects.Count - 1, "is missing"));
-        return new(place, aspects, told, gaps);
+        return new(place, aspects, valueFeatureCount, gaps);
 
         // Returns false if the feature is constant in the reference rows.
         bool Add(IEnumerable<double> numbers)
@@ -82,7 +82,7 @@ internal sealed record ColumnAspects(
             var spread = Math.Sqrt(TensorPrimitives.SumOfSquares<double>(earlier) / before.Rows);
             if (spread < 1e-9)
                 return false;
-            TensorPrimitives.Divide(aspect, Math.Max(spread, LeastSpread), aspect);
+            TensorPrimitives.Divide(aspect, Math.Max(spread, MinSpread), aspect);
             aspects.Add(aspect);
             return true;
         }
