@@ -110,6 +110,7 @@ def test_a_query_cannot_write(client, database):
         ("SELECT id, id FROM precious", "distinct column names|duplicate column"),
         ("SELECT * FROM precious WHERE id < 0 -- none", "at least one row"),
         ("SELECT * FROM nowhere", "nowhere"),
+        ("SELECT * FROM precious WHERE id > $1", "operator does not exist|unknown column"),
     ]:
         with pytest.raises(InvalidInputError, match=f"(?i){message}"):
             client.import_dataset("unwritten", SqlQuery(database.name, query))
