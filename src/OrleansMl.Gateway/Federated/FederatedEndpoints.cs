@@ -16,10 +16,7 @@ internal static class FederatedEndpoints
     /// <summary>Registers the routes' services, except Core's ports <see cref="IDeviceRegistry"/>, <see cref="IUpdateIntake"/> and <see cref="IStepCounts"/>.</summary>
     public static void Add(IServiceCollection services)
     {
-        services
-            .AddOptions<DeviceOptions>()
-            .BindConfiguration(DeviceOptions.Section)
-            .ValidateOnStart();
+        services.AddOptions<DeviceOptions>().ValidateOnStart();
         services.AddSingleton<IValidateOptions<DeviceOptions>>(
             new OptionsCheck<DeviceOptions>($"{DeviceOptions.Section}:")
         );

@@ -8,7 +8,7 @@ using OrleansMl.Services.Security;
 
 namespace OrleansMl.Hosting.Applications;
 
-/// <summary>Authenticates calls to OrleansMl's grains, and passes calls to the application's grains on untouched.</summary>
+/// <summary>Authenticates calls to OrleansMl's grains, and removes the <see cref="CallerHeaders"/> from all other calls.</summary>
 internal sealed class AppGrainCalls(
     GrainCallGuard guard,
     SiloConfiguration configuration,
@@ -23,8 +23,19 @@ internal sealed class AppGrainCalls(
         var configured => configured == GrainCallCheck.Check,
     };
 
-    public Task Invoke(IIncomingGrainCallContext context) =>
-        PrefixedGrainTypes.IsOurs(context) ? InvokeOursAsync(context) : context.Invoke();
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        if (PrefixedGrainTypes.IsOurs(context))
+            return InvokeOursAsync(context);
+
+        return CallerHeaders.ArePresent ? InvokeWithoutCallerAsync(context) : context.Invoke();
+    }
+
+    private static async Task InvokeWithoutCallerAsync(IIncomingGrainCallContext context)
+    {
+        CallerHeaders.Remove();
+        await context.Invoke();
+    }
 
     private async Task InvokeOursAsync(IIncomingGrainCallContext context)
     {

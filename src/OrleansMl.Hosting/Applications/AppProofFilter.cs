@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 
 namespace OrleansMl.Hosting.Applications;
@@ -12,10 +13,25 @@ internal sealed class AppProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallFi
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         if (PrefixedGrainTypes.IsOurs(context))
-            return _proof.Invoke(context);
+            return IsFromAppGrain(context) && CallerHeaders.ArePresent
+                ? InvokeWithoutCallerAsync(context)
+                : _proof.Invoke(context);
 
         return RequestContext.Get(GrainCallHeaders.Proof) is null
             ? context.Invoke()
             : SiloProofFilter.WithoutAsync(context);
+    }
+
+    private static bool IsFromAppGrain(IOutgoingGrainCallContext context) =>
+        context.SourceId is { } source
+        && !source.IsClient()
+        && !source.IsSystemTarget()
+        && !GrainTypeNames.HasPrefix(source.Type);
+
+    // OnActivateAsync receives a client's request context before any incoming filter runs.
+    private async Task InvokeWithoutCallerAsync(IOutgoingGrainCallContext context)
+    {
+        CallerHeaders.Remove();
+        await _proof.Invoke(context);
     }
 }

@@ -1,13 +1,12 @@
 using Microsoft.AspNetCore.Authorization;
 using OrleansMl.Console;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Hosting.Operations;
 using OrleansMl.Storage.Features.Translation;
 
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>The catch-all routes that pass an application's requests to the <see cref="IsolatedWebApp"/>.</summary>
-internal sealed class AppRoutes(SiloConfiguration configuration, IsolatedWebApp web)
+internal sealed class AppRoutes(AppSettings settings, IsolatedWebApp web)
 {
     public const string DefaultPrefix = "/ml";
 
@@ -31,6 +30,16 @@ internal sealed class AppRoutes(SiloConfiguration configuration, IsolatedWebApp 
         "/oml.federated.v1.DeviceService",
     ];
 
+    // UseForwardedHeaders replaces X-Forwarded-For with X-Original-For.
+    private static readonly string[] ProxyHeaders =
+    [
+        "Forwarded",
+        "X-Forwarded-For",
+        "X-Original-For",
+    ];
+
+    private readonly bool _hasAuthentication = settings.Configuration.Security.IsConfigured();
+
     /// <summary>Null if nothing is mapped.</summary>
     public string? Prefix { get; private set; }
 
@@ -44,6 +53,11 @@ internal sealed class AppRoutes(SiloConfiguration configuration, IsolatedWebApp 
             throw new InvalidOperationException(
                 "MapOrleansMl has already been called. Call it only once."
             );
+        if (endpoints is RouteGroupBuilder && settings.PublicUrl is null)
+            throw new InvalidOperationException(
+                "MapOrleansMl was called on a route group, whose prefix OrleansMl cannot read. Set OrleansMl:PublicUrl to the API's full URL, or call MapOrleansMl on the application with the whole prefix."
+            );
+
         SetPrefix(prefix);
         HasApi = true;
 
@@ -103,7 +117,7 @@ internal sealed class AppRoutes(SiloConfiguration configuration, IsolatedWebApp 
             .CacheOutput(policy => policy.NoCache());
         group.DisableRequestTimeout();
 
-        if (configuration.Security.IsConfigured())
+        if (_hasAuthentication)
             ((IEndpointConventionBuilder)group).Finally(SkipFallbackPolicy);
         return group;
     }
@@ -124,6 +138,18 @@ internal sealed class AppRoutes(SiloConfiguration configuration, IsolatedWebApp 
 
     private Task ForwardAsync(HttpContext context, string root)
     {
+        // A reverse proxy on this machine makes remote requests look local.
+        if (
+            !_hasAuthentication
+            && Array.Find(ProxyHeaders, context.Request.Headers.ContainsKey) is { } header
+        )
+            return Results
+                .Text(
+                    $"No API keys are configured, so requests through a proxy are denied. This request has the header {header}. Set OrleansMl:Security:ApiKeys.",
+                    statusCode: StatusCodes.Status403Forbidden
+                )
+                .ExecuteAsync(context);
+
         // Measured from the end, because the application may have mapped the prefix inside a route group.
         var path = context.Request.Path.Value!;
         var rest = context.GetRouteValue(Rest) as string ?? "";

@@ -26,6 +26,7 @@ internal sealed record AppSettings(
     // The application configures these through Orleans, ASP.NET Core and OpenTelemetry.
     private static readonly string[] StandaloneKeys =
     [
+        "Gateway:PathBase",
         "Http",
         "Logging",
         "Telemetry",
@@ -173,13 +174,8 @@ internal sealed record AppSettings(
     // The standalone server sets the process's umask instead, which a library must not do.
     private static DataDirectory LockPrivate(string path)
     {
-        var isNew = !Directory.Exists(path);
         var data = DataDirectory.Lock(path);
-        if (isNew && !OperatingSystem.IsWindows())
-            File.SetUnixFileMode(
-                path,
-                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-            );
+        DataDirectory.RestrictToOwner(data.Path);
         return data;
     }
 

@@ -27,7 +27,10 @@ internal sealed class DataDirectory : IDisposable
                 FileAccess.ReadWrite,
                 FileShare.None
             );
-            Close(path);
+
+            // Earlier releases left the directory accessible to other users. One that no silo has used may be shared.
+            if (File.Exists(System.IO.Path.Combine(path, Incarnation)))
+                RestrictToOwner(path);
             return new DataDirectory(path, @lock);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -54,11 +57,10 @@ internal sealed class DataDirectory : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _lock.Dispose();
 
-    // Earlier releases left the directory accessible to other users. Skip directories that no silo has used, which may be shared. A volume
-    // owned by another user is left to its owner.
-    private static void Close(string path)
+    /// <summary>Removes other users' access, unless the directory has the sticky bit or belongs to another user.</summary>
+    public static void RestrictToOwner(string path)
     {
-        if (OperatingSystem.IsWindows() || !File.Exists(System.IO.Path.Combine(path, Incarnation)))
+        if (OperatingSystem.IsWindows())
             return;
         var mode = File.GetUnixFileMode(path);
         if ((mode & Others) == UnixFileMode.None || mode.HasFlag(UnixFileMode.StickyBit))

@@ -9,7 +9,8 @@ public static class CurrentOwner
     /// <summary>The value for a caller that may not run code.</summary>
     public const string Nobody = "";
 
-    private const string Key = "oml.owner";
+    /// <summary>The name of the entry in the request context.</summary>
+    public const string Key = "oml.owner";
 
     /// <summary>The owner; null in a client's grain call to a silo that does not check such calls.</summary>
     public static string? Json => RequestContext.Get(Key) as string;

@@ -9,7 +9,8 @@ namespace OrleansMl.Services.Operations;
 /// </summary>
 public static class Initiators
 {
-    private const string Key = "oml.initiators";
+    /// <summary>The name of the entry in the request context.</summary>
+    public const string Key = "oml.initiators";
 
     /// <summary>The identities; empty if the silo acts on its own, or does not check clients' grain calls.</summary>
     public static IReadOnlyList<string> Current => RequestContext.Get(Key) as string[] ?? [];

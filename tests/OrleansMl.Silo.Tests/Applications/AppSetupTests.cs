@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,6 +22,7 @@ public sealed class AppSetupTests
         "Silo:SiloPort=1",
         "OrleansMl:Silo:SiloPort: applies only to the standalone server"
     )]
+    [InlineData("Gateway:PathBase=/team", "OrleansMl:Gateway:PathBase: applies only")]
     [InlineData("ConnectionString=", "OrleansMl:ConnectionString: expected a value")]
     [InlineData("PublicUrl=/ml", "OrleansMl:PublicUrl: expected an http or https URL")]
     public void An_invalid_setting_is_named_as_the_app_wrote_it(string setting, string expected) =>
@@ -109,6 +111,37 @@ public sealed class AppSetupTests
             "expected '/api/ml'",
             Assert.Throws<ArgumentException>(() => app.MapOrleansMlConsole("/admin")).Message
         );
+    }
+
+    [Fact]
+    public void A_route_group_requires_the_public_url()
+    {
+        using var app = Build([]);
+
+        var error = Assert.Throws<InvalidOperationException>(() =>
+            app.MapGroup("/team").MapOrleansMl()
+        );
+
+        Assert.Contains("Set OrleansMl:PublicUrl", error.Message);
+    }
+
+    [Theory]
+    [InlineData("Forwarded")]
+    [InlineData("X-Forwarded-For")]
+    [InlineData("X-Original-For")]
+    public async Task Proxied_requests_are_denied_without_authentication(string header)
+    {
+        await using var app = Build([]);
+        app.MapOrleansMl();
+        var endpoint = ((IEndpointRouteBuilder)app)
+            .DataSources.SelectMany(source => source.Endpoints)
+            .First();
+        var context = new DefaultHttpContext { RequestServices = app.Services };
+        context.Request.Headers[header] = "192.0.2.1";
+
+        await endpoint.RequestDelegate!(context);
+
+        Assert.Equal(StatusCodes.Status403Forbidden, context.Response.StatusCode);
     }
 
     private static WebApplication Build(string[] settings, Action<ISiloBuilder>? add = null)

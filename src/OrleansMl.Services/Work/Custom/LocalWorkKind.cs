@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Extensibility;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 
@@ -29,6 +30,9 @@ internal sealed class LocalWorkKind<TTask, TInput, TResult>(string name, TaskTyp
         CancellationToken stop
     )
     {
+        // Orleans would copy the secret into the task's stream messages. The outgoing filter adds it to the calls that need it.
+        RequestContext.Remove(GrainCallHeaders.Proof);
+
         var input = TaskInput.Read<TInput>(Name, start.Document);
         var context = new TaskContext(
             new WorkContext<object, object>(
