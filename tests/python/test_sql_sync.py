@@ -103,6 +103,32 @@ def test_updated_and_reloaded_rows_are_not_duplicated(table):
     assert table.sync() == 0
 
 
+def test_absent_rows_are_remembered_when_a_row_with_their_cursor_changes(table):
+    table.add(1, 2, 3)
+    table.sync(table.source("day"))
+
+    table.run("UPDATE {0} SET price = 2 WHERE id = 1; DELETE FROM {0} WHERE id > 1")
+    table.run("INSERT INTO {} (id, day) VALUES (4, '2026-01-02')")
+    with pytest.warns(DataWarning):
+        assert table.sync() == 1
+
+    table.add(2, 3)
+    with pytest.warns(DataWarning):
+        assert table.sync() == 0
+
+
+def test_a_full_sync_without_a_cursor_keeps_the_split_source_and_column_types(table, source_silo):
+    table.run("INSERT INTO {} (id, day) SELECT n, date '2026-01-01' + n FROM generate_series(1, 100) n")
+    table.client.import_dataset(table.name, table.source(None), time="day")
+    table.sync(table.source(None), full=True, kinds={"id": "text"})
+
+    assert table.sync(full=True) == 100
+    assert table.ids()[0] == "1"
+    assert source_silo.http("GET", f"/api/v1/datasets/{table.name}")[1]["latest"]["splits"]["time"] == "day"
+    with pytest.raises(InvalidInputError, match="without a cursor"):
+        table.sync()
+
+
 def test_a_later_decimal_is_rounded_only_on_request(table):
     table.add(1)
     table.sync(table.source())
@@ -151,6 +177,10 @@ def test_the_position_follows_blocked_deleted_and_appended_versions(table, sourc
         assert table.sync() == 1
     assert table.ids() == [1, 3]
 
+    client.set_retention("dataset", table.name, keep_last=1)
+    assert ("dataset", f"{table.name}@2") not in client.apply_retention(dry_run=True).resources
+    client.remove_retention("dataset", table.name)
+
     source_silo.http("POST", f"{dataset}/versions/2/verdict", {"isBlocked": False, "reason": "correct"})
     client.append_dataset(table.name, client.export_dataset(table.name).head(1).assign(id=100))
     table.add(4)
@@ -165,6 +195,42 @@ def test_the_position_follows_blocked_deleted_and_appended_versions(table, sourc
     client.import_dataset(table.name, client.export_dataset(table.name))
     with pytest.raises(ConflictError, match="not created by a sync"):
         table.sync(table.source())
+
+
+def test_a_blocked_full_sync_stops_incremental_syncs(table, source_silo):
+    verdict = f"/api/v1/datasets/{table.name}/versions/2/verdict"
+    table.add(1)
+    table.sync(table.source())
+    table.add(2)
+    table.sync(full=True)
+
+    source_silo.http("POST", verdict, {"isBlocked": True, "reason": "suspect"})
+    table.add(3)
+    with pytest.raises(ConflictError, match="Unblock"):
+        table.sync()
+
+    source_silo.http("POST", verdict, {"isBlocked": False, "reason": "correct"})
+    assert table.sync() == 1
+    assert table.ids() == [1, 2, 3]
+
+
+def test_manifests_do_not_quote_an_erased_cursor_or_query_value(source_silo, postgres, connections):
+    source_silo.http("POST", "/api/v1/projects", {"name": "customers"})
+    connections.add("customers.postgres", postgres)
+    table = Table(source_silo, postgres, "customers.")
+    erased = "918273645546"
+    source = SqlQuery(table.connection, f"SELECT * FROM {table.table} WHERE id <= {erased}", cursor="id")
+    table.add(1, erased)
+    table.sync(source)
+
+    table.client.erase("id", erased, project="customers")
+    assert erased not in str(source_silo.http("GET", f"/api/v1/datasets/{table.name}"))
+    with pytest.raises(ConflictError, match="Specify the source again"):
+        table.sync()
+
+    table.add(2)
+    assert table.sync(source) == 1
+    assert erased not in str(source_silo.http("GET", f"/api/v1/datasets/{table.name}"))
 
 
 def test_syncs_obey_pseudonyms_erasures_and_quotas(source_silo, postgres, connections):

@@ -10,9 +10,12 @@ namespace OrleansMl.Bridges.Events;
 internal sealed class KafkaForwarder(
     KafkaLink link,
     KafkaSentEvents sentEvents,
-    KafkaOptions options
+    KafkaOptions options,
+    TimeProvider time
 ) : IEventHandler, IDisposable
 {
+    private static readonly TimeSpan MinLeaseRoundTrip = TimeSpan.FromSeconds(2);
+
     private readonly Dictionary<GroupId, KafkaRoute> _routes = options
         .Outgoing.Select(pair => KafkaRoute.ParseOutgoing(pair.Key, pair.Value)!)
         .ToDictionary(route => new GroupId(route.Topic, route.Name));
@@ -41,7 +44,7 @@ internal sealed class KafkaForwarder(
         {
             // Unless this batch follows this process's last one, a failed attempt may have sent some of it.
             var sent =
-                _progress.TryRemove(partition, out var last) && last.Next == events[0].Position
+                _progress.TryRemove(partition, out var last) && Follows(last, events[0])
                     ? last.Sent
                     : await sentEvents.FindAsync(route, events[0], cancellationToken);
 
@@ -60,7 +63,7 @@ internal sealed class KafkaForwarder(
             }
             await Task.WhenAll(deliveries);
 
-            _progress[partition] = new Progress(events[^1].Position + 1, sent);
+            _progress[partition] = new Progress(events[^1].Position + 1, sent, time.GetTimestamp());
             return [];
         }
         catch (Exception error) when (error is KafkaException or ObjectDisposedException)
@@ -80,6 +83,14 @@ internal sealed class KafkaForwarder(
     }
 
     public void Dispose() => _producer.Dispose();
+
+    // If an event waited while this process was idle, another silo may have held the lease and sent it without committing.
+    private bool Follows(Progress last, LoggedEvent first) =>
+        last.Next == first.Position
+        && (
+            time.GetElapsedTime(last.Timestamp) < MinLeaseRoundTrip
+            || time.GetUtcNow() - first.PublishedAt < MinLeaseRoundTrip
+        );
 
     private static async Task PublishAsync(
         IProducer<byte[]?, byte[]?> producer,
@@ -126,5 +137,5 @@ internal sealed class KafkaForwarder(
     }
 
     /// <summary>The next position of a partition, and the IDs found in Kafka, which may extend beyond the batch that they were searched for.</summary>
-    private sealed record Progress(long Next, HashSet<string> Sent);
+    private sealed record Progress(long Next, HashSet<string> Sent, long Timestamp);
 }

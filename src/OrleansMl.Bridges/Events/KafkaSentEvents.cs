@@ -52,12 +52,7 @@ internal sealed partial class KafkaSentEvents(
     )
     {
         using var consumer = link.CreateConsumer(reportsEnd: true);
-        var ends = AssignTails(
-            consumer,
-            route.KafkaTopic,
-            partitions,
-            first.PublishedAt - ClockSkew
-        );
+        var ends = AssignTails(consumer, route, partitions, first.PublishedAt - ClockSkew);
         var prefix = KafkaMessages.MessageIdPrefix(route, first.Partition);
         var started = time.GetTimestamp();
 
@@ -96,7 +91,7 @@ internal sealed partial class KafkaSentEvents(
     /// <returns>The end offset of each partition that has messages.</returns>
     private Dictionary<int, long> AssignTails(
         IConsumer<byte[]?, byte[]?> consumer,
-        string topic,
+        KafkaRoute route,
         int partitions,
         DateTimeOffset since
     )
@@ -105,7 +100,7 @@ internal sealed partial class KafkaSentEvents(
             Enumerable
                 .Range(0, partitions)
                 .Select(partition => new TopicPartitionTimestamp(
-                    topic,
+                    route.KafkaTopic,
                     partition,
                     new Timestamp(since)
                 )),
@@ -114,6 +109,7 @@ internal sealed partial class KafkaSentEvents(
 
         Dictionary<int, long> ends = [];
         List<TopicPartitionOffset> starts = [];
+        var skipped = 0L;
         foreach (var partition in recent)
         {
             var stored = consumer.QueryWatermarkOffsets(
@@ -128,11 +124,19 @@ internal sealed partial class KafkaSentEvents(
             var newer = partition.Offset.IsSpecial ? 0 : high - partition.Offset.Value;
             var wanted = Math.Max(newer, MinBatches * options.BatchSize);
             var count = Math.Max(options.BatchSize, Math.Min(wanted, MaxMessages / partitions));
+            skipped += Math.Max(0, newer - count);
             starts.Add(
                 new TopicPartitionOffset(partition.TopicPartition, Math.Max(low, high - count))
             );
             ends[partition.Partition] = high;
         }
+
+        if (skipped > 0)
+            LogIncomplete(
+                logger,
+                route.Name,
+                $"The search reached its size limit and skipped {skipped} of the recent messages."
+            );
 
         consumer.Assign(starts);
         return ends;

@@ -162,7 +162,7 @@ internal sealed class ColumnConverter
         {
             SqlType.Float => value.Float.ToString("R", CultureInfo.InvariantCulture),
             SqlType.Timestamp => DatasetDates.Format(value.Integer),
-            SqlType.Boolean when value.Integer is 0 or 1 => value.Integer == 1 ? "true" : "false",
+            SqlType.Boolean when !_column.AllowsIntegers => value.Integer == 1 ? "true" : "false",
             _ => value.Integer.ToString(CultureInfo.InvariantCulture),
         };
 }

@@ -59,6 +59,7 @@ internal sealed class CursorFilter
                 ? CountChangedRows(previous, new(imported), cancellationToken)
                 : [];
         _changed = changed.Values.Sum();
+        Dictionary<long, int> unseenChanges = new(changed);
 
         var next = new CursorWindow(
             _request.Source.Lookback ?? DefaultLookback,
@@ -75,16 +76,23 @@ internal sealed class CursorFilter
                 continue;
 
             next.Add(mark);
-            if (!TryTake(imported, mark) && !TryTake(changed, mark.Cursor))
+            if (!TryTake(imported, mark) && !TryTake(unseenChanges, mark.Cursor))
                 yield return row;
         }
 
         // A row can return, for example when a table is reloaded, and must not be imported again then.
         _absent = 0;
-        foreach (var (mark, count) in imported.Where(each => !changed.ContainsKey(each.Key.Cursor)))
+        foreach (
+            var gone in imported.Where(each => each.Value > 0).GroupBy(each => each.Key.Cursor)
+        )
         {
-            _absent += count;
-            for (var i = 0; i < count; i++)
+            var absent = gone.Sum(each => each.Value) - changed.GetValueOrDefault(gone.Key);
+            if (absent <= 0)
+                continue;
+
+            // It is not known which of these marks belong to the changed rows, so all are kept.
+            _absent += absent;
+            foreach (var mark in gone.SelectMany(each => Enumerable.Repeat(each.Key, each.Value)))
                 next.Add(mark, isInSource: false);
         }
         _position = new SourcePosition(

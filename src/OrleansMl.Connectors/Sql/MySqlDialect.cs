@@ -78,10 +78,11 @@ internal sealed class MySqlDialect : SqlDialect
     public override SqlColumn? Map(DbColumn column) =>
         ((MySqlDbColumn)column).ProviderType switch
         {
-            MySqlDbType.Byte or MySqlDbType.Bit when column.ColumnSize == 1 => new(
-                SqlType.Boolean,
-                ReadInteger
-            ),
+            MySqlDbType.Byte when column.ColumnSize == 1 => new(SqlType.Boolean, ReadInteger)
+            {
+                AllowsIntegers = true,
+            },
+            MySqlDbType.Bit when column.ColumnSize == 1 => new(SqlType.Boolean, ReadInteger),
             MySqlDbType.UInt64 or MySqlDbType.Bit => new(
                 SqlType.BigInteger,
                 (reader, i) =>

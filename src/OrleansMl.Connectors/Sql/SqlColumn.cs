@@ -12,6 +12,9 @@ internal sealed record SqlColumn(SqlType Type, Func<DbDataReader, int, SqlValue>
     /// <summary>How the values are converted, if users might not expect it.</summary>
     public string? Note { get; init; }
 
+    /// <summary>Whether a boolean column can hold other integers than 0 and 1, as MySQL's <c>tinyint(1)</c> can.</summary>
+    public bool AllowsIntegers { get; init; }
+
     public static SqlColumn Text { get; } =
         new(SqlType.Text, (reader, i) => SqlValue.Of(reader.GetString(i)));
 

@@ -192,9 +192,10 @@ internal sealed class BlockingPlan(
             var later in _shards.Where(part => part.Import > number).GroupBy(part => part.Import)
         )
         {
-            var files = (await GetAsync(later.Key, cancellationToken))?.Origin;
+            var manifest = await GetAsync(later.Key, cancellationToken);
+            var files = manifest?.Origin;
             // After a sync's version is deleted, the next sync reads its rows again. The version may then be restored from the trash.
-            if (files?.Source is not null && files.Hash == version.Origin?.Hash)
+            if (GetIncrement(manifest) <= GetIncrement(version))
                 return $"This version's rows were not added, because {Id(later.Key)} read them from the source again.";
 
             var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
@@ -224,6 +225,13 @@ internal sealed class BlockingPlan(
         }
         return null;
     }
+
+    // Other appends only carry the position over.
+    private static int? GetIncrement(DatasetManifest? version) =>
+        version is { Origin.Source: { } source, Sync.Increments: > 0 and var increments }
+        && (source.Cursor is not null || (source.Prefix is not null && source == version.Sync.From))
+            ? increments
+            : null;
 
     private static void RequireOwnRows(DatasetManifest version, DatasetVerdict verdict)
     {

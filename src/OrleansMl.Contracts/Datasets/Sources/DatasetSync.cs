@@ -22,4 +22,16 @@ public sealed record DatasetSync
     /// <summary>The position in words, such as <c>id up to 1042</c>.</summary>
     [Id(3)]
     public string Description { get; init; } = "";
+
+    /// <summary>The last version before the source was last read in full; 0 if there was none. The position does not cover its rows.</summary>
+    [Id(4)]
+    public int ReplacedVersion { get; init; }
+
+    /// <summary>The number of incremental syncs that led to this position since the source was last read in full.</summary>
+    [Id(5)]
+    public int Increments { get; init; }
+
+    /// <summary>Whether an erased value was redacted in <see cref="From"/>, so that the next sync must specify its source.</summary>
+    [Id(6)]
+    public bool IsRedacted { get; init; }
 }

@@ -94,11 +94,12 @@ internal sealed class PartitionColumn(string name, Dictionary<string, string?> v
             )
             .Key;
 
-    // A number would lose the zero of zip=01234 and the digits of a long ID, whereas month=01 is a number.
+    // A number would lose the zero of zip=01234 or version=1.10 and the digits of a long ID, whereas month=01 is a number.
     private static bool IsCode(string text, ColumnKind kind) =>
         kind is ColumnKind.Integer or ColumnKind.Number
         && (
             text is ['0', not '.', _, ..] or ['+', ..]
+            || (text is [.., not '.', '0'] && text.Contains('.', StringComparison.Ordinal))
             || (kind is ColumnKind.Number && (text.Length > 16 || text.Any(char.IsLetter)))
         );
 

@@ -91,14 +91,14 @@ public sealed class SourceImport(
         CancellationToken cancellationToken
     )
     {
-        var plan = SourcePlan.Create(work.Document, start);
+        var erased = await stages.FindErasedAsync(work.Document, cancellationToken);
+        var plan = SourcePlan.Create(work.Document, start, erased);
         var import = work.Document with { Options = plan.OptionsToApply };
         var personalData = await GrainRetry.CallAsync(
             () => protection.PlanAsync(import, plan.Parent, cancellationToken),
             time,
             cancellationToken
         );
-        var erased = await stages.FindErasedAsync(import, cancellationToken);
 
         DatasetImportResult? result = null;
         SourcePosition? position;
@@ -147,7 +147,10 @@ public sealed class SourceImport(
         if (result is null)
             return null;
 
-        // Two syncs have the same hash if they resumed from the same position, and so read some of the same rows.
+        // A full sync without a cursor has no position, but the next one needs its source and options.
+        if (import.Sync is not null)
+            position ??= new SourcePosition(Array.Empty<byte>(), "no cursor");
+
         var origin = new DatasetOrigin
         {
             Hash = Derivations.HashOf(
@@ -155,7 +158,7 @@ public sealed class SourceImport(
                 import.Dataset,
                 plan.Previous?.Position.Hex ?? work.Id
             ),
-            Source = plan.Source,
+            Source = SourceEraser.Redact(erased, plan.Source),
         };
         var commit = await GrainRetry.CallAsync(
             () => stages.ValidateAsync(work, plan.Parent, result, origin, cancellationToken),
@@ -166,7 +169,17 @@ public sealed class SourceImport(
             CommandId = work.Id,
             Sync = position is null
                 ? null
-                : await StoreAsync(import.Dataset, plan, position, result, cancellationToken),
+                : SourceEraser.Redact(
+                    erased,
+                    await StoreAsync(
+                        import.Dataset,
+                        plan,
+                        start,
+                        position,
+                        result,
+                        cancellationToken
+                    )
+                ),
             SyncedAfter = import.Sync is SyncMode.Incremental ? start.LastVersion : null,
         };
         return await stages.CommitAsync(import.Dataset, commit, cancellationToken);
@@ -227,6 +240,7 @@ public sealed class SourceImport(
     private async Task<DatasetSync> StoreAsync(
         string dataset,
         SourcePlan plan,
+        SyncStart start,
         SourcePosition position,
         DatasetImportResult result,
         CancellationToken cancellationToken
@@ -245,6 +259,8 @@ public sealed class SourceImport(
                 cancellationToken
             ),
             Description = isCursorProtected ? $"by {plan.Source.Cursor}" : position.Description,
+            ReplacedVersion = plan.Previous?.ReplacedVersion ?? start.LastVersion,
+            Increments = plan.Previous is { } previous ? previous.Increments + 1 : 0,
         };
     }
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Queries;
+using OrleansMl.Core.Erasure;
 
 namespace OrleansMl.Services.Datasets.Sources;
 
@@ -34,7 +35,7 @@ internal sealed record SourcePlan(
     public string Description =>
         $"{Source.Connection}: {Source.Prefix ?? string.Join(' ', Source.Query!.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))}";
 
-    public static SourcePlan Create(ImportSpec import, SyncStart start)
+    public static SourcePlan Create(ImportSpec import, SyncStart start, ErasedValues? erased)
     {
         var name = import.Dataset;
         if (start.IsPrivate && (import.Sync is not null || import.Source?.Cursor is not null))
@@ -53,22 +54,32 @@ internal sealed record SourcePlan(
             return new SourcePlan(import.Source!, import.Options, parent, Previous: null);
         }
 
-        var source =
-            import.Source
-            ?? start.Sync?.From
-            ?? throw new InvalidInputException(
-                $"Dataset '{name}' has no source to sync with. Specify a connection, and either a query with a cursor or a prefix."
-            );
-        var options = Merge(import.Options, source, start.Sync);
+        var source = ResolveSource(import, start.Sync);
+        var recorded = SourceEraser.Redact(erased, source);
+        var last = start.Sync is null ? null : SourceEraser.Redact(erased, start.Sync);
+        var options = Merge(import.Options, recorded, last);
         if (import.Sync is SyncMode.Full || start.Latest is null)
-            return new SourcePlan(source, options, Parent: null, Previous: null);
+            return new SourcePlan(
+                source,
+                options with
+                {
+                    Splits = options.Splits ?? InheritSplits(start.Latest),
+                },
+                Parent: null,
+                Previous: null
+            );
 
-        if (start.Sync is not { } previous)
+        if (last is not { } previous)
             throw new ConflictException(
                 $"Dataset version {name}@{start.LastVersion} was not created by a sync, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows."
             );
 
-        if (FindChange(previous.From, source) is { } change)
+        if (start.Latest.Shards.Any(shard => shard.GetImportVersion() <= previous.ReplacedVersion))
+            throw new ConflictException(
+                $"The last full sync of dataset '{name}' was blocked, so it is not known which rows are new to {start.Latest.Id}. Unblock its version, or run a full sync (--full)."
+            );
+
+        if (FindChange(previous.From, recorded) is { } change)
             throw new ConflictException(
                 $"Dataset '{name}' was synced with a different {change}, so it is not known which rows are new. Run a full sync (--full), which replaces the dataset's rows."
             );
@@ -83,6 +94,42 @@ internal sealed record SourcePlan(
             previous
         );
     }
+
+    private static DatasetSource ResolveSource(ImportSpec import, DatasetSync? last)
+    {
+        var name = import.Dataset;
+        var source =
+            import.Source
+            ?? last?.From
+            ?? throw new InvalidInputException(
+                $"Dataset '{name}' has no source to sync with. Specify a connection, and either a query with a cursor or a prefix."
+            );
+        if (source is { Query: not null, Cursor: null } && import.Sync is SyncMode.Incremental)
+            throw new InvalidInputException(
+                $"Dataset '{name}' was synced without a cursor, so it is not known which rows are new. Run a full sync (--full)."
+            );
+
+        // A redacted query would select other rows.
+        if (
+            last is { IsRedacted: true }
+            && (source.Query, source.Prefix) == (last.From.Query, last.From.Prefix)
+        )
+            throw new ConflictException(
+                $"The stored query or prefix of dataset '{name}' was redacted, because it contained an erased value. Specify the source again, with --full if you change it."
+            );
+
+        return source;
+    }
+
+    // Splits that were given by file names do not apply to another source.
+    private static SplitPolicy? InheritSplits(DatasetManifest? latest) =>
+        latest?.Splits is { } splits and not { Kind: SplitKind.Given, Column: null }
+            ? splits with
+            {
+                TrainUntil = null,
+                ValidationUntil = null,
+            }
+            : null;
 
     private static string? FindChange(DatasetSource before, DatasetSource now) =>
         now switch

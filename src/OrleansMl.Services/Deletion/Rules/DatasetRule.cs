@@ -62,6 +62,7 @@ internal sealed class DatasetRule(
             return null;
 
         var holds = dataset.Holds.Where(hold => hold.Version == version).ToList();
+        var hasSkippedRows = await HasSkippedRowsAsync(resource, version, dataset, scan);
         return description with
         {
             Dependents =
@@ -71,11 +72,16 @@ internal sealed class DatasetRule(
             ],
 
             // A model in the trash needs its data again when it is restored. Versions after the latest are blocked and await a decision.
-            IsRetained = holds.Count > 0 || version >= dataset.LatestVersion,
+            IsRetained = holds.Count > 0 || version >= dataset.LatestVersion || hasSkippedRows,
             Notes =
-                version < dataset.LatestVersion
+                hasSkippedRows
+                    ?
+                    [
+                        "This version is blocked, and later syncs continue after its rows. Only a full sync (--full) reads them again.",
+                    ]
+                : version < dataset.LatestVersion
                     ? ["Versions that were appended to this one keep its rows."]
-                    : [],
+                : [],
         };
     }
 
@@ -113,6 +119,19 @@ internal sealed class DatasetRule(
         await base.PurgeAsync(resource, cancellationToken);
         await stubs.PurgeAsync(NodeOf(resource), cancellationToken);
     }
+
+    /// <summary>Returns whether a blocked version has the only copy of rows that later syncs count as read.</summary>
+    private async Task<bool> HasSkippedRowsAsync(
+        ResourceRef resource,
+        int version,
+        DatasetSnapshot dataset,
+        ClusterScan scan
+    ) =>
+        version < dataset.Versions[^1]
+        && version > dataset.Latest?.Sync?.ReplacedVersion
+        && dataset.Verdicts.Any(verdict => verdict.Version == version && verdict.IsBlocked)
+        && await GrainOf(resource).GetPublicVersionAsync(version, scan.Token)
+            is { Sync: not null, Origin.Source: not null };
 
     private async Task<List<Dependent>> FindDependentsAsync(
         ResourceRef version,

@@ -301,6 +301,13 @@ internal sealed class DatasetErasure(
 
     private static DatasetManifest RedactNotes(DatasetManifest version, ErasedValues values)
     {
+        if (
+            version.Sync is { } sync
+            && SourceEraser.Redact(values, sync) is var clean
+            && clean != sync
+        )
+            version = version with { Sync = clean };
+
         var notes = version with { Statistics = [], Shards = [] };
         var redacted = JsonEraser.RedactRecord(values, notes);
         return ReferenceEquals(redacted, notes)
