@@ -60,6 +60,8 @@ public sealed class OptionsPageTests
                 && OptionsPage.IsNested(type)
                 && OptionsPage.Settable(type).Any()
             )
+            // A host sets these in code.
+            .Where(type => type != typeof(OrleansMl.Hosting.OrleansMlOptions))
             .ToList();
         Assert.True(classes.Count >= bound.Count, "Some options classes were not looked at.");
         Assert.Empty(classes.Where(type => !bound.Contains(type)).Select(type => type.FullName));
