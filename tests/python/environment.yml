@@ -38,3 +38,5 @@ dependencies:
   - papermill=2.7
   # reads exported runs
   - tensorboard=2.20
+  # scripts/bench sources
+  - psycopg2

@@ -1,5 +1,5 @@
 "use strict";
-// Blazor tells of a connection that is lost, but not of one that is refused before it begins (a revoked key, a silo that is gone
+// Blazor reports a lost connection, but not one that is rejected before it begins (a revoked key, a silo that is gone
 // or full): it only rejects a promise that nobody has. The page would stand still without a word.
 addEventListener("unhandledrejection", (event) => {
     if (event.reason?.errorType === "FailedToNegotiateWithServerError")
