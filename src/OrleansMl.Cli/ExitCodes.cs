@@ -2,7 +2,7 @@ using OrleansMl.Client;
 
 namespace OrleansMl.Cli;
 
-/// <summary>What <c>oml</c> exits with; documented in docs/reference/cli.md.</summary>
+/// <summary>Exit codes of <c>oml</c>; documented in docs/reference/cli.md.</summary>
 internal static class ExitCodes
 {
     public const int Done = 0;

@@ -3,12 +3,12 @@ using ArchUnitNET.Loader;
 
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>The areas of a project are its first folders. What one knows of another goes one way, so that each can be read, and moved, without the rest.</summary>
+/// <summary>A project's areas are its top-level folders. Their dependencies must be acyclic, so that each can be read and moved independently.</summary>
 public sealed class AreaTests
 {
     public static TheoryData<string> Projects => [.. House.Allowed.Keys.Except(Released)];
 
-    // Their namespaces are what programs of users name.
+    // Their namespaces are public API.
     private static readonly string[] Released = ["OrleansMl.Contracts", "OrleansMl.Client"];
 
     [Theory]
@@ -26,14 +26,14 @@ public sealed class AreaTests
             Circles(typeof(AreaTests).Assembly, "OrleansMl.Architecture.Tests.Planted")
         );
 
-    /// <summary>Each step from one area to another that a way leads back from.</summary>
+    /// <summary>Finds the dependencies between areas that are part of a cycle.</summary>
     private static IEnumerable<string> Circles(System.Reflection.Assembly assembly, string root)
     {
         var steps = new ArchLoader()
             .LoadAssembly(assembly)
             .Build()
             .Types.SelectMany(type => type.Dependencies)
-            // One 'T' stands for all of that name, wherever it is declared.
+            // All generic parameters of one name are treated as one type, wherever they are declared.
             .Where(dependency => dependency.Target is not GenericParameter)
             .Select(dependency =>
                 (

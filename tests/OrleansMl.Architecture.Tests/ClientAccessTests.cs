@@ -5,7 +5,6 @@ using Type = System.Type;
 
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>What Orleans clients may call is said where the call is defined.</summary>
 public sealed class ClientAccessTests
 {
     private static readonly Type[] Interfaces =

@@ -8,7 +8,7 @@ internal static class House
     /// <summary>Every project that references Core may also use this one.</summary>
     private const string Platform = "OrleansMl.Platform";
 
-    /// <summary>Project to the projects that it may name.</summary>
+    /// <summary>The projects that each project may reference.</summary>
     public static IReadOnlyDictionary<string, string[]> Allowed { get; } =
         new Dictionary<string, string[]>
         {
@@ -111,7 +111,7 @@ internal static class House
             ],
         };
 
-    /// <summary>Packages' assemblies that one project alone names, by the beginning of their names.</summary>
+    /// <summary>The projects that may reference a restricted package, by assembly name prefix.</summary>
     public static IReadOnlyDictionary<string, string[]> Owners { get; } =
         new Dictionary<string, string[]>
         {
@@ -152,14 +152,14 @@ internal static class House
 
     public static Assembly Load(string name) => Assembly.Load(name);
 
-    /// <summary>What the namespaces of a project begin with.</summary>
+    /// <summary>Returns a project's root namespace.</summary>
     public static string NamespaceOf(string project) =>
         project == "oml" ? "OrleansMl.Cli" : project;
 
     public static IEnumerable<string> References(string name) =>
         Load(name).GetReferencedAssemblies().Select(a => a.Name!);
 
-    /// <summary>References among our own that the table doesn't allow.</summary>
+    /// <summary>Finds project references that the table does not allow.</summary>
     public static IEnumerable<string> Unallowed(string project, IEnumerable<string> references) =>
         references.Where(r =>
             r != Platform && Allowed.ContainsKey(r) && !Allowed[project].Contains(r)

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>The house as it looks from outside: rooms with a subject, files of a length that can be read.</summary>
 public sealed partial class LayoutTests
 {
     private const int LongestFile = 500;
@@ -55,7 +54,7 @@ public sealed partial class LayoutTests
     [Fact]
     public void Every_fake_of_a_service_says_which_documentation_it_follows()
     {
-        // Servers that answer by the product's own code.
+        // These servers run production code and are not fakes.
         string[] real = ["EpollServer.cs", "PeerSilo.cs", "TestGateway.cs"];
         var silent = SourceTree
             .Files("*.cs")

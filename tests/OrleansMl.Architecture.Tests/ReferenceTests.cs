@@ -1,6 +1,6 @@
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>Who may name whom, read from what the compiler wrote into the assemblies.</summary>
+/// <summary>Checks the references in the compiled assemblies against the layering rules.</summary>
 public sealed class ReferenceTests
 {
     public static TheoryData<string> Projects => [.. House.Allowed.Keys];

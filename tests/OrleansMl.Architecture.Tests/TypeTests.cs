@@ -7,7 +7,6 @@ using Orleans.Metadata;
 
 namespace OrleansMl.Architecture.Tests;
 
-/// <summary>What types of each room keep to.</summary>
 public sealed partial class TypeTests
 {
     private static readonly Type[] GrainClasses =
@@ -50,7 +49,7 @@ public sealed partial class TypeTests
     public void The_rule_about_opening_can_fail(string project, string type) =>
         Assert.Contains(type, Openers(project));
 
-    /// <summary>Types that a project names, by what the compiler wrote, and that open files, connections or processes.</summary>
+    /// <summary>Finds the types referenced by a project that open files, connections or processes.</summary>
     private static List<string> Openers(string project)
     {
         using var assembly = new PEReader(File.OpenRead(House.Load(project).Location));

@@ -5,12 +5,11 @@ namespace OrleansMl.Benchmarks;
 /// <summary>The command line: <c>NAME[,NAME] [--rounds N] [--data DIR] [--reference FILE] [--more YAML]</c>, <c>all</c>, or a child process of a benchmark.</summary>
 internal static class BenchCommand
 {
-    /// <summary>What a benchmark starts itself with for a measurement in a process of its own.</summary>
+    /// <summary>The argument that runs a measurement in a child process.</summary>
     public const string Child = "child";
 
     private const string All = "all";
 
-    /// <summary>Runs.</summary>
     /// <returns>0: every goal is met. 1: one is missed or a measurement was skipped. 2: the command line is wrong. 3: a benchmark crashed.</returns>
     public static async Task<int> RunAsync(
         string[] args,

@@ -1,11 +1,11 @@
 namespace OrleansMl.Benchmarks;
 
 /// <summary>How a benchmark is to run.</summary>
-/// <param name="Rounds">Interleaved measurements of each side; the median counts. Default 5.</param>
+/// <param name="Rounds">Interleaved measurements per side, of which the median is reported. Default 5.</param>
 /// <param name="Data">Folder with the IDX files of Fashion-MNIST, gzip or not. Default: where Debian's package puts them.</param>
 internal sealed record BenchOptions(int Rounds, string Data)
 {
-    /// <summary>A file with a peer's figures, measured elsewhere.</summary>
+    /// <summary>A file with a peer's results, measured elsewhere.</summary>
     public string? Reference { get; init; }
 
     /// <summary>Keys that are added to each training's configuration.</summary>

@@ -6,9 +6,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Benchmarks;
 
-/// <summary>What a benchmark measured.</summary>
 /// <param name="Machine">Processor, cores, system, versions of both sides.</param>
-/// <param name="Rows">The lines.</param>
 internal sealed record BenchReport(string Machine, IReadOnlyList<BenchRow> Rows)
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -24,7 +22,6 @@ internal sealed record BenchReport(string Machine, IReadOnlyList<BenchRow> Rows)
     public static BenchReport Skipped(string name, string reason) =>
         new(DescribeMachine(), [BenchRow.Skipped(name, reason)]);
 
-    /// <summary>This machine, in a line.</summary>
     public static string DescribeMachine()
     {
         var processor = File.Exists("/proc/cpuinfo")
@@ -36,7 +33,6 @@ internal sealed record BenchReport(string Machine, IReadOnlyList<BenchRow> Rows)
         return $"{processor ?? RuntimeInformation.ProcessArchitecture.ToString()}, {Environment.ProcessorCount} cores, {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
     }
 
-    /// <summary>Prints a table.</summary>
     public void Print(string name, TextWriter output)
     {
         output.WriteLine();

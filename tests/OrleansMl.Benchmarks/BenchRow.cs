@@ -2,14 +2,10 @@ using System.Globalization;
 
 namespace OrleansMl.Benchmarks;
 
-/// <summary>One line of a report.</summary>
-/// <param name="Name">What was measured.</param>
-/// <param name="Unit">Of both values.</param>
 /// <param name="Ours">Median; null when it could not be measured.</param>
 /// <param name="Peer">Median; null without a peer, or when it could not be measured.</param>
 /// <param name="Ratio">Ours / peer, the median over the rounds; null without a peer.</param>
-/// <param name="Goal">What has to hold, for people.</param>
-/// <param name="Met">Whether it does.</param>
+/// <param name="Goal">The pass criterion, as display text.</param>
 internal sealed record BenchRow(
     string Name,
     string Unit,
@@ -20,16 +16,15 @@ internal sealed record BenchRow(
     bool Met
 )
 {
-    /// <summary>Smallest and largest of ours.</summary>
+    /// <summary>Our minimum and maximum.</summary>
     public IReadOnlyList<double> OursSpread { get; init; } = [];
 
-    /// <summary>Smallest and largest of the peer's.</summary>
+    /// <summary>The peer's minimum and maximum.</summary>
     public IReadOnlyList<double> PeerSpread { get; init; } = [];
 
-    /// <summary>Rounds measured.</summary>
     public int Rounds { get; init; }
 
-    /// <summary>What a reader must know beside the numbers; why it is inconclusive, for example.</summary>
+    /// <summary>A caveat, such as why the result is inconclusive.</summary>
     public string Note { get; init; } = "";
 
     /// <summary>Whether an error ended the measurement.</summary>
@@ -51,13 +46,9 @@ internal sealed record BenchRow(
             HasCrashed = true,
         };
 
-    /// <summary>A comparison with a peer, round by round.</summary>
-    /// <param name="name">What was measured.</param>
-    /// <param name="unit">Of both.</param>
-    /// <param name="ours">A value a round.</param>
-    /// <param name="peer">A value a round; empty: it could not be brought up.</param>
+    /// <param name="peer">One value per round; empty if the peer could not be started.</param>
     /// <param name="largerIsBetter">Whether ours has to be at least, or else at most, the peer's.</param>
-    /// <param name="note">For a missing peer, why.</param>
+    /// <param name="note">The reason if the peer is missing.</param>
     /// <param name="limit">What the ratio has to reach, or must not exceed.</param>
     public static BenchRow Against(
         string name,
@@ -137,7 +128,6 @@ internal sealed record BenchRow(
     public static BenchRow AtLeast(string name, string unit, double ours, double limit) =>
         new(name, unit, ours, null, null, FormattableString.Invariant($"≥ {limit}"), ours >= limit);
 
-    /// <summary>The middle value.</summary>
     public static double Median(IReadOnlyList<double> values)
     {
         var sorted = values.Order().ToArray();

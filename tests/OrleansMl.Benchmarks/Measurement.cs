@@ -6,9 +6,6 @@ namespace OrleansMl.Benchmarks;
 /// <summary>Runs one side of a comparison in a process of its own and reads the line of JSON that it ends with.</summary>
 internal static class Measurement
 {
-    /// <summary>Runs.</summary>
-    /// <param name="program">What to start.</param>
-    /// <param name="arguments">Its arguments.</param>
     /// <param name="environment">Set on top of this process's.</param>
     /// <exception cref="InvalidOperationException">It failed; the message holds its last lines.</exception>
     public static async Task<JsonElement> RunAsync(

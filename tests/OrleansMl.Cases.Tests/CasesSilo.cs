@@ -11,19 +11,16 @@ public sealed class CasesSilo : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-cases-").FullName;
 
-    /// <summary>Asks the gateway.</summary>
     public HttpClient Http { get; } = new() { Timeout = TimeSpan.FromMinutes(5) };
 
-    /// <summary>The gateway's address.</summary>
     public Uri Address => Http.BaseAddress!;
 
-    /// <summary>The silo's process.</summary>
     public int ProcessId { get; private set; }
 
-    /// <summary>Where it answers gRPC.</summary>
+    /// <summary>The gRPC endpoint.</summary>
     public Uri GrpcAddress { get; private set; } = null!;
 
-    /// <summary>Where it takes Orleans clients.</summary>
+    /// <summary>The port for Orleans clients.</summary>
     public int OrleansPort { get; private set; }
 
     /// <summary>Where a case's file lies: <c>File("data/codes.csv")</c> is Cases/data/codes.csv.</summary>

@@ -39,7 +39,7 @@ public sealed class EndpointDirectoryTests
         await transport.SendAsync<ModelSnapshot>(Call(), Token);
         await transport.Endpoints.Refreshing;
         Assert.Equal(2, transport.Endpoints.Count);
-        // The only configured gateway dies: the clock stands still, so any wait would never end.
+        // The only configured gateway dies. The clock is frozen, so any backoff would hang.
         await seed.DisposeAsync();
         await transport.SendAsync<ModelSnapshot>(Call(), Token);
 
@@ -76,12 +76,12 @@ public sealed class EndpointDirectoryTests
         await using var seed = await InferenceProtocol.ScoringAsync(2);
         await using var leaving = await FakeGateway.StartAsync();
         var list = new[] { Of(seed, "b") };
-        // Not told before the call has come to the one that leaves: else it would never go there.
+        // Delay discovery until the call reaches the leaving gateway; otherwise it would never be tried.
         var asked = new TaskCompletionSource();
         seed.OnJson("GET", "/api/v1/models/fashion", Fashion)
             .On("GET", "/api/v1/gateways", (context, _) => TellAsync(context));
         leaving.On("GET", "/api/v1/gateways", (context, _) => TellAsync(context));
-        // The clock stands still but here: a wait would never end.
+        // The clock only advances here, so any backoff would hang.
         var clock = new ManualClock();
         GatewayTransport? second = null;
         using var transport = Transport(clock, leaving.Address, seed.Address);

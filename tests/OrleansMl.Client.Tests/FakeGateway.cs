@@ -43,14 +43,14 @@ internal sealed class FakeGateway : IAsyncDisposable
         return gateway;
     }
 
-    /// <summary>Answers a route; the number counts its requests from 1.</summary>
+    /// <summary>Handles a route; the handler gets the request's number, from 1.</summary>
     public FakeGateway On(string method, string path, Func<HttpContext, int, Task> answer)
     {
         _routes[$"{method} {path}"] = answer;
         return this;
     }
 
-    /// <summary>Answers a route with JSON by the contracts' form, after its body was read.</summary>
+    /// <summary>Handles a route by reading the body and returning the value in the contracts' JSON format.</summary>
     public FakeGateway OnJson<T>(string method, string path, T value, int status = 200) =>
         On(method, path, (context, _) => Json(context, value, status));
 

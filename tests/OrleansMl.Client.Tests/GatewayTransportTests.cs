@@ -92,7 +92,7 @@ public sealed class GatewayTransportTests
             (context, _) => FakeGateway.Error(context, 507, "storage_full", "no room in /data")
         );
         roomy.OnJson("GET", "/api/v1/models/fashion", Fashion);
-        // The clock stands still: any wait would never end.
+        // The clock is frozen, so any backoff would hang.
         using var both = Client(new ManualClock(), [], full.Address, roomy.Address);
         using var one = Client(new ManualClock(), [], full.Address);
 
@@ -109,7 +109,7 @@ public sealed class GatewayTransportTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/models/fashion", Fashion);
-        // The clock stands still: any wait would never end.
+        // The clock is frozen, so any backoff would hang.
         using var client = Client(new ManualClock(), [], ClosedPort(), gateway.Address);
 
         Assert.Equal(3, (await client.Models.GetAsync("fashion", Token)).LatestVersion);
@@ -334,7 +334,7 @@ public sealed class GatewayTransportTests
         await using var gateway = await FakeGateway.StartAsync();
         busy.On("POST", NackPath, (context, _) => FakeGateway.Error(context, 429, "busy", "full"));
         gateway.OnJson("POST", NackPath, new NackAnswer { Tries = 1, Dead = false });
-        // The clock stands still: any wait would never end.
+        // The clock is frozen, so any backoff would hang.
         using var client = Client(
             new ManualClock(),
             [],

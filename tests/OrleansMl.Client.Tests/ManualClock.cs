@@ -3,7 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace OrleansMl.Client.Tests;
 
-/// <summary>A clock that stands still until a test moves it, and that tells which timers were set: a test waits for a timer, then moves past it.</summary>
+/// <summary>A fake clock that reports new timers, so that a test can wait for one and then advance past it.</summary>
 internal sealed class ManualClock : FakeTimeProvider
 {
     private readonly Channel<TimeSpan> _timers = Channel.CreateUnbounded<TimeSpan>();

@@ -2,7 +2,6 @@ using System.Text;
 
 namespace OrleansMl.Client.Tests;
 
-/// <summary>A request that a <see cref="FakeGateway"/> got.</summary>
 internal sealed record RecordedRequest(
     string Method,
     string Path,

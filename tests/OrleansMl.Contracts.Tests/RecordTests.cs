@@ -2,7 +2,6 @@ using System.Reflection;
 
 namespace OrleansMl.Contracts.Tests;
 
-/// <summary>What every wire record and grain interface keeps to.</summary>
 public sealed class RecordTests
 {
     public static TheoryData<Type> Records =>

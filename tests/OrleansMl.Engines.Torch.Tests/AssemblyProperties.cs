@@ -1,5 +1,5 @@
 using Xunit.Sdk;
 using Xunit.v3;
 
-// LibTorch's random generator belongs to the process: tests that draw from it side by side would not be repeatable.
+// LibTorch's random generator is process-wide, so parallel tests would not be reproducible.
 [assembly: Parallelization(Mode = ParallelMode.None)]

@@ -11,16 +11,14 @@ internal sealed partial class Containerfile
 {
     private readonly Dictionary<string, string> _arguments = [];
 
-    /// <summary>What the image starts.</summary>
     public IReadOnlyList<string> Command { get; private set; } = [];
 
-    /// <summary>Who starts it.</summary>
     public string User { get; private set; } = "root";
 
     /// <summary>Its variables, each <c>NAME=VALUE</c>.</summary>
     public IReadOnlyList<string> Variables { get; private set; } = [];
 
-    /// <summary>What stays writable.</summary>
+    /// <summary>The writable volume's path.</summary>
     public string Volume { get; private set; } = "";
 
     /// <summary>Runs the steps that change the image, and remembers how it is started.</summary>

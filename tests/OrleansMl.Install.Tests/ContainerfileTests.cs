@@ -10,7 +10,7 @@ public sealed class ContainerfileTests(Packages packages)
         using var machine = await packages.StartMachineAsync();
         var image = await Containerfile.BuildAsync(machine);
         Assert.Equal(("10001", "/var/lib/orleansml"), (image.User, image.Volume));
-        // A new volume has what the image has there.
+        // A new volume inherits from the image's directory.
         var volume = Directory.CreateTempSubdirectory("oml-volume-").FullName;
         await Shell.CheckAsync("chown", "10001:10001", volume);
 

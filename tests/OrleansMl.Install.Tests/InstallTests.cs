@@ -73,7 +73,7 @@ public sealed class InstallTests(Packages packages)
         Assert.Empty(await machine.FindRemainsAsync());
     }
 
-    // What Debian installs by itself has a service manager, and with it the libraries that the packages need.
+    // A default Debian installation has systemd, which brings the libraries that the packages need.
     private async Task<Machine> StartAsync()
     {
         Packages.RequireMachines();

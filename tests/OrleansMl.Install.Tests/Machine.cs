@@ -1,12 +1,12 @@
 namespace OrleansMl.Install.Tests;
 
 /// <summary>
-/// A machine with a root file system, processes and a loopback network of its own, made by systemd-nspawn. The packages lie in
-/// <c>/packages</c>; who works on it is <c>anna</c>.
+/// A systemd-nspawn container with its own root file system, processes and loopback network. The packages are in <c>/packages</c>; the user is
+/// <c>anna</c>.
 /// </summary>
 public sealed class Machine(string root, string packages) : IDisposable
 {
-    // What the system itself keeps about packages that were here.
+    // The system's own records of removed packages.
     private static readonly string[] Memory =
     [
         "var/log",
@@ -26,8 +26,6 @@ public sealed class Machine(string root, string packages) : IDisposable
         );
 
     /// <summary>Runs commands as a user, in a shell that ends at the first failure.</summary>
-    /// <param name="user">Who.</param>
-    /// <param name="commands">What.</param>
     /// <param name="options">Further options of systemd-nspawn.</param>
     public Task<(int Code, string Text)> RunAsync(
         string user,
@@ -46,7 +44,7 @@ public sealed class Machine(string root, string packages) : IDisposable
             $"set -eo pipefail\n{commands}",
         ]);
 
-    /// <summary>The same, for commands that must succeed.</summary>
+    /// <summary>Runs commands that must succeed.</summary>
     /// <returns>What they wrote.</returns>
     public async Task<string> CheckAsync(string user, string commands, params string[] options)
     {
@@ -87,11 +85,10 @@ public sealed class Machine(string root, string packages) : IDisposable
         return text;
     }
 
-    /// <summary>Writes a file of the machine.</summary>
     public void Write(string path, string text) =>
         File.WriteAllText(Path.Combine(root, path), text);
 
-    /// <summary>What is on the machine of a program that was removed: files and folders that are named after it.</summary>
+    /// <summary>Finds leftover files and folders named after the removed program.</summary>
     public async Task<IReadOnlyList<string>> FindRemainsAsync()
     {
         // Links are looked at, not followed: they lead out of the machine.
@@ -129,7 +126,7 @@ public sealed class Machine(string root, string packages) : IDisposable
         Shell.RunAsync(
             "env",
             [
-                // What is read-only is so in /tmp, too (https://systemd.io/ENVIRONMENT).
+                // Keep /tmp read-only on a read-only root (https://systemd.io/ENVIRONMENT).
                 "SYSTEMD_NSPAWN_TMPFS_TMP=0",
                 "systemd-nspawn",
                 "--quiet",

@@ -7,7 +7,7 @@ namespace OrleansMl.Install.Tests;
 /// <summary>This tree's packages, made once, and the machines that they are installed on.</summary>
 public sealed class Packages : IAsyncLifetime
 {
-    // Debian's servers are asked once a checkout. What the tests install later is in the image: their machines have no network.
+    // Downloaded once per checkout. The image includes everything that tests install, since their machines have no network.
     private static readonly string Image = Path.Combine(
         SourceTree.Root,
         "artifacts",
@@ -17,7 +17,6 @@ public sealed class Packages : IAsyncLifetime
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-install-").FullName;
 
-    /// <summary>Where the packages lie.</summary>
     public string Folder => Path.Combine(_folder, "packages");
 
     /// <summary>A machine with Debian's smallest system and nothing else.</summary>

@@ -2,10 +2,8 @@ using System.Diagnostics;
 
 namespace OrleansMl.Install.Tests;
 
-/// <summary>Runs programs of this machine.</summary>
 internal static class Shell
 {
-    /// <summary>Runs one to its end.</summary>
     /// <returns>The exit code, and all that it wrote.</returns>
     public static async Task<(int Code, string Text)> RunAsync(string program, params string[] args)
     {
@@ -35,7 +33,7 @@ internal static class Shell
         }
     }
 
-    /// <summary>Runs one that must succeed.</summary>
+    /// <summary>Runs a program that must succeed.</summary>
     public static async Task CheckAsync(string program, params string[] args)
     {
         var (code, text) = await RunAsync(program, args);

@@ -5,7 +5,6 @@ namespace OrleansMl.Install.Tests;
 /// <summary>The checkout that these tests were built in.</summary>
 internal static class SourceTree
 {
-    /// <summary>Its folder.</summary>
     public static string Root { get; } = Find();
 
     private static string Find([CallerFilePath] string here = "") =>

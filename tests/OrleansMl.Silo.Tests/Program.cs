@@ -17,7 +17,7 @@ if (args is ["--socket", var socketPath])
     ).Run(socketPath);
 }
 
-// A silo that knows a kind of work of the tests'.
+// A silo with the tests' counting task.
 if (args is ["silo", ..])
     return await SiloProgram.RunAsync(args[1..], builder => CountWork.Register(builder.Services));
 

@@ -13,7 +13,6 @@ internal static class FlFollower
     private const int RoundsAtOnce = 1_000;
 
     /// <param name="eachChange">Whether --json prints every change or only the final state.</param>
-    /// <param name="cancellationToken">Stops following; the job continues.</param>
     /// <returns>0 when the job succeeded, else 1.</returns>
     public static async Task<int> FollowAsync(
         CliSession session,

@@ -5,7 +5,7 @@ namespace OrleansMl.Console.Find;
 /// <param name="Href">Its page, relative to the pages' base.</param>
 internal sealed record NameMatch(string Kind, string Name, string Href)
 {
-    /// <summary>What tells it from others of the same name, such as a run's ID.</summary>
+    /// <summary>Distinguishes matches of the same name, such as a run's ID.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>When it was created; null if that is not known.</summary>

@@ -1,8 +1,6 @@
 namespace OrleansMl.Console.Home;
 
 /// <summary>A training run, task or job that is running or waiting.</summary>
-/// <param name="Title">Its name.</param>
-/// <param name="Href">Its page.</param>
 /// <param name="IsRunning">Whether it is running; otherwise it waits.</param>
 /// <param name="Since">When it started, or when it was submitted if it waits.</param>
 public sealed record ActiveWork(string Title, string Href, bool IsRunning, DateTimeOffset Since)

@@ -7,7 +7,6 @@ namespace OrleansMl.Console.Home;
 /// <summary>A project's usage in the overview.</summary>
 /// <param name="Name">The project.</param>
 /// <param name="Href">Its page; null on a cluster without projects.</param>
-/// <param name="Quotas">Its quotas.</param>
 /// <param name="History">Its usage in the chosen range; null if none was recorded.</param>
 public sealed record ProjectRow(
     string Name,

@@ -6,7 +6,6 @@ namespace OrleansMl.Console.Home;
 
 /// <summary>A silo in the overview.</summary>
 /// <param name="Silo">Its membership and roles.</param>
-/// <param name="Slots">Its compute slots.</param>
 /// <param name="History">Its load in the last hour; null before the first sample.</param>
 public sealed record SiloRow(
     SiloSnapshot Silo,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Console.Home;
 
-/// <summary>What is running and what waits.</summary>
+/// <summary>The running and queued work.</summary>
 /// <param name="Items">The first few of each kind, running ones first.</param>
 /// <param name="Running">The number of all that are running.</param>
 /// <param name="Waiting">The number of all that wait.</param>

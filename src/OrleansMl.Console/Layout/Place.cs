@@ -3,7 +3,6 @@ namespace OrleansMl.Console.Layout;
 /// <summary>An entry of the navigation.</summary>
 /// <param name="Group">The heading above it; empty for none.</param>
 /// <param name="Path">Its route below the console's root; empty for the overview.</param>
-/// <param name="Title">Its text.</param>
 /// <param name="Icon">An SVG path on a grid of 16 × 16.</param>
 internal sealed record Place(string Group, string Path, string Title, string Icon)
 {

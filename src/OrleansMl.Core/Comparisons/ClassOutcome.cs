@@ -13,7 +13,6 @@ internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Ta
     public string? PositiveLabel { get; init; }
 
     /// <summary>Indexes a prediction. Returns null unless it has the probability of every class, the true one included.</summary>
-    /// <param name="prediction">What was served.</param>
     /// <param name="groundTruth">The true label.</param>
     /// <param name="positive">The positive label; if it is null or unknown, the last label is, such as true or 1.</param>
     public static ClassOutcome? Of(PredictedValue prediction, string groundTruth, string? positive)

@@ -6,7 +6,6 @@ namespace OrleansMl.Core.Explanations;
 /// <summary>A layer of a network whose activations can be inspected.</summary>
 /// <param name="List">The prefix of its list of layers: an encoder, the combiner or a head.</param>
 /// <param name="Index">Its position in that list.</param>
-/// <param name="Layer">Its specification.</param>
 public sealed record NetworkLayer(string List, int Index, Layer Layer)
 {
     /// <summary>The name, which also prefixes its parameters in the weights file.</summary>

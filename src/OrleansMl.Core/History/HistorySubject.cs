@@ -3,7 +3,6 @@ using OrleansMl.Contracts.History;
 namespace OrleansMl.Core.History;
 
 /// <summary>Something that has a history.</summary>
-/// <param name="Scope">Its kind.</param>
 /// <param name="Generation">Its creation time in ticks, which distinguishes it from a deleted one of the same name; 0 for what cannot be deleted.</param>
 public readonly record struct HistorySubject(HistoryScope Scope, string Name, long Generation = 0)
 {

@@ -7,7 +7,6 @@ public static class WatchMeasures
 {
     /// <summary>A feature's measures; empty without a reference or rows.</summary>
     /// <param name="profile">How the feature is counted.</param>
-    /// <param name="counts">Its counts.</param>
     /// <param name="rows">The rows counted, which a vector's counts do not reveal.</param>
     public static IReadOnlyDictionary<WatchMeasure, double> Of(
         FeatureProfile profile,

@@ -30,7 +30,6 @@ internal static class SearchFolds
 
     /// <summary>Chooses the folds for a dataset, a budget and the search's time and group columns.</summary>
     /// <param name="document">The search.</param>
-    /// <param name="dataset">Its rows.</param>
     /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
     /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it and the group sizes.</param>
     public static CrossValidationConfig For(

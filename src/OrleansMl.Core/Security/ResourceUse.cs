@@ -5,7 +5,6 @@ namespace OrleansMl.Core.Security;
 /// <summary>A resource that a task or definition names, and what it does with it.</summary>
 /// <param name="Kind">The resource's kind.</param>
 /// <param name="Name">Its name, without a version or alias.</param>
-/// <param name="Access">What is done with it.</param>
 public readonly record struct ResourceUse(ResourceKind Kind, string Name, ResourceAccess Access)
 {
     /// <summary>Whether the resource is written.</summary>

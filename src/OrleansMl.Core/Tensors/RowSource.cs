@@ -4,7 +4,6 @@ namespace OrleansMl.Core.Tensors;
 
 /// <summary>A table whose rows a model scores.</summary>
 /// <param name="Name">The table's name in messages.</param>
-/// <param name="Schema">Its columns.</param>
 public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
 {
     /// <summary>Whether it is an uploaded file, whose cells are parsed as the model needs them. A dataset's columns have fixed types.</summary>

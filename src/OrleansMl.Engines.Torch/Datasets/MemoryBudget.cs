@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// <param name="DatasetShare">The largest fraction of the limit that a table in memory may take.</param>
 internal sealed record MemoryBudget(long Limit, double DatasetShare)
 {
-    /// <summary>What the runtime and the native libraries take before any row is read.</summary>
+    /// <summary>Memory used by the runtime and the native libraries before any row is read.</summary>
     private const long RuntimeBytes = 256L << 20;
 
     private const long MaxBufferBytes = 32L << 20;
@@ -21,7 +21,7 @@ internal sealed record MemoryBudget(long Limit, double DatasetShare)
     /// <summary>The size of the largest table that is held in memory.</summary>
     public long TableBytes => (long)(Limit * DatasetShare);
 
-    /// <summary>What remains for a table and everything that is computed per row.</summary>
+    /// <summary>Memory left for a table and all per-row results.</summary>
     public long AvailableBytes => Math.Max(Limit - RuntimeBytes, MaxBufferBytes);
 
     /// <summary>The size of the shuffle buffer. It is the same for all realistic limits, and so is the order of the rows.</summary>

@@ -41,7 +41,6 @@ internal sealed class RunDiagnosis
 
     /// <summary>Checks a model's rows before it is trained, and runs the sanity check if it was requested.</summary>
     /// <param name="model">The plan of the model, or of a member of the ensemble.</param>
-    /// <param name="tables">Its rows.</param>
     /// <param name="trainer">Fits the model to a few rows.</param>
     /// <exception cref="InvalidInputException">The sanity check failed.</exception>
     public void Inspect(TrainingPlan model, TrainingTables tables, NetworkTrainer trainer)

@@ -15,7 +15,6 @@ namespace OrleansMl.Engines.Torch.Diagnostics;
 /// points to the configuration and not to the data.
 /// </summary>
 /// <param name="plan">The plan of a single model.</param>
-/// <param name="train">Its training rows.</param>
 /// <param name="trainer">Fits models.</param>
 internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTrainer trainer)
 {

@@ -27,7 +27,6 @@ internal sealed class MemberFits : IDisposable
 
     /// <summary>Prepares the fits.</summary>
     /// <param name="job">The training.</param>
-    /// <param name="members">Its models.</param>
     /// <param name="rowsOf">Returns all rows that a member trains on.</param>
     /// <param name="trainer">Fits a model on the training thread.</param>
     /// <param name="observer">The training's observer.</param>

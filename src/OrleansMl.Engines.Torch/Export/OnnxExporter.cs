@@ -255,7 +255,6 @@ internal static class OnnxExporter
     }
 
     /// <summary>Declares a tensor.</summary>
-    /// <param name="tensor">Its name, datatype and shape.</param>
     /// <param name="nameBatch">Whether the open dimension gets a name, which in an imported graph might already mean something else.</param>
     public static ValueInfoProto ValueInfo(TensorSignature tensor, bool nameBatch = true)
     {

@@ -15,7 +15,7 @@ internal sealed class LayerCompiler(
     /// <summary>The weight of a batch in the running statistics of batch normalization.</summary>
     public const double Momentum = 0.1;
 
-    /// <summary>What normalizations add to the variance.</summary>
+    /// <summary>The constant that normalization layers add to the variance.</summary>
     public const double Epsilon = 1e-5;
 
     private static readonly long[] Spatial = [2, 3];

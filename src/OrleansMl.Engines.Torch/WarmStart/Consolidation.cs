@@ -62,7 +62,7 @@ internal sealed class Consolidation : IDisposable
         }
     }
 
-    /// <summary>What leaving the weights costs: a vector of one element, like the distillation cost, to be added to the loss.</summary>
+    /// <summary>Computes the penalty for moving away from the anchor weights, to be added to the loss. Like the distillation cost, it is a one-element vector.</summary>
     public torch.Tensor Cost() =>
         _held
             .Select(held => held.Weights.sub(held.Anchor).square().mul(held.Need).sum())

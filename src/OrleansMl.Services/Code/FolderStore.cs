@@ -42,7 +42,6 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
 
     /// <summary>Stores listed files, and names them by a prefix and their paths within the folder.</summary>
     /// <param name="folder">The folder.</param>
-    /// <param name="entries">Its files.</param>
     /// <param name="prefix">The prefix of the names.</param>
     /// <param name="isUnchanged">Called once all files have been read; null if the code has ended.</param>
     /// <returns>Null if the folder changed while it was read.</returns>

@@ -15,7 +15,6 @@ using OrleansMl.Services.Labeling;
 namespace OrleansMl.Services.Erasure;
 
 /// <summary>A task, run or scoring job, read from its stored state because its grain hides it while it is in the trash.</summary>
-/// <param name="Resource">Its kind and ID.</param>
 /// <param name="SubmittedAt">When it was submitted.</param>
 /// <param name="HasEnded">Whether it has ended.</param>
 /// <param name="Source">An erased dataset version or topic that it read, if any.</param>

@@ -147,7 +147,6 @@ public sealed class SearchFinalizer(
 
     /// <summary>Returns the final model's cross-validation as YAML; null if it is that of the trials.</summary>
     /// <param name="state">The search.</param>
-    /// <param name="document">Its document.</param>
     /// <param name="space">Any of its spaces.</param>
     /// <param name="headroom">The remaining time, as a multiple of what the trials' folds and the final training take.</param>
     private static string? FinalFolds(

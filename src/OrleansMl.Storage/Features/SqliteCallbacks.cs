@@ -12,7 +12,6 @@ internal static class SqliteCallbacks
 {
     /// <param name="database">The connection.</param>
     /// <param name="name">The function's name in SQL.</param>
-    /// <param name="callback">Its implementation.</param>
     /// <param name="onError">Called before the statement fails because of this function.</param>
     public static int Register(sqlite3 database, string name, SqlCallback callback, Action onError)
     {

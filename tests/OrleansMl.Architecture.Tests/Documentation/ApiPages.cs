@@ -17,7 +17,7 @@ internal sealed class ApiPages
 
     private ApiPages() { }
 
-    /// <summary>File names with their text.</summary>
+    /// <summary>Generates the pages, keyed by file name.</summary>
     public static IReadOnlyDictionary<string, string> Write(params string[] assemblies)
     {
         var pages = new ApiPages();
@@ -114,7 +114,7 @@ internal sealed class ApiPages
             .Where(method =>
                 !method.IsSpecialName
                 && IsListed(method)
-                // Those of System.Object, which records override.
+                // Excludes the methods of System.Object that records override.
                 && method.GetBaseDefinition().DeclaringType != typeof(object)
             )
             .OrderBy(method => method.MetadataToken);

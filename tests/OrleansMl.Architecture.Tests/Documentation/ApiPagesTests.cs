@@ -1,6 +1,5 @@
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>The API reference is what the code says.</summary>
 public sealed class ApiPagesTests
 {
     private static readonly string[] Folder = ["docs", "reference", "dotnet"];

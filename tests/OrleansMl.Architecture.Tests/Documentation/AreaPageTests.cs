@@ -2,7 +2,7 @@ using Orleans;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>What docs/contributing/add-a-task-type.md shows is what tests run, and the pages on the architecture leave no grain out.</summary>
+/// <summary>Checks that docs/contributing/add-a-task-type.md shows tested code, and that the architecture pages list every grain.</summary>
 public sealed class AreaPageTests
 {
     [Fact]

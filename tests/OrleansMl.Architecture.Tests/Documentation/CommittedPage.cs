@@ -1,15 +1,13 @@
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>A generated file of the repository, held against what the code gives now.</summary>
+/// <summary>Compares a committed, generated file with the generator's current output.</summary>
 internal static class CommittedPage
 {
     /// <summary>Set to 1 to regenerate files instead of failing their tests, as scripts/docs does.</summary>
     private const string RegenerateVariable = "OML_REGENERATE";
 
-    /// <summary>Whether this run writes the files.</summary>
     public static bool Regenerates => Environment.GetEnvironmentVariable(RegenerateVariable) == "1";
 
-    /// <summary>Fails when the file is not the expected text.</summary>
     public static void AssertIs(string expected, params string[] path)
     {
         var file = Path.Combine([SourceTree.Root, .. path]);

@@ -5,7 +5,7 @@ using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>What the pages point at exists, and the commands that they show are commands.</summary>
+/// <summary>Checks that the documentation's links and commands are valid.</summary>
 public sealed partial class DocumentationTests
 {
     private static readonly RootCommand Oml = OmlProgram.Build();
@@ -118,7 +118,7 @@ public sealed partial class DocumentationTests
             )
             .Select(key => $"{page}: {key}");
 
-    // A key, a section, or a value of one with several.
+    // Matches a key, a section, or an element of a collection.
     private static bool Names(string key, string known) =>
         known == key
         || known.StartsWith($"{key}:", StringComparison.Ordinal)
@@ -138,13 +138,13 @@ public sealed partial class DocumentationTests
     private static string? Rejection(IReadOnlyList<string> words) =>
         Oml.Parse(words).Errors is [var first, ..] ? first.Message : null;
 
-    // A command in a sentence may lack its arguments, but not exist it must.
+    // An inline command may omit its arguments, but it must exist.
     private static string? Unknown(IReadOnlyList<string> words)
     {
         Command at = Oml;
         foreach (var word in words)
         {
-            // In capitals it stands for any.
+            // An uppercase word is a placeholder.
             if (
                 at.Subcommands.Count == 0
                 || word.StartsWith('-')
@@ -206,7 +206,7 @@ public sealed partial class DocumentationTests
     [GeneratedRegex(@"`oml (?<line>[^`\n]+)`", RegexOptions.ExplicitCapture)]
     private static partial Regex Inline();
 
-    // What ends in an ellipsis stands for several.
+    // A trailing ellipsis is a wildcard.
     [GeneratedRegex(@"(?<![\w:./-])[A-Z]\w+(:[A-Z]\w+)+(?![\w…])", RegexOptions.ExplicitCapture)]
     private static partial Regex NamedKey();
 

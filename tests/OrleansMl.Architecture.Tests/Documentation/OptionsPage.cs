@@ -35,7 +35,6 @@ internal static class OptionsPage
         ["Gateway:SpoolDirectory"] = "`uploads` in `Silo:DataDirectory`",
     };
 
-    /// <summary>The page.</summary>
     public static string Write()
     {
         var page = new StringBuilder(Head);
@@ -99,7 +98,6 @@ internal static class OptionsPage
             .Where(property => property.SetMethod is { IsPublic: true } set && !IsInit(set))
             .OrderBy(property => property.MetadataToken);
 
-    /// <summary>Whether a property's type is options of its own.</summary>
     public static bool IsNested(Type type) =>
         type.Name.EndsWith("Options", StringComparison.Ordinal);
 

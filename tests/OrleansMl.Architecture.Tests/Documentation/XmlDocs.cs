@@ -22,7 +22,6 @@ internal sealed class XmlDocs
         );
     }
 
-    /// <summary>What the member is; empty when nothing is said of it.</summary>
     public string Summary(MemberInfo member)
     {
         if (_members.TryGetValue(Id(member), out var docs))
@@ -38,17 +37,14 @@ internal sealed class XmlDocs
             : "";
     }
 
-    /// <summary>What a method's parameter is.</summary>
     public string Parameter(ParameterInfo parameter) =>
         _members.TryGetValue(Id(parameter.Member), out var docs)
             ? Named(docs, "param", parameter.Name!)
             : "";
 
-    /// <summary>What a method returns, beyond its type.</summary>
     public string Returns(MemberInfo member) =>
         _members.TryGetValue(Id(member), out var docs) ? Text(docs.Element("returns")) : "";
 
-    /// <summary>What a method throws: type and when.</summary>
     public IEnumerable<(string Type, string When)> Exceptions(MemberInfo member) =>
         _members.TryGetValue(Id(member), out var docs)
             ? docs.Elements("exception")
@@ -90,7 +86,7 @@ internal sealed class XmlDocs
     {
         var path = id.Split('(')[0];
         var parts = path[(path.IndexOf(':', StringComparison.Ordinal) + 1)..].Split('.');
-        // A member is told with its type, a type alone.
+        // Members are qualified by their type.
         return path.StartsWith("T:", StringComparison.Ordinal) || parts.Length < 2
             ? parts[^1].Split('`')[0]
             : $"{parts[^2].Split('`')[0]}.{parts[^1].Split('`')[0]}".Replace(

@@ -9,7 +9,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Architecture.Tests.Operations;
 
-/// <summary>scripts/backup and scripts/restore on the data folder of a silo that is at work.</summary>
+/// <summary>Runs scripts/backup and scripts/restore on the data folder of a running silo.</summary>
 public sealed class BackupTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-backup-");

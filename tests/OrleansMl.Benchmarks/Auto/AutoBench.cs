@@ -20,7 +20,6 @@ internal static class AutoBench
     /// <summary>.NET takes about this many predictions to optimize the code of a new silo and of the client.</summary>
     private const int WarmUpCalls = 10_000;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken

@@ -9,10 +9,12 @@ using OrleansMl.Testing.Datasets;
 
 namespace OrleansMl.Benchmarks.Datasets;
 
-/// <summary>How often a check of new rows is wrong: it has to be silent about rows drawn alike, and to name what was planted. Data as for tables.</summary>
+/// <summary>
+/// Measures the false positives of data validation on identically distributed rows, and its detection of injected faults. Uses the tables
+/// benchmark's data.
+/// </summary>
 internal static class ValidationBench
 {
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken

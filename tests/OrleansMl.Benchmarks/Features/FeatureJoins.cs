@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Benchmarks.Features;
 
-/// <summary>Ten million rows against ten views of a million, from Parquet to Parquet, beside DuckDB's ASOF JOIN.</summary>
+/// <summary>Joins ten million rows to ten views of a million rows, Parquet to Parquet, and compares with DuckDB's ASOF JOIN.</summary>
 internal static class FeatureJoins
 {
     private const int Rows = 10_000_000;

@@ -35,7 +35,7 @@ internal sealed class FeatureReads(BenchOptions options)
             inside.Add(Percentile(before, await BucketsAsync(http, stop), 0.99) * 1e6);
         }
 
-        // The same features in ten views, beside the one: what each of the nine more adds to a read.
+        // Split the same features across ten views to measure the cost of each additional view.
         await PartAsync(client, stop);
         string[] parts = [.. Enumerable.Range(0, Parts).Select(part => $"part{part}")];
         await ReadAsync(http, parts, Keys, stop);
@@ -65,7 +65,7 @@ internal sealed class FeatureReads(BenchOptions options)
         ];
     }
 
-    /// <summary>What a read costs where others have many views, beside one where there is no other.</summary>
+    /// <summary>Compares read latency with and without many unrelated views.</summary>
     public async Task<BenchRow> CompareAsync(
         BenchSilo alone,
         BenchSilo crowded,
@@ -132,7 +132,7 @@ internal sealed class FeatureReads(BenchOptions options)
         await FeaturesBench.DoAsync(client, "features", "views: []", stop);
     }
 
-    /// <summary>Has the table's features in ten views.</summary>
+    /// <summary>Splits the table's features across ten views.</summary>
     private async Task PartAsync(OrleansMlClient client, CancellationToken stop, string prefix = "")
     {
         for (var part = 0; part < Parts; part++)
@@ -144,7 +144,7 @@ internal sealed class FeatureReads(BenchOptions options)
         await FeaturesBench.DoAsync(client, "features", "views: []", stop);
     }
 
-    /// <summary>Microseconds of each read, by one caller after the other.</summary>
+    /// <summary>Returns the latency of each sequential read, in microseconds.</summary>
     private async Task<double[]> ReadAsync(
         HttpClient http,
         string[] features,
@@ -178,7 +178,7 @@ internal sealed class FeatureReads(BenchOptions options)
         return values[(int)(values.Length * share)];
     }
 
-    /// <summary>The silo's own measurement: how many reads took at most so many seconds.</summary>
+    /// <summary>Reads the silo's cumulative latency histogram, with bounds in seconds.</summary>
     private static async Task<List<(double Limit, double Count)>> BucketsAsync(
         HttpClient http,
         CancellationToken stop

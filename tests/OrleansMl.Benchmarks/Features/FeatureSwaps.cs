@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Benchmarks.Features;
 
-/// <summary>A hundred new snapshots while features are read: each has one number in all places, so that a mix would show.</summary>
+/// <summary>Swaps snapshots 100 times under read load. Each snapshot holds one value throughout, so a torn read is detectable.</summary>
 internal static class FeatureSwaps
 {
     private const int Swaps = 100;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Benchmarks.Features;
 
-/// <summary>Feature views: reads of one key, snapshots that change under load, and a join beside DuckDB's.</summary>
+/// <summary>Benchmarks single-key reads, snapshot swaps under load, and a join against DuckDB.</summary>
 internal static class FeaturesBench
 {
     /// <summary>Measures. <see cref="BenchOptions.Reference"/> is a folder where <c>npm install @duckdb/node-api</c> was run; without it there is no peer.</summary>
@@ -38,7 +38,7 @@ internal static class FeaturesBench
     public static OrleansMlClient Connect(BenchSilo silo) =>
         new(new OrleansMlClientOptions { Endpoints = [silo.Url] });
 
-    /// <summary>Has work done; gives the seconds from its submission to its end.</summary>
+    /// <summary>Runs a task and returns the seconds from submission to completion.</summary>
     public static async Task<double> DoAsync(
         OrleansMlClient client,
         string kind,

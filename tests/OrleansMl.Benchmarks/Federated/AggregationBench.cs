@@ -13,7 +13,7 @@ internal static class AggregationBench
 {
     private const string Python = "/usr/bin/python3";
 
-    /// <summary>A sum of 64-bit integers is two models; the rest is room for the threads.</summary>
+    /// <summary>A 64-bit sum takes twice the model's size; the rest is headroom for the threads.</summary>
     private const double MostModels = 3;
 
     private const double MostOfPlain = 0.1;
@@ -54,7 +54,6 @@ internal static class AggregationBench
         (10, 25_000_000, null),
     ];
 
-    /// <summary>Measures.</summary>
     public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
         var folder = Directory.CreateTempSubdirectory("oml-bench-");
@@ -99,7 +98,7 @@ internal static class AggregationBench
         string[] sizes = [$"{updates}", $"{elements}", $"{AggregationChild.Repeats}"];
         for (var round = 1; round <= rounds; round++)
         {
-            // Whoever goes first alternates: neither always finds the machine as the other left it.
+            // Alternate which side runs first, to avoid order bias.
             if (round % 2 == 1)
                 await MeasureOursAsync();
             if (problem is null)
@@ -153,7 +152,7 @@ internal static class AggregationBench
         CancellationToken stop
     ) => Measurement.RunAsync(Python, [script, .. sizes], new Dictionary<string, string>(), stop);
 
-    /// <summary>What the peer is, and why it can't be compared with, or null.</summary>
+    /// <summary>Returns the peer's description and, if it is unusable, the reason.</summary>
     private static async Task<(string Peer, string? Problem)> DescribePeerAsync(
         string script,
         CancellationToken stop

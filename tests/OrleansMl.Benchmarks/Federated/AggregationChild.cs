@@ -11,7 +11,7 @@ internal static class AggregationChild
 {
     public const string Name = "aggregation";
 
-    /// <summary>Sums in a process; their median counts, the first one's compilation included.</summary>
+    /// <summary>Repetitions per process. The median includes the first, which pays for JIT compilation.</summary>
     public const int Repeats = 7;
 
     /// <summary>Runs one measurement and prints a line of JSON.</summary>
@@ -49,7 +49,7 @@ internal static class AggregationChild
         return 0;
     }
 
-    /// <summary>A fast sum has to be the sum.</summary>
+    /// <summary>Verifies the computed sum.</summary>
     private static void Check(FixedPointSum sum, UpdateSlice[] updates, int bits)
     {
         var expected = updates.Sum(u => u.Coefficient * u.Values.Span[^1]);

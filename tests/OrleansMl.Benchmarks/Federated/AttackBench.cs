@@ -5,8 +5,8 @@ using OrleansMl.Core.Federated.Simulation;
 namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>
-/// What a fifth of hostile devices makes of a training on real Fashion-MNIST, by the way in which updates become one: 100 devices of the
-/// same mixture, 30 a round, among them some 6 attackers. In process, as <see cref="LearningBench"/>.
+/// Measures each aggregation rule on Fashion-MNIST with 20% malicious devices: 100 IID devices, 30 per round, about 6 of them attackers. Runs
+/// in process, like <see cref="LearningBench"/>.
 /// </summary>
 internal static class AttackBench
 {
@@ -14,7 +14,7 @@ internal static class AttackBench
     private const int Rounds = 15;
     private const int Cohort = 30;
 
-    // Attackers are 20 of 100: more than 12 of a round's 30 come once in some hundred thousand rounds.
+    // With 20 attackers in 100, a cohort of 30 rarely has more than 12.
     private const int Byzantine = 12;
 
     private const double Allowed = 0.03;
@@ -33,7 +33,6 @@ internal static class AttackBench
         ("geometric median", new GeometricMedian()),
     ];
 
-    /// <summary>Measures.</summary>
     public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
         var rounds = options.Scaled(Rounds);
@@ -126,7 +125,7 @@ internal static class AttackBench
         }
         catch (InvalidDataException error)
         {
-            // What the server says when a step leads out of the numbers.
+            // The server throws this when a step produces non-finite weights.
             Console.Error.WriteLine($"{name}, seed {seed}: {error.Message}");
             return 0;
         }

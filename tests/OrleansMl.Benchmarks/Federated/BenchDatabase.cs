@@ -55,10 +55,8 @@ internal sealed class BenchDatabase : IAsyncDisposable
 
     public string ConnectionString { get; }
 
-    /// <summary>The storage.</summary>
     public ServiceProvider Services { get; }
 
-    /// <summary>Makes one.</summary>
     /// <exception cref="InvalidOperationException">PostgreSQL didn't start; the message says why.</exception>
     public static Task<BenchDatabase> StartAsync(
         DatabaseProvider provider,
@@ -102,7 +100,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        // The server's user must be able to get there.
+        // The database server's user needs access to this path.
         var folder = Path.Combine(Path.GetTempPath(), $"oml-bench-{Guid.NewGuid():N}");
         Directory.CreateDirectory(folder);
         var connection =
@@ -122,7 +120,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
         return database;
     }
 
-    /// <summary>What the devices take, with their indexes; on SQLite what the whole file takes.</summary>
+    /// <summary>Returns the size of the device rows and their indexes; on SQLite, of the whole file.</summary>
     public async Task<long> BytesAsync(CancellationToken cancellationToken)
     {
         var source = Services.GetRequiredService<IOrleansDatabase>().DataSource;

@@ -13,7 +13,7 @@ internal sealed class BenchDevices(Uri url) : IDisposable
     );
     private readonly List<DeviceSession> _sessions = [];
 
-    /// <summary>Registers devices until there are so many.</summary>
+    /// <summary>Registers devices until the fleet has the given size.</summary>
     public async Task GrowAsync(int size, CancellationToken cancellationToken)
     {
         while (_sessions.Count < size)
@@ -31,7 +31,7 @@ internal sealed class BenchDevices(Uri url) : IDisposable
             );
     }
 
-    /// <summary>Lets the first so many take part until it is cancelled.</summary>
+    /// <summary>Runs the first <c>size</c> devices until cancellation.</summary>
     public Task Work(int size, CancellationToken cancellationToken) =>
         Task.WhenAll(
             Enumerable
@@ -39,7 +39,7 @@ internal sealed class BenchDevices(Uri url) : IDisposable
                 .Select(first => TakeTurnsAsync(first, size, cancellationToken))
         );
 
-    /// <summary>Lets all of them ask for work at once and wait for it, each on a connection of its own, until it is cancelled.</summary>
+    /// <summary>Long-polls with all devices, one connection each, until cancellation.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         try
@@ -62,7 +62,7 @@ internal sealed class BenchDevices(Uri url) : IDisposable
         {
             for (var i = first; ; i = i + Connected < size ? i + Connected : first)
             {
-                // Who is told to come back is asked again at once: the next round is about to open.
+                // Ignore the retry delay: the next round is about to open.
                 while (
                     (await _sessions[i].TakePartAsync(Train, cancellationToken)).Round is null
                     && !cancellationToken.IsCancellationRequested

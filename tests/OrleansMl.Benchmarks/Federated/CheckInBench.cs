@@ -10,13 +10,12 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>How many devices a silo can answer that ask for work: by far the most requests of a large fleet, since few get some.</summary>
+/// <summary>Measures check-in throughput. Check-ins dominate a large fleet's traffic, since few devices are selected.</summary>
 internal static class CheckInBench
 {
     private const int Callers = 64;
     private const double Goal = 10_000;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -25,7 +24,7 @@ internal static class CheckInBench
         await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
         var request = await PrepareAsync(silo.Url, cancellationToken);
         var rounds = new List<ServingFigures>();
-        // The first compiles the silo's code in full.
+        // The first round is a JIT warm-up.
         for (var round = -1; round < options.Rounds; round++)
         {
             var figures = await ServingBench.LoadAsync(
@@ -71,7 +70,7 @@ internal static class CheckInBench
         );
     }
 
-    /// <summary>Registers a device; the bytes with which it checks in.</summary>
+    /// <summary>Registers a device and returns its raw check-in request.</summary>
     public static async Task<byte[]> PrepareAsync(Uri url, CancellationToken cancellationToken)
     {
         using var http = new HttpClient { BaseAddress = url };

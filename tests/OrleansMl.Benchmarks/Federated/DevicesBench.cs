@@ -80,7 +80,7 @@ internal static class DevicesBench
             few.Add(await DrawAsync(registry, draw with { LabelSets = [rare] }, cancellationToken));
             round.Add(await WriteAsync(database, i, cancellationToken));
         }
-        // The first of each finds nothing in memory, not even its own code.
+        // The first call of each kind is cold.
         return
         [
             BenchRow.Below(

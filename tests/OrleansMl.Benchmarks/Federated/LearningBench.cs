@@ -4,9 +4,9 @@ using OrleansMl.Core.Federated.Rounds;
 namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>
-/// Rounds to an accuracy on real Fashion-MNIST, 784-200-200-10, 100 devices, 10 a round. The rounds run in this process, with the
-/// devices' and the server's own arithmetic but without HTTP: their number doesn't depend on it, and the whole ends in minutes.
-/// Curves of two shards a device swing by 5 to 15 points: what counts are ratios over several seeds.
+/// Measures rounds to a target accuracy on Fashion-MNIST (784-200-200-10, 100 devices, 10 per round). Runs the production device and server
+/// arithmetic in process: HTTP does not affect the round count. With two shards per device, accuracy swings by 5 to 15 points, so ratios over
+/// several seeds are compared.
 /// </summary>
 internal static class LearningBench
 {
@@ -15,7 +15,6 @@ internal static class LearningBench
     // The references are of one seed each; seeds differ by more.
     private const double NoWorse = 1.2;
 
-    /// <summary>Measures.</summary>
     public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
         var data = new LearningData(options.Data);
@@ -55,7 +54,7 @@ internal static class LearningBench
 
         BenchRow Fewer(string better, string than, double times)
         {
-            // One that never came there counts as if it had with its last round: that is to its favour.
+            // A run that never reached the target counts as reaching it in its last round, which favors it.
             var most = LearningCase.All.Single(what => what.Name == than).Most;
             var more = BenchRow.Median([.. curves[than].Select(c => (double)(c.At80 ?? most))]);
             var fewer = Median(curves[better]);
@@ -97,7 +96,7 @@ internal static class LearningBench
         };
     }
 
-    /// <summary>Rounds to 80 %; null when a seed never came there.</summary>
+    /// <summary>Returns the median rounds to 80%; null if any seed never reached it.</summary>
     private static double? Median(List<LearningCurve> curves) =>
         curves.TrueForAll(curve => curve.At80 is not null)
             ? BenchRow.Median([.. curves.Select(curve => (double)curve.At80!)])

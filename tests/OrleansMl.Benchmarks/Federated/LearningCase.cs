@@ -5,11 +5,10 @@ using OrleansMl.Core.Federated.Simulation;
 namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>An algorithm on a partition of Fashion-MNIST.</summary>
-/// <param name="Name">Of the row.</param>
-/// <param name="Sharded">Two shards of sorted images a device, else the same mixture for all.</param>
-/// <param name="Strategy">The server's; <c>fedbuff</c> gets updates from older weights.</param>
-/// <param name="Work">The devices'.</param>
-/// <param name="Most">Rounds after which it is given up.</param>
+/// <param name="Sharded">True for two label-sorted shards per device; false for IID data.</param>
+/// <param name="Strategy">The server strategy; <c>fedbuff</c> gets stale updates.</param>
+/// <param name="Work">The local training settings.</param>
+/// <param name="Most">The maximum number of rounds.</param>
 /// <param name="Reference">Rounds to 80, 82 and 85 % of a run of other code, one seed, rates not tuned; 0: not reached, or not known.</param>
 internal sealed record LearningCase(
     string Name,
@@ -20,22 +19,22 @@ internal sealed record LearningCase(
     (int At80, int At82, int At85) Reference
 )
 {
-    /// <summary>The accuracy at which a curve has shown enough: 85 % comes late or never where devices differ.</summary>
+    /// <summary>The accuracy at which to stop; non-IID runs reach 85% late or never.</summary>
     public double Enough => Sharded || Work.Batch == 0 ? 0.82 : 0.85;
 
-    /// <summary>Devices of a round.</summary>
+    /// <summary>Devices per round.</summary>
     public int Cohort { get; init; } = 10;
 
     /// <summary>
-    /// Rounds that a device sits out after one, as <c>cohort.sit_out_rounds</c> does. Where devices differ, all their classes come to their
-    /// turn sooner: FedAdam needed 49 rounds instead of 64, FedAvg with five epochs 46 instead of 74.
+    /// Rounds that a device skips after participating, like <c>cohort.sit_out_rounds</c>. On non-IID data this covers all classes sooner:
+    /// FedAdam needed 49 rounds instead of 64, five-epoch FedAvg 46 instead of 74.
     /// </summary>
     public int SitOut => Sharded ? 5 : 0;
 
-    /// <summary>How updates become one; null: by their mean.</summary>
+    /// <summary>The aggregation rule; null for the mean.</summary>
     public IRobustRule? Rule { get; init; }
 
-    /// <summary>What some of the devices do wrong.</summary>
+    /// <summary>The behavior of malicious devices.</summary>
     public SimulationAttack Attack { get; init; } = new();
 
     public const string GradientIid = "FedSGD, IID";

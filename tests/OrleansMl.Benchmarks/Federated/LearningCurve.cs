@@ -5,13 +5,11 @@ using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>How many rounds an algorithm needed.</summary>
 /// <param name="At80">Rounds to 80 % accuracy; null: not within its rounds.</param>
 /// <param name="At82">Rounds to 82 %.</param>
 /// <param name="At85">Rounds to 85 %.</param>
-/// <param name="Best">The best accuracy.</param>
 /// <param name="Seconds">All rounds, their scores included.</param>
-/// <param name="ExamplesPerSecond">Trained on, by all threads, while devices' rounds ran; scores included.</param>
+/// <param name="ExamplesPerSecond">Training throughput across all threads, including evaluation time.</param>
 internal sealed record LearningCurve(
     int? At80,
     int? At82,
@@ -21,7 +19,6 @@ internal sealed record LearningCurve(
     double ExamplesPerSecond
 )
 {
-    /// <summary>What <see cref="RunChild"/> is called by.</summary>
     public const string Name = "federated";
 
     /// <summary>Runs rounds until the case's last target or its last round.</summary>

@@ -4,7 +4,7 @@ using OrleansMl.Core.Federated.Simulation;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>Fashion-MNIST in memory: 60,000 images for the devices, 10,000 that score.</summary>
+/// <summary>Fashion-MNIST in memory: 60,000 training and 10,000 test images.</summary>
 internal sealed class LearningData
 {
     public const int Pixels = 784;
@@ -39,7 +39,7 @@ internal sealed class LearningData
     /// <summary>The test images, in pieces of one size that threads may take.</summary>
     public IReadOnlyList<ExampleSet> Tests { get; }
 
-    /// <summary>Deals the training images out.</summary>
+    /// <summary>Partitions the training images among the devices.</summary>
     public ExampleSet[] Deal(int devices, bool sharded, long seed)
     {
         var classes = _classes.AsSpan(0, _trainImages);

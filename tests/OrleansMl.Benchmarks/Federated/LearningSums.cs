@@ -27,10 +27,9 @@ internal sealed class LearningSums : IDisposable
         ];
     }
 
-    /// <summary>Of the scale.</summary>
+    /// <summary>The fixed-point scale, in bits.</summary>
     public int Bits { get; }
 
-    /// <summary>Adds an update.</summary>
     /// <param name="update">The file that a device sends.</param>
     /// <param name="staleness">Rounds that ended since the device began.</param>
     /// <returns>Its change, as a robust rule reads it.</returns>

@@ -19,7 +19,7 @@ internal sealed class LearningWorld : IDisposable
 {
     private const int Devices = 100;
 
-    // Under way at once where updates come from older weights.
+    // Concurrently training devices in asynchronous mode.
     private const int InFlight = 20;
 
     private static readonly int[] Sizes = [LearningData.Pixels, 200, 200, 10];
@@ -96,13 +96,11 @@ internal sealed class LearningWorld : IDisposable
         _bases.Add(File.ReadAllBytes(_base));
     }
 
-    /// <summary>Rounds so far.</summary>
     public int Round { get; private set; }
 
     /// <summary>Examples that devices trained on, repetitions counted.</summary>
     public long Trained { get; private set; }
 
-    /// <summary>Runs a round.</summary>
     /// <returns>The accuracy on the test images.</returns>
     public double Run(CancellationToken stop)
     {
@@ -116,7 +114,7 @@ internal sealed class LearningWorld : IDisposable
         Trained += chosen.Sum(c => (long)_examples[c.Device].Count) * (_case.Work.Epochs ?? 1);
         Combine(updates, [.. chosen.Select(c => _bases.Count - 1 - c.Version)], stop);
         _bases.Add(File.ReadAllBytes(_base));
-        // Nobody begins with them any more.
+        // No device starts from these versions any more.
         for (var old = 0; old < _bases.Count - 1 - (10 * InFlight); old++)
             _bases[old] = [];
         return Score(stop);

@@ -2,16 +2,13 @@ using System.Text.Json;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>
-/// The robust rules over 100 updates of 1.2 million floats in memory, beside numpy; each measurement in a process of its own, the
-/// sides in turn.
-/// </summary>
+/// <summary>Compares the robust rules with numpy on 100 updates of 1.2 million floats. The sides alternate, with one process per measurement.</summary>
 internal static class RobustBench
 {
     private const string Python = "/usr/bin/python3";
     private const int Elements = 1_200_000;
 
-    /// <summary>Rules, what they may take in milliseconds, and whether the peer has them.</summary>
+    /// <summary>Each rule's time limit in milliseconds, and whether the peer implements it.</summary>
     private static readonly (string Rule, double Limit, bool Peer)[] Rules =
     [
         ("median", 700, true),
@@ -21,7 +18,6 @@ internal static class RobustBench
         ("geometric_median", 1_500, false),
     ];
 
-    /// <summary>Measures.</summary>
     public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop)
     {
         var folder = Directory.CreateTempSubdirectory("oml-bench-robust-");
@@ -39,7 +35,7 @@ internal static class RobustBench
                 var (theirs, theirMemory) = (new List<double>(), new List<double>());
                 for (var round = 1; round <= options.Rounds; round++)
                 {
-                    // Whoever goes first alternates: neither always finds the machine as the other left it.
+                    // Alternate which side runs first, to avoid order bias.
                     if (round % 2 == 1)
                         await MeasureOursAsync(rule, elements, ours, memory, processor, stop);
                     if (known && problem is null)
@@ -111,7 +107,7 @@ internal static class RobustBench
     private static Task<JsonElement> RunPeerAsync(string[] arguments, CancellationToken stop) =>
         Measurement.RunAsync(Python, arguments, new Dictionary<string, string>(), stop);
 
-    /// <summary>What the peer is, and why it can't be compared with, or null.</summary>
+    /// <summary>Returns the peer's description and, if it is unusable, the reason.</summary>
     private static async Task<(string Peer, string? Problem)> DescribePeerAsync(
         string script,
         CancellationToken stop

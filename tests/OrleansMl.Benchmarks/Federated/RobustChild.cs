@@ -57,7 +57,7 @@ internal static class RobustChild
         return 0;
     }
 
-    /// <summary>Of this process, in MiB.</summary>
+    /// <summary>Reads a memory counter of this process, in MiB.</summary>
     private static double Memory(string key) =>
         double.Parse(
             File.ReadLines("/proc/self/status")

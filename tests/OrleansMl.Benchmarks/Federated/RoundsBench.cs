@@ -7,8 +7,8 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>
-/// What a round costs beside the training: devices over HTTP that get a trivial model, change nothing and send it back; durable updates.
-/// From the opening of a round to that of the next, as the job's history tells it.
+/// Measures round overhead with durable updates and HTTP devices that return a trivial model unchanged. Times run from one round's opening to
+/// the next, according to the job's history.
 /// </summary>
 internal static class RoundsBench
 {
@@ -26,7 +26,6 @@ internal static class RoundsBench
         "--OrleansMl:Federated:Devices:CheckInsPerSecond=0",
     ];
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -138,7 +137,7 @@ internal static class RoundsBench
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var before = silo.ResidentBytes;
         var waiting = fleet.WaitAsync(done.Token);
-        // All have connected by then, and none is told to come back yet.
+        // By then all devices have connected, and no long poll has expired.
         await Task.Delay(
             TimeSpan.FromSeconds(25 * options.Scale),
             TimeProvider.System,

@@ -5,14 +5,13 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>Secure aggregation: exact with drop-outs at every step, cheap to unmask, small on the wire, and no dearer a device with many devices.</summary>
+/// <summary>Measures secure aggregation: exactness with dropouts at every step, unmasking time, upload size and per-device scaling.</summary>
 internal static class SecureBench
 {
     private const int Elements = 100_000;
     private const int MinDevices = 20;
     private const double Vanishing = 0.1;
 
-    /// <summary>Runs.</summary>
     public static Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -84,8 +83,8 @@ internal static class SecureBench
     }
 
     /// <summary>
-    /// The server's processor time a device grows with the neighbours of a device, and those with ln n: what a line over ln n through the
-    /// two smallest rounds foretells is the most that the larger ones may take. Growth by any power of n is above it.
+    /// Checks that server CPU time per device grows like the neighbor count, with ln n. A logarithmic fit through the two smallest rounds
+    /// bounds the larger ones; polynomial growth exceeds it.
     /// </summary>
     private static IEnumerable<BenchRow> Growth(
         BenchOptions options,
@@ -99,7 +98,7 @@ internal static class SecureBench
         var measured = new List<double>();
         foreach (var devices in sizes)
         {
-            // Few devices are measured several times: their time is short beside the clock's step.
+            // Repeat small rounds, whose duration is close to the clock's resolution.
             var times = Enumerable
                 .Range(0, options.Scaled(Math.Max(2, 3_000 / devices)))
                 .Select(_ =>

@@ -4,10 +4,10 @@ namespace OrleansMl.Benchmarks.Federated;
 
 /// <summary>A round of secure aggregation with devices in this process, which runs each side by itself.</summary>
 /// <param name="Exact">Whether the sum was exactly the survivors' quantized one.</param>
-/// <param name="Updates">That were summed.</param>
-/// <param name="ServerSeconds">Processor time of all that the server did.</param>
-/// <param name="UnmaskSeconds">Of it, wall time from the last share to the plain sum.</param>
-/// <param name="UploadRatio">The most that a device sent, over all steps, by the size of a plain update.</param>
+/// <param name="Updates">The number of summed updates.</param>
+/// <param name="ServerSeconds">Total server CPU time.</param>
+/// <param name="UnmaskSeconds">Wall time from the last share to the unmasked sum.</param>
+/// <param name="UploadRatio">The largest total upload of a device, divided by the size of a plain update.</param>
 internal sealed record SecureMeasurement(
     bool Exact,
     int Updates,
@@ -18,10 +18,8 @@ internal sealed record SecureMeasurement(
 {
     private const int Levels = 1 << 12;
 
-    /// <summary>Runs one.</summary>
-    /// <param name="devices">That are asked.</param>
-    /// <param name="elements">Of an update.</param>
-    /// <param name="vanishing">The share of those left that vanishes before each of the four steps.</param>
+    /// <param name="devices">The number of invited devices.</param>
+    /// <param name="vanishing">The fraction of remaining devices that drops out before each of the four steps.</param>
     public static SecureMeasurement Run(
         int devices,
         int elements,
@@ -117,7 +115,7 @@ internal sealed record SecureMeasurement(
             quantizer.Quantize(values, weight, ring.AsSpan());
             lock (gate)
             {
-                // Summing what came is part of every round, masked or not: it isn't in the server's time.
+                // Unmasked rounds also sum their updates, so this is excluded from the server's time.
                 sum.Add(0, masked);
                 for (var i = 0; i < elements; i++)
                     expected[i] += (int)ring[i];
@@ -127,7 +125,7 @@ internal sealed record SecureMeasurement(
         }
     }
 
-    /// <summary>Leaves out every so many-th, another one in each step.</summary>
+    /// <summary>Drops a fraction of the devices, at a different offset in each step.</summary>
     private static long[] Vanish(long[] left, double share, int step)
     {
         var gone = (int)(left.Length * share);

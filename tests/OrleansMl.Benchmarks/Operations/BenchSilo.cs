@@ -26,7 +26,6 @@ internal sealed class BenchSilo : IAsyncDisposable
     /// <summary>Whether a <see cref="SmokeTest"/> owns it, so that disposing has no effect.</summary>
     public bool IsShared { get; set; }
 
-    /// <summary>Its data folder.</summary>
     public string Folder { get; }
 
     /// <summary>Memory that its process has resident now, in bytes.</summary>
@@ -39,7 +38,6 @@ internal sealed class BenchSilo : IAsyncDisposable
         }
     }
 
-    /// <summary>What its process has had of all processors.</summary>
     public TimeSpan ProcessorTime
     {
         get
@@ -49,15 +47,11 @@ internal sealed class BenchSilo : IAsyncDisposable
         }
     }
 
-    /// <summary>Where its gateway listens.</summary>
     public Uri Url { get; }
 
-    /// <summary>Its process.</summary>
     public int ProcessId => _process.Id;
 
     /// <summary>Starts one and waits until it is ready.</summary>
-    /// <param name="roles">What it does.</param>
-    /// <param name="arguments">More of its command line.</param>
     /// <exception cref="InvalidOperationException">It ended; the message holds its last lines.</exception>
     public static Task<BenchSilo> StartAsync(
         IReadOnlyList<string> roles,
@@ -152,7 +146,6 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     /// <summary>Runs <c>oml</c> against it.</summary>
     /// <returns>What it printed.</returns>
-    /// <exception cref="InvalidOperationException">It failed.</exception>
     public async Task<string> OmlAsync(
         IReadOnlyList<string> arguments,
         CancellationToken cancellationToken

@@ -8,7 +8,7 @@ using OrleansMl.Engines.Torch.Export;
 
 namespace OrleansMl.Benchmarks.Operations;
 
-/// <summary>What the control plane costs when much is in it: 10,000 versions of a model and 100 queued runs in a silo of its own.</summary>
+/// <summary>Benchmarks the control plane with 10,000 model versions and 100 queued runs.</summary>
 internal static class ControlBench
 {
     private const int FullVersions = 10_000;
@@ -29,7 +29,6 @@ internal static class ControlBench
         compute: { labels: { pool: absent } }
         """;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -152,7 +151,7 @@ internal static class ControlBench
             );
             seconds.Add(Stopwatch.GetElapsedTime(began).TotalSeconds);
         }
-        // Not the very first: it pays for everything that is done once.
+        // Skip the first, which includes one-time costs.
         return (seconds[1], seconds[^1]);
     }
 

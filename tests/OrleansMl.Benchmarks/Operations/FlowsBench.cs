@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Benchmarks.Operations;
 
-/// <summary>What flows cost: a step whose inputs did not change, many side by side, and flows that sleep.</summary>
+/// <summary>Benchmarks cached steps, parallel steps and idle flows.</summary>
 internal static class FlowsBench
 {
     private const int Chained = 20;
@@ -28,7 +28,6 @@ internal static class FlowsBench
             $"--OrleansMl:Flows:NotifyUrls:0={await Receiver.Value}",
         ];
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -95,7 +94,7 @@ internal static class FlowsBench
         // Run last, because a silo stays busy for a while after thousands of tasks finish.
         for (var round = 0; round < options.Rounds; round++)
         {
-            // Each has a document of its own, so that none is found.
+            // Distinct documents prevent cache hits.
             await SetWideAsync(
                 "works",
                 "validate",
@@ -189,7 +188,7 @@ internal static class FlowsBench
             : throw new InvalidOperationException($"{flow}: {end.Error}");
     }
 
-    /// <summary>What the silo has of a core while nobody asks for anything, in percent.</summary>
+    /// <summary>Measures the silo's idle CPU usage, in percent of a core.</summary>
     private static async Task<double> ShareAsync(
         BenchSilo silo,
         TimeSpan watched,

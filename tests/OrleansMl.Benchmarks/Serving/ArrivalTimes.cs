@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>
-/// When the network brought what a socket receives, by the kernel's clock: a caller that shares its core with others reads it later. Of 64-bit
-/// Linux.
-/// </summary>
+/// <summary>Kernel receive timestamps, which exclude the caller's scheduling delay. 64-bit Linux only.</summary>
 internal static unsafe partial class ArrivalTimes
 {
     private const int LevelSocket = 1;
@@ -14,7 +11,6 @@ internal static unsafe partial class ArrivalTimes
     // SO_TIMESTAMPNS; messages carry the time under the same number.
     private const int Timestamp = 35;
 
-    /// <summary>Asks for them.</summary>
     public static void Enable(int socket)
     {
         var on = 1;
@@ -22,10 +18,9 @@ internal static unsafe partial class ArrivalTimes
             throw new Win32Exception(Marshal.GetLastPInvokeError());
     }
 
-    /// <summary>Receives what is there, at least a byte.</summary>
-    /// <param name="socket">One that blocks.</param>
-    /// <param name="buffer">Gets it.</param>
-    /// <param name="arrived">When the last of it came; when it was read, where the kernel did not note it.</param>
+    /// <summary>Receives at least one byte.</summary>
+    /// <param name="socket">A blocking socket.</param>
+    /// <param name="arrived">The arrival time of the last byte; the read time if the kernel recorded none.</param>
     /// <returns>Bytes; 0 at the end.</returns>
     public static int Receive(int socket, Span<byte> buffer, out DateTime arrived)
     {

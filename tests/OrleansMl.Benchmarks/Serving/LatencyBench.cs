@@ -5,8 +5,8 @@ using OrleansMl.Client;
 namespace OrleansMl.Benchmarks.Serving;
 
 /// <summary>
-/// What Prometheus says of a model's times beside what its callers measured. Their own clocks count until an answer is in their socket: how long
-/// they wait for a core to read it is theirs, and stands in the notes.
+/// Compares latencies in Prometheus with those measured by callers, up to the response's arrival at the socket. The callers' scheduling delay
+/// is reported in the notes.
 /// </summary>
 internal static class LatencyBench
 {
@@ -14,7 +14,7 @@ internal static class LatencyBench
     private const double Tolerance = 0.1;
     private static readonly double[] Parts = [0.5, 0.99];
 
-    // Of about 0.1 ms and of some ms: what a row costs is reading the weights.
+    // About 0.1 ms and a few ms per row, dominated by reading the weights.
     private static readonly (string Name, int Hidden)[] Models =
     [
         ("quick", 1_024),
@@ -22,7 +22,6 @@ internal static class LatencyBench
     ];
     private static readonly int[] Callers = [1, 8];
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -64,7 +63,7 @@ internal static class LatencyBench
             )
             {
                 var request = LoadRequest.OurBinary(model, rows: 1);
-                // Its code is compiled in full before anything counts.
+                // JIT warm-up.
                 await LoadAsync();
                 await prometheus.WaitForScrapeAsync(cancellationToken);
                 var rounds = new List<(double? Told, ServingFigures Figures)[]>();
@@ -97,7 +96,7 @@ internal static class LatencyBench
                     await prometheus.WaitForScrapeAsync(cancellationToken);
                     var figures = await LoadAsync();
                     await prometheus.WaitForScrapeAsync(cancellationToken);
-                    // Whole ones, and no call came in the one before.
+                    // Round up to full seconds; the preceding second had no calls.
                     var ended = TimeProvider.System.GetUtcNow();
                     var seconds = Math.Ceiling((ended - began).TotalSeconds);
                     var told = new (double?, ServingFigures)[Parts.Length];

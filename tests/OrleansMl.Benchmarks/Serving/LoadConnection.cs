@@ -6,7 +6,7 @@ using System.Text;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>One caller's connection: a request, its answer read whole, the next request. Sending blocks; reading takes what is there.</summary>
+/// <summary>A closed-loop caller's connection. Sends block; reads return the available bytes.</summary>
 internal sealed class LoadConnection : IDisposable
 {
     private static readonly byte[] HeadEnd = "\r\n\r\n"u8.ToArray();
@@ -19,7 +19,6 @@ internal sealed class LoadConnection : IDisposable
     private DateTimeOffset _beganAt;
     private int _read;
 
-    /// <summary>Connects.</summary>
     public LoadConnection(IPEndPoint server, byte[] request)
     {
         _request = request;
@@ -27,16 +26,14 @@ internal sealed class LoadConnection : IDisposable
         ArrivalTimes.Enable(Descriptor);
     }
 
-    /// <summary>How long each request took, until its answer was read.</summary>
+    /// <summary>Latencies until the response was read.</summary>
     public List<float> Microseconds { get; } = new(1 << 16);
 
-    /// <summary>How long each took until its answer was there, whether this process had a core to read it or not.</summary>
+    /// <summary>Latencies until the response arrived, excluding scheduling delay.</summary>
     public List<float> Arrivals { get; } = new(1 << 16);
 
-    /// <summary>The socket's descriptor.</summary>
     public int Descriptor => (int)_socket.Handle;
 
-    /// <summary>Sends a request.</summary>
     public void Send()
     {
         _beganAt = TimeProvider.System.GetUtcNow();
@@ -46,7 +43,7 @@ internal sealed class LoadConnection : IDisposable
             sent += _socket.Send(_request.AsSpan(sent));
     }
 
-    /// <summary>Reads what has come; true when the answer is whole.</summary>
+    /// <summary>Reads the available bytes; true once the response is complete.</summary>
     /// <exception cref="InvalidOperationException">The answer is not 200, or the server closed the connection.</exception>
     public bool Receive()
     {

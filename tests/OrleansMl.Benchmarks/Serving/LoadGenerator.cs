@@ -8,10 +8,7 @@ namespace OrleansMl.Benchmarks.Serving;
 /// <summary>Callers that each send one request after the other over a connection of their own: one thread, in a process of its own.</summary>
 internal static class LoadGenerator
 {
-    /// <summary>
-    /// Runs: ports by commas, callers, seconds, file with the request, processes of the server by commas, seconds before that don't count.
-    /// Prints a line of JSON.
-    /// </summary>
+    /// <summary>Prints a line of JSON. Arguments: ports (comma-separated), callers, seconds, request file, server process IDs (comma-separated), warm-up seconds.</summary>
     public static int Run(string[] args)
     {
         var ports = args[0].Split(',').Select(p => int.Parse(p, CultureInfo.InvariantCulture));

@@ -6,7 +6,7 @@ using OrleansMl.Client;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>What it costs to have thousands of small models on a silo, and whether loading and letting go leaves anything behind.</summary>
+/// <summary>Measures the cost of thousands of small models on one silo, and checks load/unload cycles for leaks.</summary>
 internal static class ModelsBench
 {
     private const int Models = 2_000;
@@ -19,7 +19,6 @@ internal static class ModelsBench
     // No more imports at a time than the gateway takes by default.
     private const int Importers = 2;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -108,7 +107,7 @@ internal static class ModelsBench
         );
         using var http = new HttpClient { BaseAddress = silo.Url };
         var body = await BodyAsync(http, cancellationToken);
-        // What is paid once, for the first model.
+        // The first model pays the one-time costs.
         await CallAsync(http, 0, body, cancellationToken);
         var before = silo.ResidentBytes;
         var cold = new double[models];
@@ -117,7 +116,7 @@ internal static class ModelsBench
         var memory = silo.ResidentBytes - before;
         var first = new List<double>();
         var last = new List<double>();
-        // Turn by turn: what else the machine does is the same for both.
+        // Interleave, so that background load affects both equally.
         for (var round = 0; round < options.Scaled(WarmRounds); round++)
         {
             for (var i = 0; i < sample; i++)

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>The peer's JSON, by generated code.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(PeerRequest))]
 [JsonSerializable(typeof(PeerResponse))]

@@ -36,7 +36,7 @@ internal sealed class PeerProcess : IAsyncDisposable
         var start = Measurement.Self([server, .. arguments]);
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
-        // As a service made with the web SDK has it, and the silo.
+        // Server GC, as in the silo and the Web SDK's default.
         start.Environment["DOTNET_gcServer"] = "1";
         var process = Process.Start(start)!;
         var line = await process.StandardOutput.ReadLineAsync(cancellationToken);

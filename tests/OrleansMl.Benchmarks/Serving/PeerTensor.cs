@@ -1,4 +1,3 @@
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>A tensor in the peer's JSON, the protocol's members.</summary>
 internal sealed record PeerTensor(string Name, long[] Shape, string Datatype, float[] Data);

@@ -6,10 +6,7 @@ using OrleansMl.Client;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>
-/// What a pipeline of three models costs beside its parts: the silo's own time from a read request to the answer, by the metric
-/// <c>oml.gateway.inference.duration</c>, so that neither side's HTTP counts. All four are called turn by turn.
-/// </summary>
+/// <summary>Compares a three-model pipeline with its parts, in interleaved calls. Uses <c>oml.gateway.inference.duration</c> to exclude HTTP time.</summary>
 internal static partial class PipelinesBench
 {
     private const int Calls = 100;
@@ -19,7 +16,6 @@ internal static partial class PipelinesBench
     private static readonly string[] Parts = ["bench-a", "bench-b", "bench-c"];
     private static readonly (int Width, int Rows)[] Sizes = [(128, 1), (512, 8), (1_024, 32)];
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -133,7 +129,7 @@ internal static partial class PipelinesBench
         CancellationToken cancellationToken
     )
     {
-        // Turn by turn: what else the machine does is the same for all.
+        // Interleave, so that background load affects all equally.
         for (var i = 0; i < calls; i++)
         {
             foreach (var model in models)
@@ -158,7 +154,7 @@ internal static partial class PipelinesBench
         CancellationToken cancellationToken
     )
     {
-        // What was read less than 300 ms ago is given again, without the calls since.
+        // Scrape responses are cached for 300 ms.
         await Task.Delay(TimeSpan.FromMilliseconds(400), TimeProvider.System, cancellationToken);
         return Line()
             .Matches(await http.GetStringAsync("/metrics", cancellationToken))

@@ -67,7 +67,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until it has read what the silo tells from now on.</summary>
+    /// <summary>Waits for the next scrape.</summary>
     public async Task WaitForScrapeAsync(CancellationToken cancellationToken)
     {
         var since = Seconds(TimeProvider.System.GetUtcNow());
@@ -91,7 +91,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
         } while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
-    /// <summary>What a query gives for a time.</summary>
+    /// <summary>Evaluates an instant query.</summary>
     /// <returns>The value of its only series; null without one.</returns>
     public async Task<double?> QueryAsync(
         string query,

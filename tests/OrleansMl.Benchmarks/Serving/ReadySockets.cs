@@ -22,7 +22,7 @@ internal sealed partial class ReadySockets : IDisposable
     private readonly byte[] _events;
     private readonly int _most;
 
-    /// <summary>For so many sockets.</summary>
+    /// <summary>Creates an instance for at most the given number of sockets.</summary>
     public ReadySockets(int most)
     {
         _most = most;
@@ -30,7 +30,7 @@ internal sealed partial class ReadySockets : IDisposable
         _epoll = Check(Create(0));
     }
 
-    /// <summary>Watches a socket; it is told of by the number.</summary>
+    /// <summary>Registers a socket under the number by which it is reported.</summary>
     public void Watch(int descriptor, int number)
     {
         Span<byte> one = stackalloc byte[EventBytes];

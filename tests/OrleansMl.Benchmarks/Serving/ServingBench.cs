@@ -17,7 +17,6 @@ internal static class ServingBench
     private const string Large = "large";
     private const string TwoSilos = "two-silos";
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -96,7 +95,6 @@ internal static class ServingBench
         };
     }
 
-    /// <summary>A request of one row in binary to us.</summary>
     public static byte[] OneRow => LoadRequest.OurBinary(Small, 1);
 
     private static List<ServingCase> Cases() =>
@@ -230,7 +228,7 @@ internal static class ServingBench
         CancellationToken cancellationToken
     )
     {
-        // Who is first alternates, so that a drift of the machine hits both.
+        // Alternate which side runs first, to avoid order bias.
         foreach (var isOurs in round % 2 == 0 ? [true, false] : (bool[])[false, true])
         {
             var (url, process) = isOurs ? (silo.Url, silo.ProcessId) : (peer.Url, peer.ProcessId);

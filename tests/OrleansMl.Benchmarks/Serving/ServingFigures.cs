@@ -1,20 +1,19 @@
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>What one load gave.</summary>
-/// <param name="PerSecond">Requests answered a second.</param>
-/// <param name="Processor">Processor time of the server a request, in microseconds.</param>
-/// <param name="Median">Of the time from a request to its answer, in microseconds.</param>
+/// <param name="PerSecond">Requests per second.</param>
+/// <param name="Processor">Server CPU time per request, in microseconds.</param>
+/// <param name="Median">Median latency, in microseconds.</param>
 internal sealed record ServingFigures(double PerSecond, double Processor, double Median)
 {
     /// <summary>The number of requests that were measured.</summary>
     public int Requests { get; init; }
 
-    /// <summary>Of the same times, the one that 99 in 100 keep below.</summary>
+    /// <summary>The p99 latency.</summary>
     public double Slowest { get; init; }
 
-    /// <summary>The same, of the times until answers were there, read or not.</summary>
+    /// <summary>The p99 latency until arrival at the socket.</summary>
     public double SlowestArrival { get; init; }
 
-    /// <summary>The median of those.</summary>
+    /// <summary>The median latency until arrival at the socket.</summary>
     public double MedianArrival { get; init; }
 }

@@ -15,7 +15,7 @@ internal static class ServingModels
 
     private const int Seed = 7;
 
-    /// <summary>Writes a model of so many hidden units and classes.</summary>
+    /// <summary>Writes a model with the given numbers of hidden units and classes.</summary>
     public static void Write(string path, int hidden, int classes)
     {
         var plan = new ModelPlan(

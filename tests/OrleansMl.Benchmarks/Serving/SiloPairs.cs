@@ -4,8 +4,8 @@ using OrleansMl.Client;
 namespace OrleansMl.Benchmarks.Serving;
 
 /// <summary>
-/// What a request costs when two silos of one cluster share the callers, against a cluster of one silo that has them all. Each cluster
-/// has a PostgreSQL server of its own; the sides take turns, and as many callers as on the other side come in all.
+/// Compares the per-request cost of a two-silo and a one-silo cluster. Each has its own PostgreSQL server; they alternate, with the same total
+/// number of callers.
 /// </summary>
 internal static class SiloPairs
 {
@@ -17,7 +17,6 @@ internal static class SiloPairs
     // The number of full-load windows after which tiered JIT compilation has finished.
     private const int WarmUps = 3;
 
-    /// <summary>Measures.</summary>
     public static async Task<BenchRow> MeasureAsync(
         BenchOptions options,
         string model,
@@ -53,7 +52,7 @@ internal static class SiloPairs
             );
             await client.Models.ImportAsync(Model, model, cancellationToken: cancellationToken);
         }
-        // Each silo by itself, under the whole load: half of it would leave a silo of the pair half as warm.
+        // Warm up each silo under the full load, so that all are equally warm.
         foreach (var silo in (BenchSilo[])[.. one, .. two])
         {
             for (var window = 0; window < WarmUps; window++)
@@ -62,7 +61,7 @@ internal static class SiloPairs
         var (ones, twos) = (new List<double>(), new List<double>());
         for (var round = 0; round < options.Rounds; round++)
         {
-            // Who is first alternates, so that a drift of the machine hits both.
+            // Alternate which side runs first, to avoid order bias.
             foreach (var isPair in round % 2 == 0 ? [true, false] : (bool[])[false, true])
                 (isPair ? twos : ones).Add(
                     await LoadAsync(isPair ? two : one, options.Scale, folder, cancellationToken)

@@ -6,7 +6,7 @@ using OrleansMl.Engines.Torch.Export;
 
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>Models of one number that goes through layers of a width: what they compute does not matter, what they weigh does.</summary>
+/// <summary>Single-input models of which only the size matters.</summary>
 internal static class SmallModels
 {
     /// <summary>Writes one; its weights take four times the square of the width, in bytes.</summary>

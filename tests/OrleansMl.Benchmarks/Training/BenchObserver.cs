@@ -14,7 +14,6 @@ internal sealed class BenchObserver(Action<MetricPoint>? onPoint = null)
     /// <summary>Steps done and the clock then.</summary>
     public List<(long Step, long Timestamp)> Steps { get; } = [];
 
-    /// <summary>Checkpoints written.</summary>
     public int Checkpoints { get; private set; }
 
     public CancellationToken Stop => _stop.Token;

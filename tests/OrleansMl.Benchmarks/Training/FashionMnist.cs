@@ -14,7 +14,6 @@ internal sealed class FashionMnist : IDatasetReader
     private readonly long[] _labels;
     private readonly byte[] _splits;
 
-    /// <summary>Reads.</summary>
     /// <param name="folder">Where the four files are, gzip or not.</param>
     /// <param name="trainRows">How many of the 60,000 train.</param>
     /// <param name="validate">Whether the 10,000 test images are scored after each epoch.</param>
@@ -31,7 +30,6 @@ internal sealed class FashionMnist : IDatasetReader
         ];
     }
 
-    /// <summary>The manifest that the planner reads.</summary>
     public DatasetManifest Manifest =>
         new()
         {
@@ -91,7 +89,6 @@ internal sealed class FashionMnist : IDatasetReader
     private SplitStatistics Statistics(string split, byte number) =>
         Statistics(split, [.. _labels.Where((_, row) => _splits[row] == number)]);
 
-    /// <summary>What the planner knows of some of the images.</summary>
     public static SplitStatistics Statistics(string split, IReadOnlyList<long> labels) =>
         new()
         {

@@ -4,7 +4,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Fashion-MNIST that came in parts, each as a version of the dataset. The test images of a part come with it.</summary>
+/// <summary>Fashion-MNIST split into incremental dataset versions, each with its own test images.</summary>
 internal sealed class GrowingFashion : IDatasetReader
 {
     private const int TrainImages = 60_000;
@@ -33,11 +33,11 @@ internal sealed class GrowingFashion : IDatasetReader
         ];
     }
 
-    /// <summary>Two classes a version.</summary>
+    /// <summary>Adds two classes per version.</summary>
     public static GrowingFashion ByClasses(string folder) =>
         new(new FashionMnist(folder, TrainImages, validate: true), (_, label) => (int)label / 2, 5);
 
-    /// <summary>As many rows of all classes a version.</summary>
+    /// <summary>Adds an equal number of rows, from all classes, per version.</summary>
     public static GrowingFashion ByDays(string folder, int days) =>
         new(new FashionMnist(folder, TrainImages, validate: true), (row, _) => row % days, days);
 

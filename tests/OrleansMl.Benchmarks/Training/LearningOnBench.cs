@@ -1,6 +1,6 @@
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Learning on: from version to version, and on several slots.</summary>
+/// <summary>Benchmarks incremental and distributed training.</summary>
 internal static class LearningOnBench
 {
     private const string OnePass =
@@ -8,7 +8,6 @@ internal static class LearningOnBench
     private const int Tasks = 5;
     private const int Days = 30;
 
-    /// <summary>Measures.</summary>
     public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken stop) =>
         new(
             BenchReport.DescribeMachine(),
@@ -74,7 +73,7 @@ internal static class LearningOnBench
         );
     }
 
-    /// <summary>A thirtieth of Fashion-MNIST a day, beside a training from nothing on all of it.</summary>
+    /// <summary>Compares daily increments of a thirtieth of Fashion-MNIST with training from scratch on all of it.</summary>
     private static IEnumerable<BenchRow> LearnDays(string data, int count, string trainer)
     {
         var days = GrowingFashion.ByDays(data, count);

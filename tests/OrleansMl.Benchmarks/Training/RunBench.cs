@@ -4,12 +4,12 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>What a run costs around its training, in a silo of its own: everything between submission and registration that is not training.</summary>
+/// <summary>Measures a run's overhead: everything between submission and registration except training.</summary>
 internal static class RunBench
 {
     private const int Epochs = 8;
 
-    /// <summary>Measures per cent of the training's time, a value a run.</summary>
+    /// <summary>Reports each run's overhead in percent of its training time.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken

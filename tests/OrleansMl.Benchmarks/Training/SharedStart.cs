@@ -7,10 +7,7 @@ using TorchSharp;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>
-/// Our first weights and orders of rows in files that the peer reads, so that both sides of a time to accuracy take the
-/// same steps and need the same epochs: what differs is how long these take, not how lucky a seed was.
-/// </summary>
+/// <summary>Exports our initial weights and row order to the peer, so that time to accuracy compares speed on identical steps, regardless of the seed.</summary>
 internal static class SharedStart
 {
     /// <summary>Writes <c>weights.safetensors</c> and <c>orders.i32</c>, epoch after epoch.</summary>

@@ -12,7 +12,7 @@ using TorchSharp;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>One model on several slots: time to the same accuracy, losses, bytes, and what a sum of more changes costs.</summary>
+/// <summary>Benchmarks distributed training: time to accuracy, worker failures, bytes sent and aggregation cost.</summary>
 internal static class SharingBench
 {
     private const double Aim = 0.88;
@@ -20,7 +20,7 @@ internal static class SharingBench
     private const int Losses = 4;
     private static readonly TimeSpan Between = TimeSpan.FromMinutes(1);
 
-    /// <summary>What a round costs with 256 slots, of 128 times what it costs with 2.</summary>
+    /// <summary>Measures a round's cost with 256 slots, relative to 128 times its cost with 2.</summary>
     public static BenchRow MeasureSums(BenchOptions options)
     {
         var most = options.Scaled(Most, min: 4);
@@ -164,7 +164,7 @@ internal static class SharingBench
         throw new InvalidOperationException($"'{id}' never reached an accuracy of {aim}.");
     }
 
-    /// <summary>A worker that doesn't lead is killed each minute: how much work counted beside an undisturbed minute, and how many bytes it took.</summary>
+    /// <summary>Kills a worker every minute; measures progress relative to an undisturbed minute, and the bytes sent.</summary>
     private static async Task<IReadOnlyList<BenchRow>> LoseAsync(
         OrleansMlClient client,
         BenchSilo silo,
@@ -184,7 +184,7 @@ internal static class SharingBench
         var disturbed = 0.0;
         for (var lost = 0; lost < Losses; lost++)
         {
-            // Either slot: the one that leads, too.
+            // Alternate slots, so that the leader is killed too.
             WorkersOf(silo)[lost % 2].Kill();
             disturbed += await CountForAsync(Between) / Losses;
         }
@@ -198,7 +198,7 @@ internal static class SharingBench
                 "≥ 0.88",
                 share => share >= 0.88
             ),
-            // A gradient has 32 bits a weight each step, a change 8 bits each 50 steps.
+            // Gradients take 32 bits per weight every step; deltas take 8 bits every 50 steps.
             LearningOnBench.Row(
                 "bytes of gradients for each step, of those of changes",
                 Steps * sizeof(float),

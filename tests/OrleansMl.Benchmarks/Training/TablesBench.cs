@@ -23,7 +23,6 @@ internal static class TablesBench
 {
     private const double Allowed = 0.01;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -84,7 +83,7 @@ internal static class TablesBench
                 .ToDictionary(row => row["table"])
             : [];
 
-    /// <summary>The folders of the partings that are measured.</summary>
+    /// <summary>Lists the folders of the measured train/test splits.</summary>
     public static IReadOnlyList<string> Seeds(BenchOptions options) =>
         [
             .. Directory

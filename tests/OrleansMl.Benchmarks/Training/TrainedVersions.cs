@@ -58,10 +58,9 @@ internal sealed class TrainedVersions(GrowingFashion dataset) : IDisposable
         return outcome;
     }
 
-    /// <summary>The share of a part's test images that a version gives right.</summary>
-    /// <param name="outcome">The version.</param>
+    /// <summary>Computes a model version's accuracy on one increment's test images.</summary>
     /// <param name="part">The dataset version that brought the images.</param>
-    /// <param name="among">Classes of which the answer is one; null: all that it knows.</param>
+    /// <param name="among">The candidate classes; null for all.</param>
     public double AccuracyOf(TrainingOutcome outcome, int part, int[]? among = null)
     {
         using var services = new ServiceCollection()

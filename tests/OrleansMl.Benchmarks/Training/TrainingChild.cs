@@ -107,7 +107,7 @@ internal static class TrainingChild
         }
         catch (OperationCanceledException) when (reached > 0)
         {
-            // Asked for below.
+            // The result is checked below.
         }
         return reached > 0
             ? new() { ["value"] = reached, ["accuracy"] = best }

@@ -5,10 +5,9 @@ internal static class TrainingModels
 {
     public const int BatchSize = 128;
 
-    /// <summary>A configuration.</summary>
     /// <param name="model"><c>mlp</c>: 784-128-10. <c>cnn</c>: two 3×3 convolutions of 32 and 64 channels, pooled by 2, then 128 and 10.</param>
     /// <param name="trainer">Lines under <c>trainer:</c>.</param>
-    /// <param name="checkpoints">What stands after <c>checkpoints:</c>.</param>
+    /// <param name="checkpoints">The value of <c>checkpoints:</c>.</param>
     public static string Config(string model, string trainer, string checkpoints = "{}") =>
         $$"""
             model: bench
@@ -22,7 +21,6 @@ internal static class TrainingModels
             checkpoints: {{checkpoints}}
             """;
 
-    /// <summary>A model's encoder.</summary>
     public static string Encoder(string model) =>
         model switch
         {

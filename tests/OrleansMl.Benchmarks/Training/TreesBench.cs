@@ -14,7 +14,7 @@ using OrleansMl.Engines.Torch.Estimators.Trees;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Boosted trees beside the library that learns them, and what a call of a large model costs beside ONNX Runtime and a small one.</summary>
+/// <summary>Compares boosted-tree training with the native library, and a large model's latency with ONNX Runtime and a small model.</summary>
 internal static class TreesBench
 {
     private const int Rows = 500_000;
@@ -23,7 +23,6 @@ internal static class TreesBench
     private const int ManyTrees = 500;
     private const int Calls = 3_000;
 
-    /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
         CancellationToken cancellationToken
@@ -254,7 +253,7 @@ internal static class TreesBench
         return BenchRow.Median(times);
     }
 
-    /// <summary>Numbers of three places after the point, and what follows from some of them.</summary>
+    /// <summary>Generates features with three decimals, and labels that depend on some of them.</summary>
     private static (double[] Features, float[] Labels) Make(int rows)
     {
         var random = new Random(1);

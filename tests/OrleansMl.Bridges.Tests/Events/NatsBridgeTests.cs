@@ -122,7 +122,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
 
         var stream = await _link.JetStream.GetStreamAsync("THINGS", cancellationToken: Token);
         Assert.Equal(repeated + 1, (ulong)stream.Info.State.LastSeq);
-        // Of a long stream only the end is looked at.
+        // Only the tail of a long stream is scanned.
         var last = new NatsSentEvents(_link.JetStream, limit: 1);
         Assert.Equal(
             [NatsEventIds.MessageId(route, events[1])],
@@ -177,7 +177,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         Assert.Equal((2, 11), (letter.Event.Position, letter.Event.Message.Data.Length));
         Assert.Contains("at most 10 bytes", letter.Error, StringComparison.Ordinal);
 
-        // With a higher limit it can be had after all.
+        // With a higher limit, the retry succeeds.
         await Log.PutTopicAsync("events", spec with { MaxEventBytes = 11 }, Token);
         await groups.RetryDeadAsync(source, [], Token);
         await UntilAsync(async () => (await ReadAsync()).Count == 3);
@@ -196,13 +196,13 @@ public sealed class NatsBridgeTests : IAsyncLifetime
         await UntilAsync(async () => (await ReadAsync()).Count >= 20);
         await _server.KillAsync();
         await _server.StartAsync(Token);
-        // The first silo dies without a word: its lease has to run out.
+        // The first silo crashes, so its lease has to expire.
         await first.CancelAsync();
         await one;
         using var second = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var two = Receiver("two").RunAsync(second.Token);
         await SendAsync(Count / 2, Count);
-        // One that is sent again is one message to the stream, and one event to the topic.
+        // Both the stream and the topic deduplicate resent messages.
         await SendAsync(0, 10);
 
         await UntilAsync(async () => (await ReadAsync()).Count >= Count);
@@ -249,7 +249,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
             $"nats:THINGS:{stream.Info.Created.ToUnixTimeMilliseconds()}",
             "in"
         );
-        // Whoever had it first has it still.
+        // The first holder keeps the lease.
         IReadOnlyList<PartitionLease>[] leases =
         [
             await groups.AcquireAsync(source, "one", TimeSpan.FromSeconds(10), Token),

@@ -34,7 +34,7 @@ internal sealed class NatsServer : IAsyncDisposable
             if (line is null)
                 throw new InvalidOperationException("nats-server ended before it was ready.");
         } while (!line.Contains("Server is ready", StringComparison.Ordinal));
-        // Its log is read on and dropped: a full pipe would stop it.
+        // Drain the log: a full pipe would block the server.
         _ = _process.StandardError.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
     }
 

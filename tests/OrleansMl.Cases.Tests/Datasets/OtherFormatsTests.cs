@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Datasets;
 
-/// <summary>Tables that are no text files come in as what they hold.</summary>
+/// <summary>Binary table formats keep their types on import.</summary>
 public sealed class OtherFormatsTests(CasesSilo silo)
 {
     [Theory]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Cases.Tests.Documentation;
 
-/// <summary>Whoever copies a command out of a page gets what the page says.</summary>
+/// <summary>Runs the documented commands and checks that they work as described.</summary>
 public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixture<DocumentedWorld>
 {
     private const string Curl = "curl ";

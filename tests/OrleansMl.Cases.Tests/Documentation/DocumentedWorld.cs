@@ -15,8 +15,8 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
 {
     private const string Key = "the-administrators-key-of-the-pages";
 
-    // What every page runs after: the silo is there, with its administrator's key made; a program that gets no answer fails, a stream that is
-    // followed has no end, and "yes" is always left by its reader.
+    // Runs before every page. Assumes a running silo and an administrator key, makes failed requests fatal, bounds endless streams and
+    // tolerates a broken pipe from "yes".
     private const string Prelude = """
         set -eo pipefail
         curl() {
@@ -44,7 +44,6 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
     private Uri _grpc = null!;
     private int _keys;
 
-    /// <summary>The source tree's root.</summary>
     public static string Root([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", ".."));
 
@@ -55,7 +54,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
         if (commands.Contains("parcels", StringComparison.Ordinal))
             await ResetParcelsAsync();
 
-        // A key for each page: some take it away.
+        // One key per page, since some pages revoke it.
         var key = await OmlAsync(
             "key",
             "create",
@@ -156,7 +155,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
                 .Text,
             TestContext.Current.CancellationToken
         );
-        // Files that pages tell to bring.
+        // Files that the pages expect the reader to supply.
         foreach (
             var (name, file) in new[]
             {
@@ -311,7 +310,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
     {
         var cancel = TestContext.Current.CancellationToken;
         var model = await File.ReadAllBytesAsync(CasesSilo.File("onnx/two-files.onnx"), cancel);
-        // As long as the name that it takes the place of.
+        // The same length as the name that it replaces.
         "sentiment"u8.CopyTo(model.AsSpan(model.AsSpan().IndexOf("two-files.onnx.data"u8)));
         var own = Directory.CreateDirectory(Path.Combine(_folder, "sentiment")).FullName;
         foreach (var folder in new[] { _folder, own })
@@ -334,7 +333,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
     [GeneratedRegex(@"^(?<command>.+?) +# exits with (?<code>\d)(?::.*)?$", RegexOptions.Multiline)]
     private static partial Regex ExpectedFailure();
 
-    // Where the pages' own addresses and ids are, as they say themselves that these are examples.
+    // Replaces the pages' example addresses and IDs with real ones.
     private string Placed(string commands, string key) =>
         commands
             .Replace("127.0.0.1:8081", _grpc.Authority, StringComparison.Ordinal)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Cases.Tests.Documentation;
 
-/// <summary>Every kind of document that people write says which of its keys is none, and which was probably meant.</summary>
+/// <summary>Every document type reports an unknown key and suggests the intended one.</summary>
 public sealed class MisspeltDocumentsTests(CasesSilo silo)
 {
     [Theory]
@@ -63,7 +63,7 @@ public sealed class MisspeltDocumentsTests(CasesSilo silo)
         Assert.Contains($"'{key}'", error, StringComparison.Ordinal);
     }
 
-    // As people read it: JSON has ' as an escape.
+    // Returns decoded text, since JSON escapes apostrophes.
     private async Task<string> PostAsync(string path, HttpContent body)
     {
         using var answer = await silo.Http.PostAsync(

@@ -3,7 +3,6 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Features;
 
-/// <summary>What cases of feature views have in common: tables, views and calls on the shared silo.</summary>
 public abstract class FeatureCases(CasesSilo silo)
 {
     protected static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -74,7 +74,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
                 )
         );
 
-        // The same again is found, and says where it comes from.
+        // An identical request reuses the result and names its source.
         var again = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
         Assert.Contains("asked-then@1", again.Out + again.Error);
         var lineage = (await Silo.Oml("lineage", "data", "asked-then@1")).Done().Out;
@@ -227,7 +227,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
             read.Rows
         );
 
-        // What callers need stays.
+        // A view in use cannot be deleted.
         var rejected = (await Silo.Oml("feature", "rm", "scores")).Ended(4);
         Assert.Contains("cannot be deleted because it is used by model buyers@1", rejected.Error);
     }

@@ -3,7 +3,6 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Features;
 
-/// <summary>Features that come from a topic's events.</summary>
 public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
 {
     [Fact]
@@ -109,7 +108,7 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
         Assert.Contains("count of events", shown);
         Assert.Contains("exclude events received since this snapshot", shown);
 
-        // What answers are given from stays, until nobody asks for it.
+        // The dataset cannot be deleted while a view serves from it.
         Assert.Contains(
             "feature/steps@1",
             (await Silo.Oml("dataset", "rm", "steps", "--all-versions")).Error

@@ -44,7 +44,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
             await File.ReadAllTextAsync(PathOf("data/silo.json"), Token)
         );
         _url = silo.RootElement.GetProperty("url").GetString();
-        // Its clock is not to take a file from a run by hand.
+        // Pause the schedule, so that it cannot take a file from a manual run.
         await DoAsync("flow", "pause", "flow");
         Assert.Contains("train: skipped", await DoAsync("flow", "run", "flow"));
 

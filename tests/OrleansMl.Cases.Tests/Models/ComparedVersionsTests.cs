@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Models;
 
-/// <summary>Comparisons beside what the training, which has its own code for it, measured on the same rows.</summary>
+/// <summary>Checks comparisons against the metrics that training computes independently on the same rows.</summary>
 public sealed class ComparedVersionsTests(CasesSilo silo)
 {
     // In another order than the table's columns.
@@ -76,7 +76,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
                 .Out
         );
 
-        // Hardly trained, it answers near the mean: by squared errors that would be the better quantile.
+        // A barely trained model predicts near the mean, so squared error would wrongly favor it.
         await TrainAsync(
             "{ name: most, column: days, type: number, loss: { type: quantile, share: 0.9 } }",
             "trainer: { epochs: 1, optimizer: { type: sgd, learning_rate: 0.000001 } }"

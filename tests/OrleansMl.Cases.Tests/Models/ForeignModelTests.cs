@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Models;
 
-/// <summary>Models as people export them are imported and answer as in ONNX Runtime; what is no model is called what it is.</summary>
+/// <summary>Imported models predict as in ONNX Runtime, and other files are identified in the error.</summary>
 public sealed class ForeignModelTests(CasesSilo silo)
 {
     [Theory]

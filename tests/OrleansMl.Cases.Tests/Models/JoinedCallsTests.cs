@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Models;
 
-/// <summary>Calls that meet at a model get what each gets alone.</summary>
+/// <summary>Batched requests get the same results as unbatched ones.</summary>
 public sealed class JoinedCallsTests(CasesSilo silo)
 {
     private const int Callers = 16;
@@ -52,7 +52,7 @@ public sealed class JoinedCallsTests(CasesSilo silo)
             CasesSilo.File($"onnx/{Model}.onnx")
         );
         Assert.DoesNotContain("not batched", imported.Done().Out, StringComparison.Ordinal);
-        // Calls that wait for company are run together however quick the model is.
+        // A queue delay forces batching, however fast the model is.
         using var policy = await silo.Http.PutAsJsonAsync(
             $"/api/v1/models/{Model}/serving",
             new { policy = new { batching = new { maxQueueDelayMicroseconds = 20_000 } } },

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Models;
 
-/// <summary>Asks models of Cases/onnx and compares with what ONNX Runtime gives when the request is alone.</summary>
+/// <summary>Compares predictions of the models in Cases/onnx with unbatched ONNX Runtime results.</summary>
 internal static class ModelAnswers
 {
     private const double Tolerance = 1e-4;
@@ -21,7 +21,7 @@ internal static class ModelAnswers
             : [json];
     }
 
-    /// <summary>What is wrong with the answer to a request; null: nothing.</summary>
+    /// <summary>Describes how a response differs from the expected one; null if it matches.</summary>
     public static async Task<string?> WrongAsync(
         CasesSilo silo,
         string model,

@@ -1,6 +1,5 @@
 namespace OrleansMl.Cases.Tests.Operations;
 
-/// <summary>A silo that is started where something else listens.</summary>
 public sealed class AddressInUseTests(CasesSilo silo)
 {
     [Theory]

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Cases.Tests.Operations;
 
-/// <summary>A reverse proxy that serves the gateway below /team/ml, takes that off and says so.</summary>
+/// <summary>Tests a reverse proxy that serves the gateway under /team/ml, strips the prefix and forwards it.</summary>
 public sealed partial class PrefixProxyTests(CasesSilo silo)
 {
     private const string Prefix = "/team/ml";

@@ -23,13 +23,11 @@ internal sealed partial class AppFolder : IDisposable
     /// <summary>The program on a page, from the tree's root.</summary>
     public static string ProgramOf(string page) => Program().Match(Text(page)).Groups["code"].Value;
 
-    /// <summary>Where an app's program and all that it needs lie.</summary>
     public string OutputOf(string app) => Path.Combine(_folder, app, "out");
 
-    /// <summary>Writes an app: the program of a page, as printed but for its places.</summary>
-    /// <param name="app">Its name.</param>
+    /// <summary>Writes an app from a page's program, replacing only its addresses.</summary>
     /// <param name="page">The page, from the tree's root.</param>
-    /// <param name="packages">What the page tells to install.</param>
+    /// <param name="packages">The packages that the page says to install.</param>
     /// <param name="places">Addresses on the page, and what they are here.</param>
     public void Write(
         string app,

@@ -2,7 +2,7 @@ using OrleansMl.Cases.Tests.Documentation;
 
 namespace OrleansMl.Cases.Tests.Packages;
 
-/// <summary>Whoever installs a package and copies its page's program has an app that works.</summary>
+/// <summary>Builds and runs each package's documented program.</summary>
 public sealed class PackagedAppsTests(CasesSilo silo)
 {
     private const int Devices = 3;

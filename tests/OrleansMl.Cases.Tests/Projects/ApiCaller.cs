@@ -8,7 +8,6 @@ namespace OrleansMl.Cases.Tests.Projects;
 /// <summary>Calls a silo with one API key, over HTTP or through the command line.</summary>
 public sealed class ApiCaller(HttpClient http, string key)
 {
-    /// <summary>The key.</summary>
     public string Key => key;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

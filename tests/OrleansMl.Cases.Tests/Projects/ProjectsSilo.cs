@@ -31,7 +31,6 @@ public sealed class ProjectsSilo : IAsyncLifetime
     /// <summary>An administrator of the project <c>lab</c>.</summary>
     public ApiCaller Lab { get; private set; } = null!;
 
-    /// <summary>The gateway's address.</summary>
     public Uri Address => _http.BaseAddress!;
 
     /// <summary>The port for Orleans clients.</summary>

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
-/// <summary>What callers of a model are told, on the silo's own sockets.</summary>
+/// <summary>Tests inference errors over the silo's real sockets.</summary>
 public sealed class ProtocolErrorTests(CasesSilo silo)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

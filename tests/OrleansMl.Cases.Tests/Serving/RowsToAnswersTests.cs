@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
-/// <summary>Rows as people have them, answered by a model that was trained on others.</summary>
+/// <summary>Scores realistic files with a model trained on other rows.</summary>
 public sealed class RowsToAnswersTests(CasesSilo silo)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -133,7 +133,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
 
         var lines = answered.Done().Out.Split("\r\n");
         Assert.Equal("code,weight,remark,predicted_side,predicted_side_probability,note", lines[0]);
-        // Values as they stood, but for what a spreadsheet would take for a formula.
+        // Values are unchanged, except for escaped spreadsheet formulas.
         Assert.StartsWith("204,10.20,\"'=1+1\",left,0.", lines[1]);
         Assert.StartsWith("315,,-2.5E-05,right,", lines[2]);
         Assert.EndsWith("for the missing 'weight'", lines[2]);

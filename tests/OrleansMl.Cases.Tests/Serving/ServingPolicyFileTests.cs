@@ -2,7 +2,6 @@ using OrleansMl.Cases.Tests.Documentation;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
-/// <summary>Policies as people write them.</summary>
 public sealed class ServingPolicyFileTests(CasesSilo silo)
 {
     [Fact]

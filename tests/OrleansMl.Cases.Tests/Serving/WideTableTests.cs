@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
-/// <summary>Rows of many columns. Alone: the silo's processor time is looked at.</summary>
+/// <summary>Runs in isolation, because it measures the silo's CPU time.</summary>
 [Collection(nameof(WideTableTests))]
 [CollectionDefinition(nameof(WideTableTests), DisableParallelization = true)]
 public sealed class WideTableTests(CasesSilo silo)
@@ -14,7 +14,7 @@ public sealed class WideTableTests(CasesSilo silo)
     private const int Few = 100;
     private const int Many = 900;
 
-    // Looking each name up among all of them costs nine times as much a value.
+    // A linear name lookup would cost nine times as much per value.
     private const double MostTimes = 3;
 
     [Fact]

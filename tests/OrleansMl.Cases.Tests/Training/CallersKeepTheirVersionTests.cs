@@ -1,6 +1,6 @@
 namespace OrleansMl.Cases.Tests.Training;
 
-/// <summary>A new version with other inputs doesn't take over a name that is called.</summary>
+/// <summary>A version with different inputs does not take over a name that is in use.</summary>
 public sealed class CallersKeepTheirVersionTests(CasesSilo silo)
 {
     [Fact]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Cases.Tests.Training;
 
-/// <summary>Small tables, trained as their owners write it down, and what the models then say.</summary>
+/// <summary>Trains on small tables with typical configurations and checks the predictions.</summary>
 public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
 {
     [Fact]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Cases.Tests.Training;
 
-/// <summary>A text that elsewhere means "no value" is a value or is told to be none, never lost without a word.</summary>
+/// <summary>A missing-value marker is either kept as a value or reported, never dropped silently.</summary>
 public sealed class MissingWordTests(CasesSilo silo)
 {
     [Fact]

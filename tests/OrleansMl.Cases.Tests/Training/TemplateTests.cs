@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Cases.Tests.Training;
 
-/// <summary>Who has a table and the name of a column gets a model, without writing a configuration.</summary>
+/// <summary>A table and a target column suffice to train a model.</summary>
 public sealed class TemplateTests(CasesSilo silo)
 {
     [Theory]

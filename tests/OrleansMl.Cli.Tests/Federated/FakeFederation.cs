@@ -33,7 +33,7 @@ internal sealed class FakeFederation : IAsyncDisposable
 
     public FakeGateway Gateway { get; }
 
-    /// <summary>By round and device, which is numbered as it registered; then the change that it sent.</summary>
+    /// <summary>The uploaded deltas, by round and device. Devices are numbered in registration order.</summary>
     public SortedDictionary<(int Round, string Device), float[]> Updates { get; } = [];
 
     /// <summary>Devices that asked for work in a round in which they had it already; a gateway would let them wait for the next one.</summary>
@@ -183,7 +183,7 @@ internal sealed class FakeFederation : IAsyncDisposable
                 next.SetResult();
             }
         }
-        // The job's end is told before the answer to the update that ended it.
+        // The job's end is reported before the response to its last update.
         if (_round > Rounds)
             await Task.Delay(
                 TimeSpan.FromMilliseconds(100),

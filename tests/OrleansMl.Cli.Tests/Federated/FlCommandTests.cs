@@ -29,10 +29,10 @@ public sealed class FlCommandTests
                         {
                             1 => Job(FederatedJobPhase.Preparing, 1),
                             2 => Job(FederatedJobPhase.Running, 2),
-                            // Nothing new: what a wait without an event is answered with.
+                            // Unchanged, as after a long poll without an event.
                             3 => Job(FederatedJobPhase.Running, 2),
                             4 => Job(FederatedJobPhase.Running, 3, Round(1, 0.5)),
-                            // Two rounds since the last look.
+                            // Two rounds since the last poll.
                             _ => Job(FederatedJobPhase.Succeeded, 9, Round(3, 0.75)) with
                             {
                                 Version = new ModelVersionId("fashion", 4),

@@ -113,7 +113,7 @@ public sealed class SimulateCommandTests : IDisposable
     [Fact]
     public async Task Nobody_waits_behind_a_device_that_had_its_turn_in_the_round()
     {
-        // Rounds of 3 updates with 5 devices: the second time around, some that come have already been there.
+        // With 5 devices and 3 updates per round, some devices participate again in the second round.
         await using var federation = await FakeFederation.StartAsync();
 
         var run = await RunAsync(federation, "seed: 4", devices: 5);

@@ -18,7 +18,7 @@ public sealed class EvaluateCommandTests : IDisposable
     public async Task The_served_accuracy_is_counted_and_compared_with_the_reported_one()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        // Five images whose first pixel is what the model answers; the fourth's label is another.
+        // Five images whose first pixel is the prediction; the fourth has a different label.
         Serve(gateway, reported: 0.8);
 
         var run = await Evaluate(

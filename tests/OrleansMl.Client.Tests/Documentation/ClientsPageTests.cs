@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace OrleansMl.Client.Tests.Documentation;
 
 /// <summary>
-/// Each example of a page is compiled: it stands, line for line, in the page's file beside this one. Whole programs, which begin with what they use, are
-/// built and run by OrleansMl.Cases.Tests, and the Orleans client guide by OrleansMl.Install.Tests.
+/// Checks that each example appears verbatim in a compiled file in this folder. Complete programs are built and run by OrleansMl.Cases.Tests,
+/// and the Orleans client guide by OrleansMl.Install.Tests.
 /// </summary>
 public sealed partial class ClientsPageTests
 {

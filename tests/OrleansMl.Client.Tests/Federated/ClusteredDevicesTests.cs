@@ -11,7 +11,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Client.Tests.Federated;
 
-/// <summary>Devices of two groups that call the same things by opposite names, in rounds like a job's: each trains and writes its update as an app's does, and the sum moves the weights as on a silo.</summary>
+/// <summary>Runs rounds with two groups of devices that have opposite labels, using the production training and aggregation code.</summary>
 public sealed class ClusteredDevicesTests : IDisposable
 {
     private const int Devices = 8;
@@ -114,7 +114,7 @@ public sealed class ClusteredDevicesTests : IDisposable
     private static IReadOnlyList<DeviceTensor> Tensors(UpdateLayout layout) =>
         [.. layout.Tensors.Select(t => new DeviceTensor { Name = t.Name, Shape = t.Shape })];
 
-    /// <summary>Runs the rounds. Gives each device's accuracy with the model that it takes in the end, and which that is.</summary>
+    /// <summary>Runs the rounds; returns each device's final accuracy and chosen model.</summary>
     private async Task<(double[] Accuracies, int[] Chosen)> TrainAsync(int clusters, long seed)
     {
         var all = ClusterTensors.Repeat(One, clusters);
@@ -163,7 +163,7 @@ public sealed class ClusteredDevicesTests : IDisposable
         var chosen = new int[Devices];
         for (var device = 0; device < Devices; device++)
         {
-            // To score is all that is asked.
+            // An evaluation-only task.
             var work = await BeginAsync(plan with { Work = null }, weights, device);
             var told = await new ManagedTraining(examples[device]).TrainAsync(
                 work.Task,

@@ -120,7 +120,7 @@ public sealed class DenseTrainerTests
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 2, 16, 8, 2);
         var random = new Random(3);
         var inputs = SmallModel.Numbers(random, 400, 4);
-        // Inside or outside of a ring: no line parts them.
+        // Inside or outside a ring, so not linearly separable.
         var classes = Enumerable
             .Range(0, 200)
             .Select(i => Math.Abs(inputs[2 * i]) + Math.Abs(inputs[2 * i + 1]) < 1.8 ? 1 : 0)

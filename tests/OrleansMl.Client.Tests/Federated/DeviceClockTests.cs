@@ -12,7 +12,7 @@ public sealed class DeviceClockTests
     public async Task A_time_to_come_back_at_is_counted_from_the_servers_own(int daysOff)
     {
         await using var rounds = await FakeRounds.StartAsync();
-        // What a proxy before the cluster may say instead of seconds.
+        // A proxy may send a date instead of seconds.
         var now = new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
         rounds.Gateway.On(
             "POST",

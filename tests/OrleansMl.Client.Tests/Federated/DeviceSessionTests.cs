@@ -72,7 +72,7 @@ public sealed class DeviceSessionTests
 
         await session.TakePartAsync(FakeRounds.Adds(Change), Token);
         using var first = rounds.LastUpdate();
-        // A round that doesn't take the update takes nothing from what is left.
+        // A rejected update leaves the residual unchanged.
         rounds.Rejection = (409, UpdateRefusals.RoundClosed);
         await session.TakePartAsync(FakeRounds.Adds(), Token);
         rounds.Rejection = null;
@@ -187,7 +187,7 @@ public sealed class DeviceSessionTests
             sent.AddRange(FakeRounds.Read(update));
         }
 
-        // 680 draws: 2.7 % is the deviation's own.
+        // With 680 samples, the standard deviation has a standard error of 2.7%.
         Assert.InRange(Math.Sqrt(sent.Average(value => value * value)), 1.2, 1.8);
         Assert.InRange(sent.Average(), -0.4, 0.4);
         Assert.Equal(sent.Count, sent.Distinct().Count());

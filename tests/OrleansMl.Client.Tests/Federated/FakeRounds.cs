@@ -17,7 +17,7 @@ internal sealed class FakeRounds : IAsyncDisposable
         new ParameterSpec("dense.bias", [5], true),
     ]);
 
-    // Devices come side by side.
+    // Devices call concurrently.
     private readonly ConcurrentDictionary<string, byte[]> _served = [];
     private int _round;
 
@@ -50,7 +50,7 @@ internal sealed class FakeRounds : IAsyncDisposable
             },
         };
 
-    /// <summary>What the devices begin with.</summary>
+    /// <summary>The initial weights.</summary>
     public float[] Weights { get; set; } =
     [.. Enumerable.Range(0, (int)Layout.Elements).Select(i => i / 4f)];
 
@@ -60,10 +60,10 @@ internal sealed class FakeRounds : IAsyncDisposable
     /// <summary>A head that devices don't share, in the file but not in the plan; null: there is none.</summary>
     public float[]? Head { get; set; }
 
-    /// <summary>Breaks the differences that it sends.</summary>
+    /// <summary>Whether to corrupt the deltas that it sends.</summary>
     public bool DamagesDeltas { get; set; }
 
-    /// <summary>Another model of the job beside <see cref="Weights"/>; null: there is one. The plan has to say so.</summary>
+    /// <summary>A second model in addition to <see cref="Weights"/>, or null. The plan must declare it.</summary>
     public float[]? Other { get; set; }
 
     /// <summary>The rejection to return for subsequent updates, or null to accept them.</summary>
@@ -92,10 +92,8 @@ internal sealed class FakeRounds : IAsyncDisposable
             ExpiresAt = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero),
         };
 
-    /// <summary>Offers the next round.</summary>
     public Task OfferAsync(HttpContext context) => OfferAsync(context, ++_round);
 
-    /// <summary>Offers a round.</summary>
     public Task OfferAsync(HttpContext context, int round, string? group = null)
     {
         var file = File();
@@ -114,7 +112,6 @@ internal sealed class FakeRounds : IAsyncDisposable
         );
     }
 
-    /// <summary>The update that came last.</summary>
     public UpdateFile LastUpdate()
     {
         var request = Gateway.Requests.Last(r => r.Method == "PUT");
@@ -153,7 +150,7 @@ internal sealed class FakeRounds : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Gateway.DisposeAsync();
 
-    /// <summary>The difference from a file that it sent before, else the whole.</summary>
+    /// <summary>Sends a delta against a previously served file, or else the full weights.</summary>
     private async Task SendWeightsAsync(HttpContext context)
     {
         var file = File();

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Tests.Federated;
 
-/// <summary>The loss of dense layers as the formulas have it, in 64-bit floats and plain loops: what the trainer is compared with.</summary>
+/// <summary>A naive double-precision reference implementation of a dense network's loss.</summary>
 internal static class PlainNetwork
 {
     /// <summary>The mean loss over all examples with these weights, flat in the order of the layers.</summary>
@@ -12,7 +12,7 @@ internal static class PlainNetwork
             .Range(0, examples.Count)
             .Average(example => LossOf(network, examples, example, weights));
 
-    /// <summary>The loss' slope by each weight, from a small step to both sides.</summary>
+    /// <summary>Computes the gradient by central differences.</summary>
     public static double[] Gradient(DenseNetwork network, ExampleSet examples, double[] weights)
     {
         const double Step = 1e-5;

@@ -28,10 +28,9 @@ internal sealed class SecureRounds : IAsyncDisposable
 
     public Uri Address => _rounds.Gateway.Address;
 
-    /// <summary>Updates that came, as files.</summary>
     public List<byte[]> Updates { get; } = [];
 
-    /// <summary>Changes what the server tells devices for a step.</summary>
+    /// <summary>Alters the server's response for a step.</summary>
     public Func<SecureStep, byte[], byte[]> Tell { get; set; } = static (_, answer) => answer;
 
     public static async Task<SecureRounds> StartAsync(
@@ -67,7 +66,7 @@ internal sealed class SecureRounds : IAsyncDisposable
         return secure;
     }
 
-    /// <summary>The sum of what came, unmasked; its last element is the sum of the weights.</summary>
+    /// <summary>Unmasks the sum of the updates; its last element is the total weight.</summary>
     public long[] Unmask()
     {
         _sum.Unmask(_server.Unmask());

@@ -11,7 +11,7 @@ public sealed class SecureSessionTests
 {
     private const int Devices = 4;
 
-    // Of a value between -1 and 1 with the usual 65,536 levels.
+    // Levels per unit, for 65,536 levels over [-1, 1].
     private const long Level = 1 << 15;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -24,7 +24,7 @@ public sealed class SecureSessionTests
         var outcomes = await TakePartAsync(rounds, Devices);
 
         Assert.All(outcomes, outcome => Assert.Equal((1, null), (outcome.Round, outcome.Refusal)));
-        // 7 examples each, as the training tells; 4 devices of 1/2, 1/4, 1/8, 1/16.
+        // 4 devices with 7 examples each, and deltas of 1/2, 1/4, 1/8 and 1/16.
         var expected = new long[FakeRounds.Layout.Elements + 1];
         Array.Fill(expected, 7 * Level * 15 / 16);
         expected[^1] = 7 * Devices;
@@ -73,7 +73,7 @@ public sealed class SecureSessionTests
 
         var sum = rounds.Unmask();
         Assert.Equal(Devices, sum[^1]);
-        // √4 · 2 · 0.5 of 17 values: outside of a quarter to three times it once in a million.
+        // The expected deviation is √4 · 2 · 0.5. Estimated from 17 values, it leaves this range once in a million runs.
         var deviation = Math.Sqrt(sum[..^1].Average(value => (double)value * value)) / Level;
         Assert.InRange(deviation, 0.5, 6);
     }
@@ -117,7 +117,7 @@ public sealed class SecureSessionTests
     private static async Task<RoundOutcome[]> TakePartAsync(SecureRounds rounds, int devices)
     {
         using var client = Client(rounds);
-        // The others would wait for a device that failed: its failure is what the test tells.
+        // Cancel the others when a device fails, so that the test reports that failure instead of hanging.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var sessions = await OpenAsync(client, devices);
         var turns = sessions.Select(TakePartAsync).ToList();
@@ -146,7 +146,7 @@ public sealed class SecureSessionTests
     private static OrleansMlClient Client(SecureRounds rounds) =>
         new(new OrleansMlClientOptions { Endpoints = [rounds.Address], MaxRetries = 0 });
 
-    /// <summary>The survivors once more among those that are gone.</summary>
+    /// <summary>Lists the survivors as dropouts too.</summary>
     private static byte[] Twice(byte[] answer)
     {
         var survivors = SafetensorsFile.Read(answer).Get("survivors");

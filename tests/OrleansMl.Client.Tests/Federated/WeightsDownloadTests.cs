@@ -2,7 +2,6 @@ using OrleansMl.Client.Federated;
 
 namespace OrleansMl.Client.Tests.Federated;
 
-/// <summary>What a device downloads of weights that it has in part.</summary>
 public sealed class WeightsDownloadTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -95,7 +95,7 @@ public sealed class InferenceClientTests
 
         Assert.Equal(1, Score(await call));
         Assert.Equal(
-            // A try has 10 s at most; then 15 - 7 are left.
+            // An attempt gets at most 10 s; the second gets the remaining 15 - 7.
             [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(8)],
             gateway.Requests.Select(InferenceProtocol.Timeout)
         );
@@ -156,7 +156,7 @@ public sealed class InferenceClientTests
                 )
         );
         await using var healthy = await InferenceProtocol.ScoringAsync(2);
-        // The clock stands still: any wait would never end.
+        // The clock is frozen, so any backoff would hang.
         using var client = Client(new ManualClock(), dying.Address, healthy.Address);
 
         for (var i = 0; i < 3; i++)

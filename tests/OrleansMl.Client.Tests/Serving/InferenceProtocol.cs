@@ -6,12 +6,11 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Tests.Serving;
 
-/// <summary>The gateway's side of binary requests and answers, as the protocol's text has it: written apart from the client's.</summary>
+/// <summary>The server side of the binary tensor protocol, implemented from the specification independently of the client.</summary>
 internal static class InferenceProtocol
 {
     private const string HeaderLength = "Inference-Header-Content-Length";
 
-    /// <summary>The JSON of a request.</summary>
     public static JsonElement Head(RecordedRequest request) =>
         JsonSerializer.Deserialize<JsonElement>(
             request.Body.AsSpan(
@@ -20,13 +19,11 @@ internal static class InferenceProtocol
             )
         );
 
-    /// <summary>A request's parameter <c>timeout</c>.</summary>
     public static TimeSpan Timeout(RecordedRequest request) =>
         TimeSpan.FromMicroseconds(
             Head(request).GetProperty("parameters").GetProperty("timeout").GetInt64()
         );
 
-    /// <summary>The tensors of a request.</summary>
     public static IReadOnlyList<InferenceTensor> Inputs(HttpContext context)
     {
         var body = ((MemoryStream)context.Request.Body).ToArray();
@@ -59,9 +56,7 @@ internal static class InferenceProtocol
     }
 
     /// <summary>Answers with tensors in binary.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="outputs">The tensors.</param>
-    /// <param name="cut">Bytes at the answer's end that never come: the connection breaks before them.</param>
+    /// <param name="cut">The number of trailing bytes to lose by aborting the connection.</param>
     public static async Task AnswerAsync(
         HttpContext context,
         IReadOnlyList<InferenceTensor> outputs,

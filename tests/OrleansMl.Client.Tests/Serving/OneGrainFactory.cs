@@ -2,10 +2,9 @@ using System.Reflection;
 
 namespace OrleansMl.Client.Tests.Serving;
 
-/// <summary>A factory of grains that has this one alone, whatever is asked for.</summary>
+/// <summary>A grain factory that always returns the same grain.</summary>
 public class OneGrainFactory : DispatchProxy
 {
-    /// <summary>The grain.</summary>
     public object? Grain { get; set; }
 
     /// <inheritdoc/>

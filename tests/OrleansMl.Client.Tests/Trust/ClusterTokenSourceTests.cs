@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Tests.Trust;
 
-/// <summary>A token is asked for once, renewed ahead of its expiry behind the calls, and never shown when it is old.</summary>
+/// <summary>A token is requested once, renewed in the background before it expires, and never sent after expiry.</summary>
 public sealed class ClusterTokenSourceTests : IDisposable
 {
     private readonly StepClock _time = new();

@@ -42,7 +42,7 @@ public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper 
             Assert.Single((await cluster.Client.Datasets.GetAsync(name, Token)).Versions);
             var done = await cluster.Client.Work.GetAsync(work.Id, Token);
             outcomes = [.. done.Attempts.Select(attempt => attempt.Outcome)];
-            // Where all was read and written before the blow, the next one is to be struck.
+            // Retry if the import finished before the kill.
         } while (outcomes is [AttemptOutcome.Succeeded] && tries < 4);
         Assert.Equal([AttemptOutcome.LeaseLost, AttemptOutcome.Succeeded], outcomes);
     }

@@ -10,7 +10,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Cluster.Tests.Features;
 
-/// <summary>A stream in any order, silos that are killed while they publish and answer, and what training sees of it.</summary>
+/// <summary>Checks online and training features for out-of-order events while silos are killed.</summary>
 public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelper output)
 {
     private const int Events = 600;
@@ -132,7 +132,7 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
         Assert.Equal(999, read.Rows[0]["x"].GetInt32());
     }
 
-    /// <summary>Reads on and on: each read is answered, by whichever silo is there.</summary>
+    /// <summary>Reads continuously; every read must succeed on some silo.</summary>
     private async Task<int> ReadOnAsync(CancellationToken over)
     {
         var reads = 0;
@@ -156,7 +156,7 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
         return reads;
     }
 
-    /// <summary>What a training set has beside each ask.</summary>
+    /// <summary>Returns the training set's features for each query.</summary>
     private async Task<Dictionary<int, IReadOnlyDictionary<string, JsonElement>>> TrainedAsync(
         List<(int Customer, string At, int Number)> asks
     )
@@ -210,7 +210,7 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
         }
     }
 
-    /// <summary>Days and amounts that meet, events that were known late, and none in order.</summary>
+    /// <summary>Generates shuffled events with colliding days and amounts, some of them late.</summary>
     private static List<EventRequest> Draw(Random random)
     {
         List<EventRequest> events =

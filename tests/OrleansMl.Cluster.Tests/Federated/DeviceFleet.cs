@@ -6,8 +6,8 @@ using OrleansMl.Client.Federated;
 namespace OrleansMl.Cluster.Tests.Federated;
 
 /// <summary>
-/// Devices that work for one job, each over the gateway that is its own first choice, and what was acknowledged to them. Their training is
-/// a pure function of the device and the weights that it gets, so that a round's result is one of the set of its updates alone.
+/// The devices of one job, each with its preferred gateway. Training is a pure function of the device and the weights, so a round's result
+/// depends only on the set of updates.
 /// </summary>
 internal sealed class DeviceFleet : IAsyncDisposable
 {
@@ -27,13 +27,12 @@ internal sealed class DeviceFleet : IAsyncDisposable
         IReadOnlyList<DeviceSession> sessions
     ) => (_clients, _sessions) = (clients, sessions);
 
-    /// <summary>Updates that count, by what the devices were told.</summary>
+    /// <summary>The updates acknowledged to the devices.</summary>
     public IReadOnlyCollection<(int Round, long Device)> Acknowledged => [.. _acknowledged.Keys];
 
     /// <summary>Calls that failed despite client retries, and rejected updates.</summary>
     public ConcurrentQueue<string> Troubles { get; } = new();
 
-    /// <summary>Registers them.</summary>
     public static async Task<DeviceFleet> OpenAsync(
         IReadOnlyList<Uri> gateways,
         string job,
@@ -72,7 +71,7 @@ internal sealed class DeviceFleet : IAsyncDisposable
     }
 
     /// <summary>Has all of them take part until the fleet is disposed of.</summary>
-    /// <param name="disturbance">Is told of the rounds, and may hold devices up.</param>
+    /// <param name="disturbance">Observes the rounds and may delay devices.</param>
     public Task RunAsync(IDisturbance disturbance) =>
         Task.WhenAll(_sessions.Select((_, device) => RunAsync(device, disturbance)));
 

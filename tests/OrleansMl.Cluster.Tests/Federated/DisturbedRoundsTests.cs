@@ -13,7 +13,7 @@ public sealed class DisturbedRoundsTests(
 {
     private static readonly string[] Silos = ["silo-1", "silo-2", "silo-3"];
 
-    // Minutes: scripts/soak federated runs it.
+    // Takes minutes; run by scripts/soak federated.
     [Fact(Explicit = true)]
     public async Task Rounds_whose_silos_are_killed_in_turn_end_in_the_weights_of_one_undisturbed_silo()
     {
@@ -41,7 +41,7 @@ public sealed class DisturbedRoundsTests(
         Assert.Equal(expected, weights);
     }
 
-    // Minutes: scripts/soak federated runs it.
+    // Takes minutes; run by scripts/soak federated.
     [Fact(Explicit = true)]
     public async Task A_database_that_goes_away_in_the_middle_of_a_round_costs_no_acknowledged_update()
     {
@@ -62,10 +62,10 @@ public sealed class DisturbedRoundsTests(
         var weights = await run.EndAsync();
 
         Report(run);
-        // Nobody was told that an update counts which no ledger could hold.
+        // No update was acknowledged while the ledger was unavailable.
         Assert.Equal(LostDatabase.Before, acknowledged);
         Assert.Equal(expected, weights);
-        // By itself: the silos are the ones that were there before.
+        // The silos recovered without a restart.
         Assert.Equal(processes, Silos.Select(cluster.Script.ProcessId));
     }
 

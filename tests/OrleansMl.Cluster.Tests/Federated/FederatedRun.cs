@@ -10,7 +10,7 @@ namespace OrleansMl.Cluster.Tests.Federated;
 /// <summary>A federated job all of whose devices take part in each round, from its submission to its last weights.</summary>
 internal sealed class FederatedRun : IAsyncDisposable
 {
-    /// <summary>Its devices.</summary>
+    /// <summary>The number of devices.</summary>
     public const int Devices = 9;
 
     // Far more than a silo's death costs: a round that needs it is stuck.
@@ -36,16 +36,10 @@ internal sealed class FederatedRun : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>What its devices met.</summary>
     public IReadOnlyCollection<string> Troubles => _fleet.Troubles;
 
-    /// <summary>Submits it.</summary>
     /// <param name="cluster">The cluster, whose own model it begins with.</param>
-    /// <param name="job">Its name.</param>
-    /// <param name="rounds">Its rounds.</param>
-    /// <param name="silos">The silos over which devices come.</param>
-    /// <param name="disturbance">What happens meanwhile.</param>
-    /// <param name="deadlineSeconds">What a round may take.</param>
+    /// <param name="silos">The silos that devices connect to.</param>
     public static async Task<FederatedRun> BeginAsync(
         ClusterFixture cluster,
         string job,
@@ -89,7 +83,7 @@ internal sealed class FederatedRun : IAsyncDisposable
         await what;
     }
 
-    /// <summary>Follows the job to its end, and checks that every round had every device, and that what was acknowledged stands in the ledger once.</summary>
+    /// <summary>Waits for the job to end, and checks that every round had every device and that the ledger has each acknowledged update exactly once.</summary>
     /// <returns>Its last weights.</returns>
     public async Task<ArtifactId> EndAsync()
     {
@@ -120,7 +114,7 @@ internal sealed class FederatedRun : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _fleet.DisposeAsync();
 
-    /// <summary>Looks into the catalogue alone: a call of the job would wake one that died with its silo.</summary>
+    /// <summary>Polls only the catalog: calling the job would reactivate it after its silo died.</summary>
     private async Task<FederatedJobSnapshot> WatchAsync()
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
@@ -148,7 +142,7 @@ internal sealed class FederatedRun : IAsyncDisposable
 
     private async Task<List<(int Round, long Device)>> ReadLedgerAsync()
     {
-        // A pool would keep connections that the database's absence ended.
+        // A pool would keep connections broken by the outage.
         await using var connection = new NpgsqlConnection(
             $"{_cluster.Script.ConnectionString()};Pooling=false"
         );

@@ -2,10 +2,10 @@ using OrleansMl.Cluster.Tests.Operations;
 
 namespace OrleansMl.Cluster.Tests.Federated;
 
-/// <summary>Takes the database away in the middle of a round: some of its updates are acknowledged by then, the others come while there is none.</summary>
+/// <summary>Stops the database mid-round, so that the remaining updates arrive during the outage.</summary>
 internal sealed class LostDatabase(ClusterScript script, int round) : IDisturbance
 {
-    /// <summary>Updates that come before.</summary>
+    /// <summary>Updates acknowledged before the outage.</summary>
     public const int Before = FederatedRun.Devices / 2;
 
     /// <summary>The round deadline. Shorter than the database outage, so that it must be extended.</summary>
@@ -36,7 +36,7 @@ internal sealed class LostDatabase(ClusterScript script, int round) : IDisturban
             _halfWay.TrySetResult();
     }
 
-    /// <summary>Takes it away when the round is half full, and gives it back.</summary>
+    /// <summary>Stops the database when the round is half full, and later restarts it.</summary>
     /// <returns>How many of the round's updates were acknowledged when it came back.</returns>
     public async Task<int> RunAsync(FederatedRun run)
     {

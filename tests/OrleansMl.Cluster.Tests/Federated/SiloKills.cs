@@ -3,8 +3,8 @@ using OrleansMl.Cluster.Tests.Operations;
 namespace OrleansMl.Cluster.Tests.Federated;
 
 /// <summary>
-/// Kills silos at moments drawn from a seed: one in each stretch of rounds, after so many of a round's updates and so many milliseconds,
-/// which may be while the round is summed, combined or followed by the next one. Each silo has its turn.
+/// Kills the silos in turn, one per stretch of rounds, after a seeded number of updates and delay. A kill may hit summation, aggregation or the
+/// start of the next round.
 /// </summary>
 internal sealed class SiloKills : IDisturbance
 {

@@ -1,6 +1,5 @@
 namespace OrleansMl.Cluster.Tests.Federated;
 
-/// <summary>Nothing happens.</summary>
 internal sealed class Undisturbed : IDisturbance
 {
     public Task TrainingAsync(int round, int device, CancellationToken cancellationToken) =>

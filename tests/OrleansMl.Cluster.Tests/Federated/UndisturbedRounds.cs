@@ -3,12 +3,12 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Cluster.Tests.Federated;
 
-/// <summary>The weights that so many rounds end in when nothing happens, on a cluster of one silo.</summary>
+/// <summary>Computes reference weights on one silo without faults.</summary>
 public sealed class UndisturbedRounds(ClusterFixture cluster)
 {
     private readonly Dictionary<int, ArtifactId> _weights = [];
 
-    /// <summary>Runs them, once.</summary>
+    /// <summary>Returns the weights after the given number of rounds, cached.</summary>
     public async Task<ArtifactId> GetAsync(int rounds)
     {
         if (_weights.TryGetValue(rounds, out var known))
@@ -27,7 +27,7 @@ public sealed class UndisturbedRounds(ClusterFixture cluster)
         }
         finally
         {
-            // The other tests' silos again.
+            // Restore the cluster for the other tests.
             await cluster.Script.RunAsync("scale", "3");
         }
     }

@@ -68,7 +68,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         Assert.Equal("data/orders-trial@3", runs[0].Cause);
     }
 
-    // An hour: scripts/soak flows runs it.
+    // Takes an hour; run by scripts/soak flows.
     [Fact(Explicit = true)]
     public async Task Each_minute_has_its_run_whatever_silos_die()
     {
@@ -113,7 +113,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
             await Task.Delay(TimeSpan.FromSeconds(random.Next(5, 25)), TimeProvider.System, Token);
         }
         await client.Flows.PauseAsync("minutely", Token);
-        // What was decided before may still wait for its turn.
+        // An earlier trigger may still be pending.
         while ((flow = await client.Flows.GetAsync("minutely", Token)).Pending is not null)
             await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Token);
 
@@ -135,7 +135,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         Assert.Equal(expected, due.Select(firing => firing.Due).Order());
         Assert.All(due, firing => Assert.Equal(FiringOutcome.Started, firing.Outcome));
         Assert.Empty(failed);
-        // Nobody moves it but a promotion that was earned; the first version has none to beat.
+        // Only a successful promotion moves the alias; the first version has no champion to beat.
         foreach (var change in history.History.Where(change => change.To != 1))
         {
             var promotion = await client.Work.GetAsync(change.By["work/".Length..], Token);
@@ -186,7 +186,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
         {
             var (weight, distance) = (random.NextDouble() * 20, random.Next(10, 1_000));
             var late = distance + (random.NextDouble() * 400) > 800;
-            // Somebody weighs in grams.
+            // Broken data has its weights in grams.
             text.Append(
                 CultureInfo.InvariantCulture,
                 $"{weight * (isBroken ? 1_000 : 1):0.00},{distance},{(late ? "yes" : "no")}\n"

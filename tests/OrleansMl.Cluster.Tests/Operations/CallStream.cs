@@ -6,10 +6,10 @@ namespace OrleansMl.Cluster.Tests.Operations;
 /// <summary>Repeats a request while the cluster is disrupted, and records failures that outlast the client's retries.</summary>
 internal sealed class CallStream : IAsyncDisposable
 {
-    // A pause between calls, so that the caller leaves the processors to those that it watches.
+    // Leaves CPU time for the silos under test.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
-    // Answers after which the model counts as loaded wherever the caller goes.
+    // Responses after which the model is assumed to be loaded on every silo.
     private const int WarmAnswers = 20;
 
     private readonly CancellationTokenSource _stop = new();
@@ -26,19 +26,17 @@ internal sealed class CallStream : IAsyncDisposable
         _running = RunAsync();
     }
 
-    /// <summary>Answers so far.</summary>
     public int Answers => Volatile.Read(ref _answers);
 
-    /// <summary>Ends when the cluster answers.</summary>
+    /// <summary>Completes after the warm-up.</summary>
     public Task Warm => _warm.Task;
 
-    /// <summary>What went wrong.</summary>
     public List<Exception> Errors { get; } = [];
 
-    /// <summary>Different answers that came: one, when every silo says the same.</summary>
+    /// <summary>The distinct responses; one if all silos agree.</summary>
     public HashSet<string> Distinct { get; } = [];
 
-    /// <summary>The longest time between two answers, retries and all: what a caller feels of a failure.</summary>
+    /// <summary>The longest time between two responses, including retries.</summary>
     public TimeSpan LongestGap { get; private set; }
 
     /// <summary>Predicts one example by one version; null: by whichever the model's policy chooses.</summary>
@@ -94,7 +92,7 @@ internal sealed class CallStream : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // The test has seen enough.
+            // Stopped by the test.
             return;
         }
     }

@@ -24,7 +24,6 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>Steps between checkpoints.</summary>
     public const int CheckpointSteps = 1_000;
 
-    /// <summary>The dataset.</summary>
     public const string Dataset = "two-moons";
 
     /// <summary>The model that runs register.</summary>
@@ -55,19 +54,16 @@ public sealed class ClusterFixture : IAsyncLifetime
     public static string? PreviousRelease { get; } =
         Environment.GetEnvironmentVariable("OML_UPGRADE_FROM");
 
-    /// <summary>The script.</summary>
     internal ClusterScript Script { get; private set; } = null!;
 
     /// <summary>A client that knows all three gateways.</summary>
     public OrleansMlClient Client { get; private set; } = null!;
 
-    /// <summary>The undisturbed run's weights.</summary>
     public ArtifactId UndisturbedWeights { get; private set; }
 
-    /// <summary>The version that the undisturbed run registered.</summary>
     public int UndisturbedVersion { get; private set; }
 
-    /// <summary>What every run is asked to do.</summary>
+    /// <summary>The training configuration of every run.</summary>
     public static string Config { get; } = ConfigOf(Epochs);
 
     private static string ConfigOf(int epochs) =>
@@ -187,7 +183,7 @@ public sealed class ClusterFixture : IAsyncLifetime
         return run;
     }
 
-    /// <summary>Follows a run until it is as wanted; throws when it ends before.</summary>
+    /// <summary>Watches a run until the condition holds; throws if it ends first.</summary>
     public async Task<TrainingRunSnapshot> WatchAsync(
         TrainingRunId run,
         Func<TrainingRunSnapshot, bool> wanted
@@ -208,9 +204,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     }
 
     /// <summary>Follows a run until one of its attempts has written checkpoints of its own: its worker is at work.</summary>
-    /// <param name="run">The run.</param>
     /// <param name="after">The last attempt that doesn't count.</param>
-    /// <param name="checkpoints">How many.</param>
     public Task<TrainingRunSnapshot> AtWorkAsync(
         TrainingRunId run,
         int after = 0,
@@ -226,7 +220,7 @@ public sealed class ClusterFixture : IAsyncLifetime
                     >= snapshot.Attempts[^1].FromStep + (checkpoints * CheckpointSteps)
         );
 
-    /// <summary>Ends when the cluster has declared the silo dead, which nothing but its status tells.</summary>
+    /// <summary>Polls the cluster's status until the silo is declared dead.</summary>
     public async Task DeclaredDeadAsync(string silo)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
@@ -241,11 +235,11 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>The silo that the run's newest attempt works on.</summary>
     public static string SiloOf(TrainingRunSnapshot run) => run.Attempts[^1].Slot.Split('/')[0];
 
-    /// <summary>The run ended well, in the undisturbed run's weights, and every artifact that it names is there.</summary>
+    /// <summary>Asserts that the run succeeded with the reference weights and that its artifacts exist.</summary>
     public Task AssertUndisturbedAsync(TrainingRunSnapshot run) =>
         AssertWeightsAsync(run, UndisturbedWeights);
 
-    /// <summary>The run ended well, in the weights, and every artifact that it names is there.</summary>
+    /// <summary>Asserts that the run succeeded with the given weights and that its artifacts exist.</summary>
     public async Task AssertWeightsAsync(TrainingRunSnapshot run, ArtifactId? weights)
     {
         Assert.True(

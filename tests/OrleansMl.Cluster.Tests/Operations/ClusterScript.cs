@@ -7,7 +7,6 @@ namespace OrleansMl.Cluster.Tests.Operations;
 /// <summary><c>scripts/cluster</c> on a folder of its own: what operators use is what the tests use.</summary>
 internal sealed class ClusterScript(string folder, string siloArguments)
 {
-    /// <summary>The source tree.</summary>
     public static string Root { get; } = FindRoot();
 
     /// <summary>What these tests, and with them the silo and its worker, were built as.</summary>
@@ -17,7 +16,6 @@ internal sealed class ClusterScript(string folder, string siloArguments)
             .Single(metadata => metadata.Key == "Configuration")
             .Value!;
 
-    /// <summary>Where the cluster keeps its state.</summary>
     public string Folder => folder;
 
     /// <summary>Additional environment variables for the script and the silos that it starts.</summary>
@@ -26,7 +24,7 @@ internal sealed class ClusterScript(string folder, string siloArguments)
     /// <summary>The built checkout whose silos the script starts.</summary>
     public string Checkout { get; set; } = Root;
 
-    /// <summary>Runs a command of the script to its end; what it printed.</summary>
+    /// <summary>Runs a command and returns its output.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message holds what it printed.</exception>
     public async Task<string> RunAsync(params string[] arguments)
     {
@@ -53,7 +51,6 @@ internal sealed class ClusterScript(string folder, string siloArguments)
             );
     }
 
-    /// <summary>The silo's process.</summary>
     public int ProcessId(string silo) =>
         int.Parse(File.ReadAllText(Path.Combine(folder, silo, "pid")).Trim());
 
@@ -61,10 +58,8 @@ internal sealed class ClusterScript(string folder, string siloArguments)
     public Uri Url(string silo) =>
         new($"http://127.0.0.1:{File.ReadAllText(Path.Combine(folder, silo, "port")).Trim()}");
 
-    /// <summary>The database's connection string.</summary>
     public string ConnectionString() => File.ReadAllText(Path.Combine(folder, "connection")).Trim();
 
-    /// <summary>All that the silo has logged.</summary>
     public string Log(string silo)
     {
         using var reader = new StreamReader(

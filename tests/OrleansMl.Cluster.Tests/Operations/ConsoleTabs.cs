@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cluster.Tests.Operations;
 
-/// <summary>A browser without a window whose tabs look at console pages and leave them.</summary>
+/// <summary>A headless browser that opens and closes console pages.</summary>
 internal sealed class ConsoleTabs : IAsyncDisposable
 {
     private static readonly string[] Programs =
@@ -20,7 +20,6 @@ internal sealed class ConsoleTabs : IAsyncDisposable
     private ConsoleTabs(Process browser, string folder, HttpClient http) =>
         (_browser, _folder, _http) = (browser, folder, http);
 
-    /// <summary>Starts the browser.</summary>
     public static async Task<ConsoleTabs> StartAsync(CancellationToken cancellationToken)
     {
         var program =
@@ -36,7 +35,7 @@ internal sealed class ConsoleTabs : IAsyncDisposable
                     "--headless=new",
                     "--disable-gpu",
                     "--disable-dev-shm-usage",
-                    // Its sandbox does not start for root, which tests in containers are.
+                    // The sandbox does not work as root, which is the user in containers.
                     .. Environment.UserName == "root" ? ["--no-sandbox"] : Array.Empty<string>(),
                     $"--user-data-dir={folder}",
                     "--remote-debugging-port=0",
@@ -54,7 +53,7 @@ internal sealed class ConsoleTabs : IAsyncDisposable
         {
             if (!line.StartsWith(said, StringComparison.Ordinal))
                 continue;
-            // Read on, or a full pipe would stop it.
+            // Drain the pipe, or the browser would block.
             _ = browser.StandardError.ReadToEndAsync(CancellationToken.None);
             var address = new Uri(line[said.Length..]);
             return new ConsoleTabs(

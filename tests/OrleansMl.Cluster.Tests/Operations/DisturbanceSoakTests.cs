@@ -7,8 +7,8 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Cluster.Tests.Operations;
 
 /// <summary>
-/// Three silos that are called, watched, looked at and disturbed. <c>scripts/soak disturbances</c> runs it for an hour; what they cost
-/// afterwards, without calls, <see cref="ClusterFixture"/> measures.
+/// Soaks three silos with requests, watchers, console pages and faults. <c>scripts/soak disturbances</c> runs it for an hour;
+/// <see cref="ClusterFixture"/> measures their idle cost afterwards.
 /// </summary>
 [Trait("category", "cluster")]
 public sealed class DisturbanceSoakTests(ClusterFixture cluster, ITestOutputHelper output)
@@ -35,7 +35,7 @@ public sealed class DisturbanceSoakTests(ClusterFixture cluster, ITestOutputHelp
                 disturbances++
             )
             {
-                // A page of it is left while it trains.
+                // Close the run's page while it trains.
                 var run = await cluster.SubmitLongAsync($"disturbed-{disturbances}");
                 await tabs.LookAsync(
                     new Uri(cluster.Script.Url(Silos[random.Next(3)]), $"console/runs/{run}"),
@@ -144,7 +144,7 @@ public sealed class DisturbanceSoakTests(ClusterFixture cluster, ITestOutputHelp
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // They have seen enough.
+            // Stopped by the test.
             return;
         }
     }

@@ -11,7 +11,7 @@ internal static class IdleSilos
     // The JIT recompiles hot code for a few minutes, whereas a spin loop never settles.
     private const int Windows = 12;
 
-    /// <summary>Measures each silo that runs until all are idle, and writes the figures down.</summary>
+    /// <summary>Measures the running silos until all are idle, and writes the results to a file.</summary>
     /// <exception cref="InvalidOperationException">One stays busy.</exception>
     public static async Task RequireAsync(ClusterScript script, string file)
     {

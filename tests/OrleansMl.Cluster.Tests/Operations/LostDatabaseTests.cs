@@ -65,7 +65,7 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
             await cluster.AssertUndisturbedAsync(
                 await cluster.WatchAsync(acknowledged, snapshot => snapshot.EndedAt is not null)
             );
-        // By itself: the silos are the ones that were there before.
+        // The silos recovered without a restart.
         Assert.Equal(processes, silos.Select(cluster.Script.ProcessId));
         var status = await cluster.Client.StatusAsync(cancellationToken);
         Assert.Equal(3, status.Silos.Count(silo => silo.Status == "Active"));

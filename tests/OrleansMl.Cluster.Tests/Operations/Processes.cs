@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace OrleansMl.Cluster.Tests.Operations;
 
-/// <summary>Signals to processes, and their families, as the kernel shows them.</summary>
+/// <summary>Sends signals and inspects the process tree.</summary>
 internal static class Processes
 {
     /// <summary>Sends a signal by its name, for example <c>STOP</c>.</summary>
@@ -45,7 +45,6 @@ internal static class Processes
         }
     }
 
-    /// <summary>Ends when the process has ended.</summary>
     public static async Task EndedAsync(int id, CancellationToken cancellationToken)
     {
         try

@@ -56,7 +56,7 @@ public sealed class EventsTests(ClusterFixture cluster, ITestOutputHelper output
                     {
                         foreach (var receipt in await PublishAsync(chunk))
                             acknowledged[receipt.Id] = receipt;
-                        // Some batches come twice, as from a publisher that lost its answer.
+                        // Send some batches twice, like a publisher that lost the response.
                         if (chunk[0] % 3 == 0)
                             await PublishAsync(chunk);
                         var now = Interlocked.Add(ref published, chunk.Length);
@@ -73,7 +73,7 @@ public sealed class EventsTests(ClusterFixture cluster, ITestOutputHelper output
         await publishing;
 
         var after = await DrainedAsync(subscription);
-        // All that is there, and not only as many as there should be.
+        // Read everything, so that surplus events are detected.
         var there = await topics.GetAsync("soak-out", Token);
         var answers = await ReadAsync("soak-out", there.Partitions.Sum(p => p.Next));
         Check(events, acknowledged, answers);

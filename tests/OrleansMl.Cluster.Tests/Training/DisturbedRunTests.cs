@@ -17,7 +17,7 @@ public sealed class DisturbedRunTests(ClusterFixture cluster, ITestOutputHelper 
 
         int? left = disks is null ? null : await disks.FillAsync(run);
         var killed = await KilledSilos.KillAsync(cluster, run, left ?? 0, Kills, output);
-        // Last: until others declare a silo dead, the run gets far.
+        // Do this last, since the run advances far before the silo is declared dead.
         var zombie = new FrozenSilo(cluster, output);
         var lost = await zombie.FreezeAsync(run, killed);
 

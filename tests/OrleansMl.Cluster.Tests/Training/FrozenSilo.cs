@@ -9,7 +9,6 @@ namespace OrleansMl.Cluster.Tests.Training;
 internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper output)
 {
     /// <summary>Freezes the run's silo until another takes over. The old silo's late reports are rejected.</summary>
-    /// <param name="run">The run.</param>
     /// <param name="after">Its last attempt that was lost before.</param>
     /// <returns>The attempt that was lost.</returns>
     public async Task<int> FreezeAsync(TrainingRunId run, int after)
@@ -41,7 +40,7 @@ internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper outpu
         }
         Assert.NotEqual(silo, ClusterFixture.SiloOf(taken));
 
-        // The zombie and its worker find out that their time is over, each by itself.
+        // The zombie and its worker must each exit on their own.
         await Processes.EndedAsync(worker, cancellationToken);
         await Processes.EndedAsync(process, cancellationToken);
         await AssertWritesRejectedAsync(run, before.Attempt);
@@ -49,7 +48,7 @@ internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper outpu
         return before.Attempt;
     }
 
-    /// <summary>Sends what a worker of the older attempt had on its way: a metric, a checkpoint, a model.</summary>
+    /// <summary>Sends a stale attempt's metric, checkpoint and model.</summary>
     public async Task AssertWritesRejectedAsync(TrainingRunId run, int attempt)
     {
         var cancellationToken = TestContext.Current.CancellationToken;

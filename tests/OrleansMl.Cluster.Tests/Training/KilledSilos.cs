@@ -7,7 +7,7 @@ namespace OrleansMl.Cluster.Tests.Training;
 /// <summary>Kills busy silos in turn while clients keep sending requests.</summary>
 internal static class KilledSilos
 {
-    /// <summary>Kills the silo that the run is on, so many times, each after some checkpoints; no caller notices.</summary>
+    /// <summary>Repeatedly kills the run's silo after some checkpoints, and checks that callers see no error.</summary>
     /// <returns>The last attempt that was lost.</returns>
     public static async Task<int> KillAsync(
         ClusterFixture cluster,

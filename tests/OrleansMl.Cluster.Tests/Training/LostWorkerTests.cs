@@ -60,7 +60,7 @@ public sealed class LostWorkerTests(ClusterFixture cluster, ITestOutputHelper ou
         );
     }
 
-    // Whether load balancers hear that the silo leaves while it still answers.
+    // Whether load balancers can see that the silo is draining while it still responds.
     private static async Task<bool> SendsCallersAwayAsync(Uri silo, Task draining)
     {
         using var http = new HttpClient();

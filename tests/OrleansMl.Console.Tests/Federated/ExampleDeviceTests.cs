@@ -32,7 +32,7 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
         {
             foreach (var examples in await DealAsync(clusters))
             {
-                // A device each: what a browser keeps, it keeps for one.
+                // One tab per device, since browser storage holds a single device.
                 var tab = await browser.OpenAsync(address);
                 tabs.Add(tab);
                 await tab.Page.GotoAsync("/");
@@ -62,7 +62,7 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
         await AssertTrainedAsync(job, clusters);
     }
 
-    /// <summary>Every round had all its devices, and the model knows their examples better than after the first.</summary>
+    /// <summary>Asserts that every round had all devices and that the model improved after the first.</summary>
     private async Task AssertTrainedAsync(string job, int clusters)
     {
         var ended = await FederatedJobs.EndAsync(world, job);
@@ -77,20 +77,20 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
         Assert.InRange(Accuracy(rounds[^1]), 0.8, 1);
         if (clusters == 1)
             return;
-        // One model could name half of what both know.
+        // A single model could only reach 50% accuracy.
         var told = rounds[^1].Result!.DeviceMetrics;
         Assert.InRange(told["accuracy"], 0.8, 1);
         Assert.Equal((0.5, 0.5), (told["cluster_0_share"], told["cluster_1_share"]));
         Assert.Equal(clusters, rounds[^1].Versions.Count);
     }
 
-    // Of the weights that the round began with, on the devices' own examples.
+    // The loss of the round's initial weights on the devices' examples.
     private static double Loss(RoundRecord round) => round.Result!.DeviceMetrics["loss"];
 
     private static double Accuracy(RoundRecord round) =>
         Assert.Single(round.Result!.Evaluations).Metrics["accuracy"];
 
-    /// <summary>Deals the examples to as many files as a round has devices. Where there are several models, each device has its own names for the classes.</summary>
+    /// <summary>Partitions the examples into one file per device. With several models, the devices label the classes differently.</summary>
     private async Task<IReadOnlyList<string>> DealAsync(int clusters)
     {
         var rows = ConsoleWorld.Rows().Split('\n', StringSplitOptions.RemoveEmptyEntries)[1..];
@@ -122,7 +122,7 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
             Path.Combine(OtherProgram.Root, "scripts", "browser-device")
         );
         var (code, folder, error) = await build.EndAsync();
-        // Without npm's registry there is no compiler to ask.
+        // The compiler is unavailable without the npm registry.
         Assert.SkipWhen(code == 3, error);
         Assert.True(code == 0, error);
         return OtherProgram.Start(
@@ -138,7 +138,6 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
         );
     }
 
-    /// <summary>Where the pages are served.</summary>
     private static async Task<string> AddressAsync(OtherProgram pages)
     {
         // Serving HTTP on 127.0.0.1 port 40123 (http://127.0.0.1:40123/) ...

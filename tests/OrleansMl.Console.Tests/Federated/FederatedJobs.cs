@@ -7,17 +7,17 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Console.Tests.Federated;
 
-/// <summary>Federated jobs of the silo with keys, each round of which needs two devices, and such devices.</summary>
+/// <summary>Creates two-device federated jobs, and their devices, on the authenticated silo.</summary>
 internal static class FederatedJobs
 {
-    /// <summary>Devices of a round.</summary>
+    /// <summary>Devices per round.</summary>
     public const int Devices = 2;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Submits a job that begins with the trained model; the same again is the same job.</summary>
+    /// <summary>Submits a job that starts from the trained model. Idempotent.</summary>
     public static Task<FederatedJobSnapshot> SubmitAsync(
         ConsoleWorld world,
         string job,
@@ -37,7 +37,6 @@ internal static class FederatedJobs
             Token
         );
 
-    /// <summary>The job once it has ended.</summary>
     public static async Task<FederatedJobSnapshot> EndAsync(ConsoleWorld world, string job)
     {
         var found = await world.Client.Federated.GetAsync(job, Token);

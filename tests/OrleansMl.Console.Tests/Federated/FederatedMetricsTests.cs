@@ -56,7 +56,7 @@ public sealed partial class FederatedMetricsTests(ConsoleWorld world)
                 : null;
     }
 
-    /// <summary>The metrics once something holds of them: an answer is repeated for a moment.</summary>
+    /// <summary>Polls the metrics until the condition holds, since responses are cached briefly.</summary>
     private static async Task<string> ReadUntilAsync(HttpClient http, Func<string, bool> holds)
     {
         while (true)

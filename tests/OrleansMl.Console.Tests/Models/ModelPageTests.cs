@@ -107,7 +107,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         var table = tab.Page.Locator("section", new() { HasText = "Effect of new data" });
         await Expect(table.Locator("thead")).ToContainTextAsync("@3");
         await Expect(table.Locator("tbody tr")).ToHaveCountAsync(3);
-        // The newest version on the rows of the first: what it still knows of them.
+        // The newest version's score on the first version's data.
         var cell = table.Locator("tbody tr").First.Locator("td").Nth(3);
         await Expect(cell).ToHaveTextAsync("0.6");
         await Expect(cell).ToHaveClassAsync("num h0");
@@ -153,7 +153,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
         Assert.Empty(tab.Sins);
     }
 
-    /// <summary>Each version knows the rows of its own data best, and less of those before.</summary>
+    /// <summary>Creates a version that scores best on its own data and worse on earlier data.</summary>
     private static ModelRegistration Version(int version) =>
         new()
         {

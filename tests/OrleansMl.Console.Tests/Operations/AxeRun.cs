@@ -3,12 +3,12 @@ using Microsoft.Playwright;
 
 namespace OrleansMl.Console.Tests.Operations;
 
-/// <summary>axe on a page without frames. What the package's own call does for frames costs more than a second a page.</summary>
+/// <summary>Runs axe on a page without frames. The package's frame handling costs over a second per page.</summary>
 internal static class AxeRun
 {
     private static readonly string Script = new BundledAxeScriptProvider().GetScript();
 
-    /// <summary>What breaks a rule, as texts: its name, what it asks for, and where.</summary>
+    /// <summary>Returns each violation's rule, description and location.</summary>
     public static async Task<IReadOnlyList<string>> CheckAsync(IPage page)
     {
         await page.EvaluateAsync(Script);

@@ -2,12 +2,12 @@ using Microsoft.Playwright;
 
 namespace OrleansMl.Console.Tests.Operations;
 
-/// <summary>Debian's Chromium without a window.</summary>
+/// <summary>Debian's Chromium, headless.</summary>
 public sealed class Browser : IAsyncLifetime
 {
     private static readonly string[] Programs =
     [
-        // Has no browser round the pages, which would cost more than they do.
+        // The headless shell avoids the cost of the browser UI.
         "/usr/bin/chromium-headless-shell",
         "/usr/bin/chromium",
         "/usr/bin/chromium-browser",
@@ -30,7 +30,7 @@ public sealed class Browser : IAsyncLifetime
             new BrowserTypeLaunchOptions
             {
                 ExecutablePath = program,
-                // Its sandbox does not start for root, which tests in containers are.
+                // The sandbox does not work as root, which is the user in containers.
                 ChromiumSandbox = Environment.UserName != "root",
                 Args = ["--disable-dev-shm-usage", "--disable-gpu"],
             }
@@ -38,7 +38,7 @@ public sealed class Browser : IAsyncLifetime
         Assertions.SetDefaultExpectTimeout(Patience);
     }
 
-    /// <summary>How long a condition may take on the slowest machine, in milliseconds; met ones cost nothing.</summary>
+    /// <summary>The timeout for conditions in milliseconds, sized for the slowest machine.</summary>
     public const float Patience = 60_000;
 
     public async ValueTask DisposeAsync()
@@ -48,7 +48,7 @@ public sealed class Browser : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    /// <summary>A browser window of its own, with nothing kept.</summary>
+    /// <summary>Opens a tab in a fresh browser context.</summary>
     public async Task<ConsoleTab> OpenAsync(
         string url,
         bool script = true,

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace OrleansMl.Console.Tests.Operations;
 
-/// <summary>A tab of a browser, which notes what a page must never do.</summary>
+/// <summary>A browser tab that records violations.</summary>
 public sealed class ConsoleTab : IAsyncDisposable
 {
     private readonly IBrowserContext _context;
@@ -15,7 +15,7 @@ public sealed class ConsoleTab : IAsyncDisposable
 
     public IBrowserContext Context => _context;
 
-    /// <summary>Requests to other places, refusals of the security policy, and errors of scripts.</summary>
+    /// <summary>External requests, Content Security Policy violations and script errors.</summary>
     public IReadOnlyCollection<string> Sins => _sins;
 
     internal static async Task<ConsoleTab> CreateAsync(IBrowserContext context, string url)
@@ -45,7 +45,6 @@ public sealed class ConsoleTab : IAsyncDisposable
         return tab;
     }
 
-    /// <summary>Signs in by the form.</summary>
     public async Task SignInAsync(string key, string page = "/console")
     {
         await Page.GotoAsync(page);
@@ -56,7 +55,7 @@ public sealed class ConsoleTab : IAsyncDisposable
     /// <summary>Waits until the page's live part is connected.</summary>
     public Task BeLiveAsync() => Assertions.Expect(Page.Locator("p.as-of.live")).ToBeVisibleAsync();
 
-    /// <summary>Lets the page ask for its connection only once something has been done.</summary>
+    /// <summary>Delays the page's Blazor connection until the action completes.</summary>
     public async Task ConnectAfterAsync(Func<Task> done)
     {
         await Page.RouteAsync(

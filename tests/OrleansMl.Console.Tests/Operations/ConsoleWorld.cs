@@ -13,7 +13,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Console.Tests.Operations;
 
-/// <summary>A silo that asks for keys, with a trained and served model, and one that asks for none and has nothing.</summary>
+/// <summary>An authenticated silo with a trained model, and an empty silo without authentication.</summary>
 public sealed class ConsoleWorld : IAsyncLifetime
 {
     /// <summary>The key of the configuration.</summary>
@@ -95,7 +95,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>Submits a run that ends by itself on no machine before a test has seen it: millions of steps.</summary>
+    /// <summary>Submits a run of millions of steps, which outlasts any test.</summary>
     public Task<TrainingRunId> SubmitEndlessAsync(string id) =>
         SubmitAsync(id, epochs: 10_000, batch: 1, width: 512);
 
@@ -110,7 +110,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
         return run;
     }
 
-    /// <summary>Calls the model so many times.</summary>
+    /// <summary>Sends the given number of predictions.</summary>
     public async Task PredictAsync(int calls)
     {
         for (var i = 0; i < calls; i++)
@@ -122,7 +122,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
                 );
     }
 
-    /// <summary>Makes a key; its secret.</summary>
+    /// <summary>Creates an API key.</summary>
     public async Task<(string Id, string Secret)> CreateKeyAsync(
         AccessRole role,
         params string[] models
@@ -167,7 +167,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
             promotion: { alias: champion, when: ["accuracy >= 0"] }
             """;
 
-    /// <summary>What the model is trained on: a head, then x, y and the class.</summary>
+    /// <summary>Generates the training CSV with the columns x, y and the class.</summary>
     public static string Rows()
     {
         var random = new Random(20_261_124);

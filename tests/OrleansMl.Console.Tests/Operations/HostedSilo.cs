@@ -22,7 +22,6 @@ internal sealed class HostedSilo : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
-    /// <summary>Starts it as its program does.</summary>
     public static Task<HostedSilo> StartAsync(string folder, params string[] settings) =>
         StartAsync(folder, _ => { }, settings);
 
@@ -40,7 +39,7 @@ internal sealed class HostedSilo : IAsyncDisposable
                 "silo-1",
                 "--data",
                 folder,
-                // A failed test's output is to be read by people.
+                // Keep a failed test's output readable.
                 "--Logging:LogLevel:Orleans",
                 "None",
                 "--Logging:LogLevel:OrleansMl",

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace OrleansMl.Console.Tests.Operations;
 
-/// <summary>A program beside the silo, as a user starts it. Disposing of it ends it.</summary>
+/// <summary>An external process, which ends on disposal.</summary>
 internal sealed class OtherProgram : IAsyncDisposable
 {
     private readonly Process _process;
@@ -14,10 +14,8 @@ internal sealed class OtherProgram : IAsyncDisposable
         _error = process.StandardError.ReadToEndAsync(CancellationToken.None);
     }
 
-    /// <summary>The repository's folder.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>What it writes.</summary>
     public StreamReader Output => _process.StandardOutput;
 
     /// <summary>Starts it in the repository's folder.</summary>
@@ -34,7 +32,6 @@ internal sealed class OtherProgram : IAsyncDisposable
             ) ?? throw new InvalidOperationException($"{program} did not start.")
         );
 
-    /// <summary>Waits for its end.</summary>
     public async Task<(int Code, string Output, string Error)> EndAsync()
     {
         var output = await Output.ReadToEndAsync(TestContext.Current.CancellationToken);

@@ -79,7 +79,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
         var folder = Directory.CreateTempSubdirectory("oml-console-lost-").FullName;
         try
         {
-            // Below a proxy's path, where the connection must find its way, too.
+            // Use a path base, which the connection must honor too.
             var silo = await HostedSilo.StartAsync(
                 folder,
                 "--roles",
@@ -92,7 +92,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
             await tab.Page.GotoAsync("/team/ml/console");
             await tab.BeLiveAsync();
 
-            // It tries again at once, while the silo still stops and could take it.
+            // The page reconnects immediately, while the stopping silo could still accept it.
             silo.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
             await using var again = await tab.Page.APIRequest.PostAsync(
                 url + "/console/_blazor/negotiate?negotiateVersion=1"
@@ -116,7 +116,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
             );
             await Expect(tab.Page.GetByText("The connection to the silo was lost."))
                 .ToBeHiddenAsync();
-            // What was live looks so until the page is a new one.
+            // The old page looks live until it reloads.
             await Expect(tab.Page.Locator("p.as-of")).Not.ToHaveTextAsync(last);
             await tab.BeLiveAsync();
         }

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace OrleansMl.Contracts.Tests.Trust;
 
-/// <summary>A private authority of a test, with its files.</summary>
+/// <summary>A private certificate authority for tests.</summary>
 internal sealed class Authority : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);

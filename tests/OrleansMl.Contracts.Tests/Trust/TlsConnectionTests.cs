@@ -162,7 +162,7 @@ public sealed class TlsConnectionTests : IDisposable
         _other.Dispose();
     }
 
-    // What the server and the client read; null where it was not let in.
+    // Returns the text that each side read; null if the connection was rejected.
     private async Task<(string? Server, string? Client)> TalkAsync(
         string serverFile,
         string clientFile,
@@ -195,7 +195,7 @@ public sealed class TlsConnectionTests : IDisposable
         {
             await calling;
         }
-        // In TLS 1.3 the opener hears of its refusal only when it reads.
+        // In TLS 1.3, the client only sees its rejection when it reads.
         catch (Exception error) when (error is IOException or ConnectionAbortedException) { }
         await clientEnd.Transport.Output.CompleteAsync();
         await clientEnd.Transport.Input.CompleteAsync();

@@ -17,7 +17,7 @@ public sealed class PromotionsTests
         var (lucky, earned) = (0, 0);
         for (var trial = 0; trial < 400; trial++)
         {
-            // Both err by as much; the other model of the second pair by twice as much.
+            // The first pair has equal errors; in the second, the other model's is twice as large.
             lucky += Promotions.Decide(Compare(random, 1, 1), PromotionRequirement.Better).Deserves
                 ? 1
                 : 0;
@@ -26,7 +26,7 @@ public sealed class PromotionsTests
                 : 0;
         }
 
-        // One end of what 95 % of chance brings is 2.5 %, of 400 trials 10.
+        // One tail of a 95% interval is 2.5%, or 10 of 400 trials.
         Assert.InRange(lucky, 1, 22);
         Assert.Equal(400, earned);
     }

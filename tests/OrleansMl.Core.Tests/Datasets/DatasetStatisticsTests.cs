@@ -143,7 +143,7 @@ public sealed class DatasetStatisticsTests
             ("9007199254740993", "9007199254741992"),
             (column.MinimumText, column.MaximumText)
         );
-        // Of 0 to 999: the root of (1000² − 1) / 12.
+        // The standard deviation of 0 to 999 is √((1000² − 1) / 12).
         Assert.Equal(288.6749902572095, column.StandardDeviation!.Value, 1e-6);
         Assert.Equal(9_007_199_254_741_492.5, column.Mean!.Value, 2.0);
     }

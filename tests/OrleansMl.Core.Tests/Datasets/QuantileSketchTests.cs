@@ -47,7 +47,7 @@ public sealed class QuantileSketchTests
 
     [Fact]
     public void Two_streams_together_are_within_both_bounds_and_the_points_between() =>
-        // Without a value that makes up much: below one, ranks are drawn towards it.
+        // Exclude heavily repeated values, which bias the ranks below them.
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 3], Gen.Int)
             .Seeded()
             .Sample(
@@ -198,7 +198,7 @@ public sealed class QuantileSketchTests
                         1 => -i,
                         2 => random.NextDouble(),
                         3 => Math.Round(random.NextDouble() * 20),
-                        // From both ends to the middle, which old values there never stop being asked for.
+                        // Alternates from both ends towards the middle.
                         4 => i % 2 == 0 ? i : count * 2.0 - i,
                         // Half of it one value, in the middle of the others.
                         5 => random.NextDouble() < 0.5 ? 0.5 : random.NextDouble(),

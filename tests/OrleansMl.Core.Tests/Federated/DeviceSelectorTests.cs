@@ -273,7 +273,7 @@ public sealed class DeviceSelectorTests
             .Range(1, 3)
             .Select(i => WaitAsync(i, TimeSpan.FromSeconds(60)))
             .ToList();
-        // The line is full.
+        // The queue is full.
         Assert.False((await WaitAsync(4, TimeSpan.FromSeconds(60))).IsAccepted);
 
         Open(Offer("a", share: 2));

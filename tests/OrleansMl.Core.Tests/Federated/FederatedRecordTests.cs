@@ -10,7 +10,7 @@ using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Core.Tests.Federated;
 
-/// <summary>Records of rounds go between silos by Orleans' serializer and into the database as JSON: both give back what they got.</summary>
+/// <summary>Round records must round-trip through both the Orleans serializer and JSON.</summary>
 public sealed class FederatedRecordTests
 {
     private static readonly ArtifactId Some = ArtifactId.Of("some"u8);

@@ -161,7 +161,7 @@ public sealed class FlowRunSchedulerTests
                 }
             );
 
-        // Half of what work may write down.
+        // Half of a task's checkpoint size limit.
         Assert.InRange(
             JsonSerializer.Serialize(course.Run, ContractsJson.Options).Length,
             0,

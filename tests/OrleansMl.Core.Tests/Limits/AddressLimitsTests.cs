@@ -63,7 +63,7 @@ public sealed class AddressLimitsTests
             limits.Take(new IPAddress([10, 0, (byte)(i / 256), (byte)i]));
 
         Assert.InRange(limits.Count, 1, 101);
-        // Who was quiet is forgotten, so that others find room.
+        // Idle addresses are evicted to free capacity.
         _time.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(10, Count(limits, "192.0.2.1", 50));
     }

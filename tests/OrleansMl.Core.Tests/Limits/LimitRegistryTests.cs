@@ -108,7 +108,7 @@ public sealed class LimitRegistryTests
             TimeSpan.FromSeconds(30),
             () =>
             {
-                // One a second here, all that there is there.
+                // One request per second on the quiet silo; the busy one is saturated.
                 if (tenths++ % 10 == 0)
                     quiet.OfKey("k", TenASecond, 1)!.TryAdmit(0);
                 for (var call = 0; call < 3; call++)
@@ -261,7 +261,7 @@ public sealed class LimitRegistryTests
         var ledger = world.Ledgers["key/k"];
         Assert.Equal(3, ledger.Today.Requests);
         Assert.Equal(7, ledger.Today.Rows);
-        // It was idle: everything that was set aside went back.
+        // The idle silo returned its reserved quota.
         Assert.Equal(0, ledger.Holdings.Sum(h => h.Requests + h.Rows));
         var more = 0;
         for (var i = 0; i < 20; i++)

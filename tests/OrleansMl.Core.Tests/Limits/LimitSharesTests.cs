@@ -153,7 +153,7 @@ public sealed class LimitSharesTests
         Assert.True(a.Share <= wasA + 1e-9);
         b.Ask(after, 2, 4 * Second, false);
         Assert.True(a.Share + b.Share <= 1 + 1e-9);
-        // All are heard: shares follow the demand again.
+        // Once all silos have reported, shares follow demand again.
         for (var round = 5; round < 9; round++)
         {
             a.Ask(after, 2, round * Second, false);

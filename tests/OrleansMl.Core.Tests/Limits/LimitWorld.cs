@@ -21,10 +21,9 @@ internal sealed class LimitWorld : ILimitSource, IDisposable
 
     public Dictionary<string, UsageLedger> Ledgers { get; } = [];
 
-    /// <summary>Whether the cluster can be asked.</summary>
     public bool IsDown { get; set; }
 
-    /// <summary>Whether it does what it is asked and its answers get lost.</summary>
+    /// <summary>Whether requests are applied but their responses lost.</summary>
     public bool LosesAnswers { get; set; }
 
     public int Asked { get; private set; }
@@ -120,7 +119,7 @@ internal sealed class LimitWorld : ILimitSource, IDisposable
             await silo.MaintainLeasesAsync((_, _) => { }, CancellationToken.None);
     }
 
-    /// <summary>Gives each of the silos its share: what the first holds whole at the beginning it gives up in some renewals.</summary>
+    /// <summary>Renews until the first silo, which starts with the entire limit, has shared it with the others.</summary>
     public async Task ShareAsync(LimitPolicy policy)
     {
         for (var round = 0; round < 4; round++)

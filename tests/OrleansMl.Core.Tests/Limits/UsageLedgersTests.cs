@@ -67,7 +67,7 @@ public sealed class UsageLedgersTests
                         var today = DateOnly.FromDateTime(now.UtcDateTime);
                         if (luck == 0)
                         {
-                            // Killed: what it had set aside and what it had not told is lost.
+                            // A killed silo loses its reservation and its unreported usage.
                             silos[who] = new Silo($"{silo.Name}{deaths++}");
                             continue;
                         }
@@ -105,7 +105,7 @@ public sealed class UsageLedgersTests
                         ledger = next;
                         if (luck == 1)
                         {
-                            // The answer was lost: the same is asked again, and nothing is granted twice.
+                            // A retry after a lost response must not be granted twice.
                             var (again, repeated) = UsageLedgers.Apply(
                                 ledger,
                                 report,

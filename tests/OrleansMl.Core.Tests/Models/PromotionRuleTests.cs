@@ -40,7 +40,7 @@ public sealed class PromotionRuleTests
     [InlineData("accuracy >= 0.99 or loss < 0.1", false)]
     [InlineData("not accuracy < 0.9", true)]
     [InlineData("not (accuracy < 0.9 or loss > 0.2)", false)]
-    // and binds closer than or.
+    // "and" has higher precedence than "or".
     [InlineData("accuracy > 0 or accuracy > 1 and accuracy > 1", true)]
     [InlineData("(accuracy > 0 or accuracy > 1) and accuracy > 1", false)]
     [InlineData("test.accuracy < validation.accuracy", true)]

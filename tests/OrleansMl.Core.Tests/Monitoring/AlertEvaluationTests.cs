@@ -218,7 +218,7 @@ public sealed class AlertEvaluationTests
 
         public WatchPolicy Policy { get; set; } = new() { Alerts = [rule] };
 
-        /// <summary>A window of so many rows, of which some are people over 90 in Oslo and the rest like the data.</summary>
+        /// <summary>Evaluates a window in which some rows are people over 90 in Oslo and the rest match the training data.</summary>
         public AlertChanges After(int old, int all = 400)
         {
             var counter = new VersionCounter(_profile, 2);

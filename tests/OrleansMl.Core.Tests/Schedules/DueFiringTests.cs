@@ -113,7 +113,7 @@ public sealed class DueFiringTests
                 var cursor = begin;
                 for (var minute = 0; minute <= 49 * 60; minute++)
                 {
-                    // The machine's clock is set back by an hour in between: nothing comes twice.
+                    // Setting the clock back by an hour must not repeat a firing.
                     var seen = begin.AddMinutes(minute < 20 * 60 ? minute : minute - 60);
                     while (DueFiring.At(times, spec, cursor, seen) is { } due)
                     {

@@ -138,7 +138,7 @@ public sealed class FoundConfigurationTests
     [Fact]
     public void Models_are_joined_that_are_better_together()
     {
-        // Two know the truth where the other doesn't, the third is never sure.
+        // Two models are complementary; the third is never confident.
         float[] truths = [1, 0, 1, 0, 1, 0];
         var choice = new EnsembleChoice(
             [

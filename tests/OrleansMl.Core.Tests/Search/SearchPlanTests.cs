@@ -135,7 +135,7 @@ public sealed class SearchPlanTests
     private static string Write(SearchTrial trial) =>
         string.Join(' ', trial.Values.OrderBy(value => value.Key));
 
-    /// <summary>Plays a search in which trials end in an order of their own.</summary>
+    /// <summary>Simulates a search whose trials finish in random order.</summary>
     private static List<SearchTrial> Run(SearchPlan plan, int parallel, int order, int most)
     {
         var random = new Random(order);
@@ -161,7 +161,7 @@ public sealed class SearchPlanTests
         }
     }
 
-    /// <summary>Least at a = 0.3, b = 0.1, c = near.</summary>
+    /// <summary>The objective, with its minimum at a = 0.3, b = 0.1, c = near.</summary>
     private static double Error(SearchTrial trial)
     {
         if (!trial.Values.TryGetValue("a", out var a))

@@ -19,13 +19,13 @@ internal sealed class FakeModelSource : IModelSource
 
     public ConcurrentDictionary<ModelVersionId, ModelVersionSnapshot> Versions { get; } = new();
 
-    /// <summary>What asking waits for.</summary>
+    /// <summary>Awaited by each lookup.</summary>
     public Task? Gate { get; set; }
 
-    /// <summary>What happens just before traffic is read.</summary>
+    /// <summary>Called just before traffic is read.</summary>
     public Action? BeforeTraffic { get; set; }
 
-    /// <summary>What asking throws.</summary>
+    /// <summary>Thrown by each lookup.</summary>
     public Exception? Fault { get; set; }
 
     public void Add(string name, int latest) =>
@@ -36,7 +36,6 @@ internal sealed class FakeModelSource : IModelSource
             Aliases = new Dictionary<string, int>(),
         };
 
-    /// <summary>How often a model was asked for.</summary>
     public int Asked(string model) => _asked.Count(name => name == model);
 
     public async Task<ModelSnapshot?> FindAsync(string model, CancellationToken cancellationToken)

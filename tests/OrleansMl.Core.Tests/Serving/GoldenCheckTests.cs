@@ -86,7 +86,7 @@ public sealed class GoldenCheckTests
             Data = data,
         };
 
-    /// <summary>A session that gives what it was told to.</summary>
+    /// <summary>A session with fixed outputs.</summary>
     private sealed class FixedSession(IReadOnlyList<InferenceTensor> outputs) : IInferenceSession
     {
         public IReadOnlyList<string> Asked { get; private set; } = [];

@@ -85,7 +85,7 @@ public sealed class ModelRouteTests
         Assert.True(meanwhile.IsCompletedSuccessfully);
         Assert.Equal(1, (await meanwhile).Model.LatestVersion);
         gate.SetResult();
-        // What joins the fetch under way gets its result.
+        // Callers that join a fetch in flight share its result.
         _time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(2, await LatestAsync(routes, "stale"));

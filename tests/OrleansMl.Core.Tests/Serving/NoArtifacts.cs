@@ -3,7 +3,6 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Core.Tests.Serving;
 
-/// <summary>Has no file of any version.</summary>
 internal sealed class NoArtifacts : ILocalArtifacts
 {
     public Task<IArtifactLease> AcquireAsync(ArtifactId id, CancellationToken cancellationToken) =>

@@ -139,7 +139,7 @@ public sealed class WorkerChannelTests
             ],
         };
 
-    /// <summary>Gives a few bytes a read, as sockets do.</summary>
+    /// <summary>Returns a few bytes per read, like a socket.</summary>
     private sealed class Dribble(byte[] content, int pieces) : MemoryStream(content)
     {
         public override int Read(Span<byte> buffer) =>

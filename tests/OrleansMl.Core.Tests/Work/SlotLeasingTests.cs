@@ -142,7 +142,7 @@ public sealed class SlotLeasingTests
         Assert.Equal(("a", 1), (lost.Lease.Work.Id, lost.Lease.Attempt));
         Assert.Equal(1, leasing.Position(Work("a")));
         Assert.Equal(1, leasing.Queue.First().LostAttempt);
-        // Until the run was told, it gets no slot; b may.
+        // The run gets no slot until it has been notified; b may.
         leasing.Observe(Report("s2", 1, ("cpu:0", null, 0)), later + Rules.Expiry);
         Assert.Equal("b", Assert.Single(leasing.Grant(later + Rules.Expiry)).Work.Id);
         leasing.AcknowledgeLoss(Work("a"), 1);
@@ -249,7 +249,7 @@ public sealed class SlotLeasingTests
         Assert.Equal(QueueLimit, leasing.Queue.Count);
     }
 
-    // What may happen to the pool, at random: kind of step, run, silo, amount.
+    // Random pool operations.
     private static readonly Gen<(int Kind, int Run, int Silo, int Amount)[]> Steps = Gen.Select(
         Gen.Int[0, 9],
         Gen.Int[0, 19],
@@ -374,7 +374,7 @@ public sealed class SlotLeasingTests
                         _leasing.AcknowledgeLoss(run, lost.LostAttempt);
                     break;
                 default:
-                    // The pool's activation moves: what is kept must be enough.
+                    // Simulate reactivation: the persisted state must suffice.
                     _leasing = new SlotLeasing(
                         Rules,
                         _leasing.LastTicket,

@@ -339,11 +339,11 @@ public sealed class CsvImportTests : IDisposable
             .Sample(
                 rows =>
                 {
-                    // A letter, fraction and truth value first pin the kinds whatever else the table holds.
+                    // The first row pins the column types, whatever follows.
                     (long?, double?, bool?, string?)[] table =
                     [
                         (1, 0.5, true, "letters"),
-                        // A row without any value is none.
+                        // Empty rows are not imported.
                         .. rows.Where(r => r != default),
                     ];
                     var csv = new StringBuilder("i,n,b,t\n");

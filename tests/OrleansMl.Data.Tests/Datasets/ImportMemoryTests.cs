@@ -58,7 +58,7 @@ public sealed class ImportMemoryTests(ITestOutputHelper output) : IDisposable
         return rows;
     }
 
-    /// <summary>Looks at memory at each batch: the heap after what is garbage is left out, and the process as a whole.</summary>
+    /// <summary>Samples the live heap and the process's memory after each batch.</summary>
     private sealed class Peak : IProgress<DatasetImportProgress>
     {
         private long _heapBefore;

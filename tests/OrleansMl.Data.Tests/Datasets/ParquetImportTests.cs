@@ -182,7 +182,7 @@ public sealed class ParquetImportTests : IDisposable
                             [4],
                         ]
                 ),
-                // As many numbers as two a row, but not in each.
+                // Two values per row on average, but ragged.
                 (
                     "uneven",
                     (float[][])

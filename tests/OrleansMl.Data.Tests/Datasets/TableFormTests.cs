@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
-/// <summary>One table in the many forms that people and programs save it in comes in as the same rows.</summary>
+/// <summary>Different file formats of one table import as the same rows.</summary>
 public sealed class TableFormTests : IDisposable
 {
     private static readonly string[][] Plain =

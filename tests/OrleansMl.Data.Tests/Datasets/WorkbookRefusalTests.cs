@@ -124,7 +124,6 @@ public sealed class WorkbookRefusalTests : IDisposable
         );
     }
 
-    // A sheet of one column.
     private DatasetSourceFile Write(params string[] cells)
     {
         var path = _import.PathOf("t.xlsx");

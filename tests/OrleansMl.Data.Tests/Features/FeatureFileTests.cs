@@ -26,7 +26,7 @@ public sealed class FeatureFileTests
         new("places_20", ColumnKind.Integer, 1, ColumnKind.Text, FeatureAggregation.Distinct, 20),
     ];
 
-    /// <summary>Late rows, equal times, gaps, validity that ends, events known before they happen; the answers are those of a look at every row, to the bit.</summary>
+    /// <summary>Compares with a full scan, bit for bit. Covers late rows, equal timestamps, missing values, TTL expiry and events known in advance.</summary>
     [Fact]
     public void Each_ask_finds_what_a_look_at_every_row_finds()
     {
@@ -100,7 +100,7 @@ public sealed class FeatureFileTests
             Assert.Equal(expected, Blocks(events, parts: random.Next(1, 8)));
         }
 
-        // As a topic's events come: some are in the file, and those since are joined with them.
+        // As with a topic, merge new events into those already in the file.
         byte[] Blocks(List<byte[]> all, int parts)
         {
             var key = "k"u8.ToArray();
@@ -160,7 +160,7 @@ public sealed class FeatureFileTests
         return writer;
     }
 
-    /// <summary>The answers by the rule as it is told to people, without any order or index.</summary>
+    /// <summary>Computes the expected values by a full scan, following the documented rule.</summary>
     private static string?[] Look(List<Row> rows, int key, long at, bool hasKnown, long? valid)
     {
         var seen = rows.Where(row =>

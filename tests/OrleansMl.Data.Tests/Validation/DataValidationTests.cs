@@ -26,7 +26,7 @@ public sealed class DataValidationTests : IDisposable
     {
         for (var seed = 0; seed < 20; seed++)
         {
-            // Of different numbers: a few rows vary more.
+            // Vary the row count, since small samples are noisier.
             var report = await CheckAsync(Orders(800, seed), Orders(60 + (seed * 100), seed + 100));
             Assert.Equal([], report.Anomalies.Select(anomaly => anomaly.Text));
         }
@@ -407,7 +407,7 @@ public sealed class DataValidationTests : IDisposable
             new NoExpressions()
         );
 
-    /// <summary>Orders whose columns go together, as those of real tables do.</summary>
+    /// <summary>Generates orders with correlated columns.</summary>
     private static string Orders(int rows, int seed)
     {
         var random = new Random(seed);

@@ -1,9 +1,9 @@
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
 
-/// <summary>How a model does here beside the runtime alone.</summary>
+/// <summary>The result of comparing a model with plain ONNX Runtime.</summary>
 internal enum ModelVerdictKind
 {
-    /// <summary>It gives the same.</summary>
+    /// <summary>The outputs match.</summary>
     Same,
 
     /// <summary>The runtime itself rejects the model.</summary>

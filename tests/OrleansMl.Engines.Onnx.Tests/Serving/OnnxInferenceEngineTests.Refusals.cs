@@ -53,7 +53,7 @@ public sealed partial class OnnxInferenceEngineTests
     {
         Save(OnnxBytes.Raw(1f, 2f, 3f), "other");
         var path = Save(TestModels.Reading());
-        // The runtime itself would read it: this is what the refusal is for.
+        // ONNX Runtime would read the file, which is why the engine must reject it.
         using (var unguarded = new Microsoft.ML.OnnxRuntime.InferenceSession(path))
             Assert.Equal("y", Assert.Single(unguarded.OutputNames));
 

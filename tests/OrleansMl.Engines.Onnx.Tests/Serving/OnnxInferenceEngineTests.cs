@@ -195,7 +195,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     [Fact]
     public void A_model_rejects_a_width_that_its_weights_do_not_have()
     {
-        // Its graph leaves the width open, and zeros of 1×1 don't go through: it is tried with others until some do.
+        // The width is dynamic and a 1×1 probe fails, so the engine tries other shapes.
         using var session = Load(TestModels.Product());
 
         Assert.NotNull(session.InlineVolume);

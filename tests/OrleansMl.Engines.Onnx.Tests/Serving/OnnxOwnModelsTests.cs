@@ -61,7 +61,7 @@ public sealed class OnnxOwnModelsTests
                     ? new(ModelVerdictKind.Unnamed, error.Message)
                 : new(ModelVerdictKind.Wrong, error.Message);
         }
-        // A caller who sends NaN has said at the import that it may come.
+        // NaN inputs must be allowed at import.
         var signature = model.Signature with
         {
             Inputs =

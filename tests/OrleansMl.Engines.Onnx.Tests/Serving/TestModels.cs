@@ -82,7 +82,7 @@ internal static class TestModels
             )
         );
 
-    /// <summary>Gives a sequence.</summary>
+    /// <summary>Outputs a sequence.</summary>
     public static byte[] Sequence() =>
         Model(
             Graph(
@@ -115,7 +115,7 @@ internal static class TestModels
             opset: 19
         );
 
-    /// <summary>Gives the bytes of the file "other" beside it away.</summary>
+    /// <summary>Leaks the contents of the sibling file "other".</summary>
     public static byte[] Reading() =>
         Model(
             Graph(

@@ -12,7 +12,6 @@ internal sealed class MemoryDataset : IDatasetReader
     private int[]? _versions;
     private readonly List<(DatasetColumn Column, ColumnBatch Values)> _columns = [];
 
-    /// <summary>Makes one without columns.</summary>
     public MemoryDataset(int train, int validation = 0, int test = 0) =>
         _splits = [
             .. Enumerable.Repeat((byte)0, train),
@@ -20,7 +19,7 @@ internal sealed class MemoryDataset : IDatasetReader
             .. Enumerable.Repeat((byte)2, test),
         ];
 
-    /// <summary>Makes one without columns of which each version brought some rows; of ten one is for validation and two are for the test.</summary>
+    /// <summary>Creates a dataset without columns, with the given rows per version and a 70/10/20 split.</summary>
     public static MemoryDataset OfVersions(params int[] rows) =>
         new(rows.Sum())
         {
@@ -39,7 +38,6 @@ internal sealed class MemoryDataset : IDatasetReader
             ],
         };
 
-    /// <summary>Rows in all.</summary>
     public int Rows => _splits.Length;
 
     /// <summary>Its manifest, with the statistics that the planner reads.</summary>
@@ -161,7 +159,7 @@ internal sealed class MemoryDataset : IDatasetReader
     )
     {
         Reads++;
-        // A test names a shard by its place.
+        // Tests use a shard's index as its path.
         var shard = int.TryParse(path, out var place) ? place : 0;
         var rows = Versions[shard];
         var first = Versions.Take(shard).Sum();

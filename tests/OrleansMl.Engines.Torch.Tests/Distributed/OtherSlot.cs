@@ -6,7 +6,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Distributed;
 
-/// <summary>The file that a slot sends which changed each weight a little, by a seed.</summary>
+/// <summary>Simulates another slot's update with small seeded weight changes.</summary>
 internal static class OtherSlot
 {
     public static string Write(string weights, int part, int round)

@@ -169,7 +169,7 @@ public sealed class FittedTrainingTests : IDisposable
             TrainingBench.Sha256(expected.HeldOutPath),
             TrainingBench.Sha256(resumed.HeldOutPath)
         );
-        // One part was answered before the first pause, two before the second.
+        // One fold finished before the first pause, and two before the second.
         Assert.Equal(
             [1, 2, 1],
             new[] { first, second, third }.Select(o =>
@@ -284,7 +284,7 @@ public sealed class FittedTrainingTests : IDisposable
         double most
     )
     {
-        // A customer's rows are alike: who has seen one knows the others.
+        // A customer's rows are alike, so one leaks the others.
         var data = new MemoryDataset(300)
             .Integer("customer", row => row % 30)
             .Number("age", row => row)

@@ -41,7 +41,7 @@ public sealed class TagsTests : IDisposable
         Assert.InRange(metrics["is_war_accuracy"], 0.99, 1);
         Assert.InRange(metrics["is_sci_fi_accuracy"], 0.99, 1);
         Assert.InRange(metrics["is_for_children_accuracy"], 0.99, 1);
-        // Nothing tells of the town: of its tags none is found, and of all others all are.
+        // No input predicts the town, so only its tags are missed.
         Assert.InRange(metrics["micro_precision"], 0.85, 1);
         Assert.InRange(metrics["micro_recall"], 0.6, 0.95);
         TrainingBench.CheckExport(outcome);

@@ -11,7 +11,7 @@ using OrleansMl.Engines.Torch.Tests.Datasets;
 
 namespace OrleansMl.Engines.Torch.Tests.Export;
 
-/// <summary>A value left out by who predicts, from the plan through the exported graph to ONNX Runtime.</summary>
+/// <summary>Tests missing values at prediction time, from the plan through the exported graph to ONNX Runtime.</summary>
 public sealed class MissingValueTests
 {
     private const string Yaml = """
@@ -103,7 +103,7 @@ public sealed class MissingValueTests
             using var session = services
                 .GetRequiredService<IInferenceEngine>()
                 .Load(path, signature);
-            // What a predictor does with a request.
+            // Validate the request as a predictor does.
             var inputs = TensorValidation.Check(
                 new ModelVersionId("m", 1),
                 session.Signature,

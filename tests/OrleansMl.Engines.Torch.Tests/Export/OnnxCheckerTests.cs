@@ -4,7 +4,7 @@ using OrleansMl.Engines.Torch.Export;
 
 namespace OrleansMl.Engines.Torch.Tests.Export;
 
-/// <summary>Python's onnx package (Debian: python3-onnx) judges what the exporter writes.</summary>
+/// <summary>Validates exports with Python's onnx package (Debian: python3-onnx).</summary>
 public sealed class OnnxCheckerTests
 {
     // check_model with full_check infers every shape too, and compares it with the declared outputs.

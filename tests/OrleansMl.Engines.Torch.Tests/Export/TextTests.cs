@@ -31,7 +31,7 @@ public sealed class TextTests : IDisposable
             )
             .Boolean("late", row => IsLate(row));
 
-        // What is exported is held against what was trained on the first rows: texts as callers send them.
+        // The export is compared with the trained model on the first rows, as raw strings.
         var outcome = _bench.Train(
             data,
             $$"""

@@ -2,8 +2,6 @@ using System.Diagnostics;
 
 namespace OrleansMl.Engines.Torch.Tests.Native;
 
-/// <summary>One run of <c>dotnet msbuild</c>.</summary>
-/// <param name="ExitCode">0 when it succeeded.</param>
 /// <param name="Output">Both streams.</param>
 internal sealed record MSBuildRun(int ExitCode, string Output)
 {

@@ -30,7 +30,7 @@ public sealed class OnlineTrainingTests : IDisposable
         using var observer = new RecordingObserver();
         var whole = Train(new Events(Person), observer);
         var test = Assert.Single(whole.Evaluations);
-        // An event without a label and one that is no JSON object are gone past.
+        // An unlabeled event and one that is not a JSON object are skipped.
         Assert.Equal(3000 - 2, test.Examples);
         Assert.True(test.Metrics["accuracy"] > 0.93, $"{test.Metrics["accuracy"]}");
 

@@ -11,7 +11,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Solvers;
 
-/// <summary>What a column's values mean must get through the exported graph: it is asked as a caller asks it.</summary>
+/// <summary>Checks that column semantics survive export, by calling the graph as a client would.</summary>
 public sealed class ColumnMeaningTests : IDisposable
 {
     private readonly TrainingBench _bench = new();
@@ -31,7 +31,7 @@ public sealed class ColumnMeaningTests : IDisposable
             .Integer("id", row => 9_007_199_254_740_993 + (row * row % 100))
             .Number("load", row => row + (row * row % 100));
 
-        // A larger penalty takes a little of each weight.
+        // A larger penalty would shrink the weights.
         var outcome = Train(
             data,
             "seen: number, id: number",
@@ -165,7 +165,7 @@ public sealed class ColumnMeaningTests : IDisposable
             new(2100, 3, 1, 18, 0, 0),
         ];
         var loads = Ask(outcome, Tensor("at", "INT64", [.. times.Select(Moment)]));
-        // The trend over 17 years is nothing; what is left is the calendar.
+        // There is no trend over the 17 years, only seasonality.
         Assert.Equal(times.Select(t => (float)Load(t)), loads, (x, y) => Math.Abs(x - y) < 4);
     }
 

@@ -108,7 +108,7 @@ public sealed class NewtonTrainerTests : IDisposable
     [Fact]
     public void Pixels_are_weighed_where_the_network_reads_them()
     {
-        // What tells the classes apart is the blue of one pixel.
+        // The classes differ only in one pixel's blue channel.
         var data = new MemoryDataset(300, 0, 100)
             .Image(
                 "image",
@@ -222,7 +222,7 @@ public sealed class NewtonTrainerTests : IDisposable
 
         var (actualWeight, actualBias) = Weights(outcome.WeightsPath);
         Assert.Equal(weight, actualWeight, (x, y) => Math.Abs(x - y) < 2e-5);
-        // Of several classes only the differences between biases count.
+        // With several classes, only differences between biases matter.
         var middle = actualBias.Length == 3 ? actualBias.Average() : 0;
         Assert.Equal(bias, actualBias, (x, y) => Math.Abs(x - y + middle) < 2e-5);
     }

@@ -1,6 +1,5 @@
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
-/// <summary>Configurations for the example datasets.</summary>
 internal static class Configurations
 {
     /// <summary>A CNN with all that is random and all that has state: dropout, augmentation, batch norm, Adam, early stopping.</summary>

@@ -11,7 +11,7 @@ namespace OrleansMl.Engines.Torch.Tests.Training;
 /// </summary>
 public sealed class GoldenLossTests : IDisposable
 {
-    /// <summary>Relative. Processors add up in different orders, and a step's difference grows in the next.</summary>
+    /// <summary>Relative tolerance. CPUs sum in different orders, and the differences compound over steps.</summary>
     private const double Tolerance = 2e-3;
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };

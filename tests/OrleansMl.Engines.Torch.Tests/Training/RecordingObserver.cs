@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Engines.Torch.Tests.Training;
 
-/// <summary>Keeps all that an engine tells.</summary>
+/// <summary>Records everything that an engine reports.</summary>
 internal sealed class RecordingObserver : ITrainingObserver, IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

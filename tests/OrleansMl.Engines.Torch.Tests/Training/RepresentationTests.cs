@@ -39,7 +39,7 @@ public sealed class RepresentationTests : IDisposable
             note => note.Contains("no better", StringComparison.Ordinal)
         );
 
-        // What the trained network knows before the projection, by the exported file.
+        // The exported model outputs the embedding before the projection head.
         var sample = GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
         Assert.Equal([16, 3 * 3 * 8], Assert.Single(sample.Outputs).Shape);
         using var services = new ServiceCollection()

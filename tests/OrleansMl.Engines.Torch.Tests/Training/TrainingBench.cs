@@ -69,7 +69,7 @@ internal sealed class TrainingBench : IDisposable
             Dataset = dataset.Manifest.Id,
         };
 
-    /// <summary>Lets the engine that serves answer the rows that the trained model answered.</summary>
+    /// <summary>Checks that the serving engine reproduces the trained model's golden outputs.</summary>
     public static void CheckExport(TrainingOutcome outcome) =>
         GoldenCheck.Verify(
             RunExport(outcome),

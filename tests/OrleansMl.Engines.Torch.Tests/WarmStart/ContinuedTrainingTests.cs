@@ -58,7 +58,7 @@ public sealed class ContinuedTrainingTests : IDisposable
         foreach (var metric in new[] { "loss", "log_loss", "accuracy", "macro_f1" })
             Assert.Equal(then.Metrics[metric], before.Before[metric], 0.0001);
         Assert.Equal(0, test.Metrics["forgetting"]);
-        // It never gave the class that it didn't know.
+        // The earlier model never predicted the new class.
         Assert.Equal(0, test.RecallBefore["elder"]);
         Assert.Contains(
             "Warm start from before@1; new: the input 'shoe', the class 'elder'.",
@@ -82,7 +82,7 @@ public sealed class ContinuedTrainingTests : IDisposable
             """;
         var forgot = Test("0");
         var kept = Test("40");
-        // 100 new rows are all of the class 'elder'; of before there are two classes.
+        // The 100 new rows are all 'elder'; the earlier rows have two other classes.
         Assert.Equal(70, forgot.Train.Examples);
         Assert.Equal(70 + 40, kept.Train.Examples);
         Assert.Equal([20L, 70L, 20L], kept.Train.ConfusionMatrix.Select(row => row.Sum()));

@@ -42,7 +42,7 @@ public sealed class ShortDecimalTests
             1 => random.Next(-1_000, 1_000) / 8f,
             2 => random.NextInt64(-1_000_000_000_000_000, 1_000_000_000_000_000) / 1_000.0,
             3 => random.Next(-100, 100),
-            // Neighbours of short decimals, which are none.
+            // Neighbors of short decimals, which are not short themselves.
             4 => Math.BitIncrement(random.Next(1_000_000) / 100.0),
             _ => BitConverter.Int64BitsToDouble(random.NextInt64()),
         };

@@ -74,7 +74,6 @@ internal sealed class DeviceGateway(TestGateway gateway) : IAsyncDisposable
     public async Task<IReadOnlyDictionary<string, string>> LabelsAsync() =>
         (await Devices.ListLabelSetsAsync(TestContext.Current.CancellationToken))[0].Labels;
 
-    /// <summary>Registers a new device.</summary>
     public Task<DeviceRegistered> RegisterAsync() =>
         gateway.SendAsync<DeviceRegistered>(
             HttpMethod.Post,

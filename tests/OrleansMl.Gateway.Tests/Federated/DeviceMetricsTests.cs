@@ -53,7 +53,7 @@ public sealed class DeviceMetricsTests(GatewayCluster cluster)
         );
     }
 
-    // Of this gateway alone: others run beside it.
+    // Listen only to this gateway, since others run concurrently.
     private static MeterListener Listen(IMeterFactory meters, Dictionary<string, long> counts)
     {
         var listener = new MeterListener

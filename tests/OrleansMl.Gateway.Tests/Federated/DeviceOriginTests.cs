@@ -2,7 +2,6 @@ using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>Which web pages' browsers may be devices.</summary>
 public sealed class DeviceOriginTests(GatewayCluster cluster)
 {
     private const string App = "https://app.example.org";

@@ -81,7 +81,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
             403,
             "not_selected"
         );
-        // A token is no task, whoever shows it.
+        // A device token is not a valid task token.
         DeviceGateway.Rejected(
             await world.PutAsync(thief.Token, thief.Token[5..], Update),
             403,
@@ -181,7 +181,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
             $"/fl/v1/tasks/{task}/update?sha256={ArtifactId.Of(Update)}",
             new ByteArrayContent(Update)
         );
-        // Who is barred has no next round.
+        // A banned device gets no retry time.
         Assert.Equal(
             rejection != UpdateRefusals.NotSelected,
             answer.Headers.RetryAfter?.Delta >= TimeSpan.FromSeconds(1)

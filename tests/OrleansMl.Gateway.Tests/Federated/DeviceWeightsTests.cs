@@ -63,7 +63,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     public async Task Whoever_has_none_of_the_job_s_former_weights_gets_the_whole()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
-        // There, but another job's: a difference would tell them.
+        // Stored, but owned by another job: a delta would leak these weights.
         var foreign = await StoreAsync(world, File(static i => i));
         var (token, task) = await OpenAsync(world);
 

@@ -4,7 +4,6 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>Open rounds of tests.</summary>
 internal static class Offers
 {
     /// <summary>A round that opened as the clock began, and ends long after the test.</summary>

@@ -5,16 +5,14 @@ using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>Where a test's gateway brings the messages of secure aggregation.</summary>
+/// <summary>Records secure aggregation messages and returns scripted responses.</summary>
 internal sealed class ScriptedSteps : ISecureSteps
 {
-    /// <summary>What came.</summary>
     public ConcurrentQueue<(long Device, string Step, byte[] Message)> Sent { get; } = new();
 
-    /// <summary>What becomes of a message.</summary>
     public UpdateAnswer Answer { get; set; } = new() { Round = 7 };
 
-    /// <summary>What a device needs for a step, or an error.</summary>
+    /// <summary>Returns a step's input for a device, or throws.</summary>
     public Func<string, byte[]?> Needed { get; set; } = static _ => null;
 
     public Task<UpdateAnswer> SendAsync(

@@ -5,7 +5,6 @@ using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>The routes of secure aggregation's steps.</summary>
 public sealed class SecureStepTests(GatewayCluster cluster)
 {
     private static readonly byte[] Message = "sealed"u8.ToArray();

@@ -4,13 +4,11 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>Where a test's gateway brings updates.</summary>
+/// <summary>Records uploaded updates and returns scripted responses.</summary>
 public sealed class WorldIntake : IUpdateIntake
 {
-    /// <summary>What came, with its bytes.</summary>
     public ConcurrentQueue<(TaskClaims Task, UpdateBody Body, byte[] Bytes)> Taken { get; } = new();
 
-    /// <summary>What it answers, or throws.</summary>
     public Func<TaskClaims, UpdateAnswer> Answer { get; set; } =
         task => new UpdateAnswer { Round = task.Round };
 

@@ -2,7 +2,7 @@ using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 
-/// <summary>What a test's gateway tells of devices' ways through rounds.</summary>
+/// <summary>Records the device step counts that a gateway reports.</summary>
 public sealed class WorldStepCounts : IStepCounts
 {
     private readonly Dictionary<(string Job, int Round, string Step), int> _told = [];

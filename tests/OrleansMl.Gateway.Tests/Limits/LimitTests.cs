@@ -98,7 +98,7 @@ public sealed class LimitTests(GatewayCluster cluster)
             429,
             "rate_limited"
         );
-        // Others are not concerned.
+        // Other keys are unaffected.
         As(gateway, Bootstrap);
         using var root = await InferAsync(gateway, "lim-rate");
         Assert.Equal(HttpStatusCode.OK, root.StatusCode);
@@ -359,7 +359,7 @@ public sealed class LimitTests(GatewayCluster cluster)
         GrpcWorld.AddEcho(cluster, "lim-bytes", "FP32");
         var load = gateway.Services.GetRequiredService<GatewayLoad>();
         As(gateway, Bootstrap);
-        // What is not read of a body may cost the connection.
+        // An unread body may close the connection.
         gateway.Http.DefaultRequestHeaders.ConnectionClose = true;
         var big = Encoding.UTF8.GetBytes(await Body(100_000).ReadAsStringAsync(Token));
 

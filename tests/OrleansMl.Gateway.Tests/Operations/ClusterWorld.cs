@@ -11,7 +11,7 @@ using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>What the cluster's grains hold in a test, and what they do wrong. Names are unique to each test, since the cluster is shared.</summary>
+/// <summary>State and injected faults of the fake grains. The cluster is shared, so each test uses unique names.</summary>
 public sealed class ClusterWorld
 {
     public ConcurrentDictionary<string, List<DatasetManifest>> Datasets { get; } = new();
@@ -28,20 +28,20 @@ public sealed class ClusterWorld
 
     public FolderArtifacts Artifacts { get; } = new();
 
-    /// <summary>What imports do, by dataset.</summary>
+    /// <summary>Scripts the imports, by dataset.</summary>
     public ScriptedImporter Importer { get; } = new();
 
-    /// <summary>By model: what is seen of its calls.</summary>
+    /// <summary>Monitoring snapshots by model.</summary>
     public ConcurrentDictionary<string, WatchSnapshot> WatchedModels { get; } = new();
 
-    /// <summary>By model: its traffic, and the outcomes told of it.</summary>
+    /// <summary>Traffic routing and reported outcomes by model.</summary>
     public ConcurrentDictionary<string, TrafficRouting> Traffic { get; } = new();
 
     public ConcurrentDictionary<string, IReadOnlyList<OutcomeReport>> Outcomes { get; } = new();
 
     public ConcurrentDictionary<string, TrainingRunSnapshot> Runs { get; } = new();
 
-    /// <summary>By run: what a watch gives, a list each time it is begun; an exception in place of an event ends it so.</summary>
+    /// <summary>By run: one list of events per watch. An exception in the list is thrown.</summary>
     public ConcurrentDictionary<string, Queue<IReadOnlyList<object>>> Watches { get; } = new();
 
     /// <summary>By grain key: what its next call throws.</summary>
@@ -50,12 +50,12 @@ public sealed class ClusterWorld
     /// <summary>By grain key: its next calls wait for this.</summary>
     public ConcurrentDictionary<string, Task> Gates { get; } = new();
 
-    /// <summary>Whose services the silo's own way to models uses: a gateway's, which one test lends.</summary>
+    /// <summary>A gateway's services, which one test lends to the silo for serving.</summary>
     public IServiceProvider? Serving { get; set; }
 
     public ConcurrentQueue<string> Calls { get; } = new();
 
-    /// <summary>By model: what its versions answer.</summary>
+    /// <summary>Prediction functions by model.</summary>
     public ConcurrentDictionary<
         string,
         Func<string, InferenceRequest, InferenceResponse>

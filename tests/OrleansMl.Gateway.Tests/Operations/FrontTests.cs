@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>What is settled before a route is chosen.</summary>
+/// <summary>Tests the middleware that runs before routing.</summary>
 public sealed class FrontTests(GatewayCluster cluster)
 {
     [Fact]
@@ -12,7 +12,7 @@ public sealed class FrontTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
-        // As far as to the unknown model.
+        // The request gets as far as the model lookup.
         await gateway.RejectedAsync(HttpMethod.Post, Infer, Form(), 404, "not_found");
         await gateway.RejectedAsync(
             HttpMethod.Post,

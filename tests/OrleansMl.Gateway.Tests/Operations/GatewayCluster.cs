@@ -23,7 +23,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>One silo for all tests, with grains that hold what a test puts into the world.</summary>
+/// <summary>One silo for all tests, with fake grains backed by the shared world.</summary>
 public sealed class GatewayCluster : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-gateway-").FullName;
@@ -73,7 +73,7 @@ public sealed class GatewayCluster : IAsyncLifetime
                 silo.Services.AddSingleton(_ => Storage.GetRequiredService<IArtifactReferences>());
                 silo.Services.AddSingleton<ImportProtection>();
                 silo.Services.AddSingleton<IDatasetImporter>(World.Importer);
-                // Nothing is expected of this world's rows, so that none are read.
+                // There are no expectations, so validation reads no rows.
                 silo.Services.AddSingleton(new DataValidation(World.Artifacts, null!, null!));
                 silo.Services.AddSingleton<ILocalArtifacts>(World.Artifacts);
                 silo.Services.AddSingleton<IArtifactStore>(World.Artifacts);

@@ -24,7 +24,7 @@ public sealed partial class OpenApiDocumentTests(GatewayCluster cluster)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var served = (await gateway.GetAsync<JsonNode>("/openapi/v1.json")).AsObject();
-        // Where this test listens.
+        // The address differs between runs.
         served.Remove("servers");
         var text = served.ToJsonString(Indented) + "\n";
         var file = PathOf("docs", "openapi.json");

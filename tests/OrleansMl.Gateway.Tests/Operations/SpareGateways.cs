@@ -8,8 +8,8 @@ using OrleansMl.Testing.Security;
 namespace OrleansMl.Gateway.Tests.Operations;
 
 /// <summary>
-/// Gateways without options of a test's own, which one test after another has to itself: to compile two hundred routes takes longer
-/// than most tests. A model or version has one signature in all tests, since a gateway remembers it.
+/// Pools gateways with default options, since compiling 200 routes takes longer than most tests. Gateways cache signatures, so a model or
+/// version must have the same one in all tests.
 /// </summary>
 public sealed class SpareGateways(ClusterWorld world) : IAsyncDisposable
 {
@@ -18,7 +18,7 @@ public sealed class SpareGateways(ClusterWorld world) : IAsyncDisposable
     public bool TryTake(out (WebApplication App, string Spool) gateway) =>
         _spare.TryTake(out gateway);
 
-    /// <summary>Takes a gateway back, with its fakes as they were at first.</summary>
+    /// <summary>Resets a gateway's fakes and returns it to the pool.</summary>
     public void Return(WebApplication app, string spool)
     {
         var services = app.Services;

@@ -57,7 +57,7 @@ public sealed class TestGateway : IAsyncDisposable
     private readonly string _spool;
     private readonly SpareGateways? _spare;
 
-    /// <param name="spare">Where it goes after the test; null: it ends with it.</param>
+    /// <param name="spare">The pool to return to after the test; null to shut down instead.</param>
     private TestGateway(WebApplication app, string spool, SpareGateways? spare)
     {
         (_app, _spool, _spare) = (app, spool, spare);
@@ -92,7 +92,7 @@ public sealed class TestGateway : IAsyncDisposable
             .EnumerateFiles(_spool, "*", SearchOption.AllDirectories)
             .Where(path => Path.GetFileName(path) != ".lock");
 
-    /// <summary>Gives a gateway that the test has to itself: one as it comes from <see cref="SpareGateways"/>, one with options starts.</summary>
+    /// <summary>Returns a gateway for exclusive use: from <see cref="SpareGateways"/>, or a new one if options are given.</summary>
     public static async Task<TestGateway> StartAsync(
         GatewayCluster cluster,
         Action<GatewayOptions>? configure = null,
@@ -189,7 +189,7 @@ public sealed class TestGateway : IAsyncDisposable
         return new TestGateway(app, spool, asItComes ? cluster.Spare : null);
     }
 
-    /// <summary>Sends, and reads the answer as this type after checking its status.</summary>
+    /// <summary>Sends a request, checks the status and deserializes the response.</summary>
     public async Task<T> SendAsync<T>(
         HttpMethod method,
         string path,
@@ -206,7 +206,7 @@ public sealed class TestGateway : IAsyncDisposable
 
     public Task<T> GetAsync<T>(string path) => SendAsync<T>(HttpMethod.Get, path);
 
-    /// <summary>Sends, and checks that the answer is an error of this status and code, in the one shape.</summary>
+    /// <summary>Sends a request and asserts a standard error response with this status and code.</summary>
     public async Task<ApiError> RejectedAsync(
         HttpMethod method,
         string path,
@@ -229,7 +229,7 @@ public sealed class TestGateway : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Http.Dispose();
-        // What a failed test left behind is no other's to find.
+        // Do not pass a failed test's leftovers to the next test.
         if (_spare is not null && !SpooledFiles.Any())
             _spare.Return(_app, _spool);
         else

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>Programs that read no answer before all is sent.</summary>
+/// <summary>Tests clients that read the response only after sending the entire body.</summary>
 public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
 {
     // More than the two sockets and the server's buffers hold.

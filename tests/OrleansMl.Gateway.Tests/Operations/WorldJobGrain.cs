@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>A job that was submitted, and does what a test says by the methods that silos call.</summary>
+/// <summary>A fake job that tests drive through the methods that silos call.</summary>
 internal sealed class WorldJobGrain : Grain, IInferenceJobGrain
 {
     private InferenceJobSnapshot? _job;

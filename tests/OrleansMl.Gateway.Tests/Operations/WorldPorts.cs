@@ -152,7 +152,7 @@ public sealed class WorldPredictor(ClusterWorld world) : ILocalPredictor
 {
     public bool Available { get; set; } = true;
 
-    /// <summary>What a call of this silo's predictor does before it answers.</summary>
+    /// <summary>Runs before the local predictor responds.</summary>
     public Func<InferenceRequest, Task>? Entering { get; set; }
 
     public void Forget() => (Available, Entering) = (true, null);

@@ -6,7 +6,7 @@ using OrleansMl.Core.Serving.Statistics;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>Which versions are loaded and unloaded, and what they did, as tests say.</summary>
+/// <summary>Scripted model residency and serving statistics.</summary>
 public sealed class WorldResidency : IModelResidency, IServingStatistics
 {
     public ConcurrentDictionary<ModelVersionId, ModelResidence> Resident { get; } = new();

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>A schedule that keeps what it is told.</summary>
+/// <summary>A fake schedule that stores its settings.</summary>
 internal sealed class WorldScheduleGrain : Grain, IBatchScheduleGrain
 {
     private BatchScheduleSnapshot? _schedule;

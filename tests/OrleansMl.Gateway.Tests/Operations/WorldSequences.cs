@@ -5,7 +5,7 @@ using OrleansMl.Services.Serving.Sequences;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
-/// <summary>Answers every call of a sequence by the version 1, on which all began.</summary>
+/// <summary>Serves every sequence with version 1.</summary>
 public sealed class WorldSequences(ClusterWorld world) : ISequenceRunner
 {
     public ConcurrentQueue<InferenceParameters> Calls { get; } = new();

@@ -16,7 +16,7 @@ public sealed class KeyRingWorld
 
     public bool Down { get; set; }
 
-    /// <summary>A gateway's copy, which every change reaches from now on.</summary>
+    /// <summary>Subscribes a gateway's copy to changes.</summary>
     public void Join(KeyRing copy)
     {
         lock (_gate)

@@ -7,10 +7,10 @@ using OrleansMl.Gateway.Tests.Security.Jwt;
 
 namespace OrleansMl.Gateway.Tests.Security;
 
-/// <summary>No route of all that there are reads a file or fetches an address that its caller names.</summary>
+/// <summary>No route reads a file or fetches a URL named by its caller.</summary>
 public sealed class NoPathTests(GatewayCluster cluster)
 {
-    // Whatever a route might take for a place: names that such parameters have elsewhere.
+    // Common names of path and URL parameters.
     private static readonly string[] Places =
     [
         "path",

@@ -5,7 +5,6 @@ using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Serving;
 
-// Compressed bodies.
 public sealed partial class BinaryInferenceTests
 {
     [Theory]

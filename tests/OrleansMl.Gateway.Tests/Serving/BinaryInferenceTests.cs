@@ -48,7 +48,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
             {
                 Model = name,
                 Version = 1,
-                // What the model gives must not change when the request's memory goes back to its pool.
+                // Copy the data, since the request's memory returns to its pool.
                 Outputs =
                 [
                     .. request.Inputs.Select(
@@ -169,7 +169,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-mixed");
 
-        // Three BOOL bytes put the floats behind them where no float can be read in place.
+        // Three BOOL bytes misalign the floats that follow.
         var (status, json, tail) = await SendAsync(
             gateway,
             "bin-mixed",

@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 
 namespace OrleansMl.Gateway.Tests.Serving;
 
-/// <summary>A JSON body that something happens before. Sent with <c>Expect: 100-continue</c>, it does once the server wants to read.</summary>
+/// <summary>A JSON body that runs a callback before it is sent. With <c>Expect: 100-continue</c>, that is when the server starts reading.</summary>
 internal sealed class HeldBody : HttpContent
 {
     private readonly byte[] _json;

@@ -437,7 +437,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
         using var answer = await http.SendAsync(request, TestContext.Current.CancellationToken);
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        // The clock stands but for these 60 ms; what the request waited in its socket is the machine's, a minute at most.
+        // The clock advances only by these 60 ms; the wait in the socket is real time, at most a minute.
         Assert.InRange(await told.Task, 0.06 - 1e-6, 61);
     }
 }

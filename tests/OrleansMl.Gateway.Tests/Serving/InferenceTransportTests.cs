@@ -283,7 +283,7 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
         {
             Endpoints = [endpoint],
             MaxRetries = retries,
-            // However slow the machine is.
+            // Long enough for any machine.
             Timeout = TimeSpan.FromMinutes(10),
             AttemptTimeout = TimeSpan.FromMinutes(10),
             Random = new Random(1),

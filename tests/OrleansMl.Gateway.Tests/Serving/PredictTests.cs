@@ -48,7 +48,7 @@ public sealed class PredictTests(GatewayCluster cluster)
         };
     }
 
-    /// <summary>Adds a model with this signature that answers so, and keeps what it got.</summary>
+    /// <summary>Adds a model with fixed outputs that records its inputs.</summary>
     private List<InferenceTensor> Add(
         string name,
         ModelSignature signature,
@@ -71,7 +71,7 @@ public sealed class PredictTests(GatewayCluster cluster)
         };
         cluster.World.Answers[name] = (_, request) =>
         {
-            // Their memory is the next request's once this one is answered.
+            // Copy the data, since the next request reuses its memory.
             got.AddRange(
                 request.Inputs.Select(input => input with { Data = input.Data.ToArray() })
             );

@@ -5,7 +5,6 @@ using OrleansMl.Gateway.Tests.Serving.Grpc;
 
 namespace OrleansMl.Gateway.Tests.Serving;
 
-/// <summary>Which web pages may predict, as their browsers ask.</summary>
 public sealed class PredictionOriginTests(GatewayCluster cluster)
 {
     private const string App = "https://app.example.org";

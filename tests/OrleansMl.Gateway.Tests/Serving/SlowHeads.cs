@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 
 namespace OrleansMl.Gateway.Tests.Serving;
 
-/// <summary>Something happens as each answer's head is made, which comes after all that handles the request where the answer is short.</summary>
+/// <summary>Runs a callback when response headers are written, which for short responses is after all handlers.</summary>
 internal sealed class SlowHeads(Action happens) : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>

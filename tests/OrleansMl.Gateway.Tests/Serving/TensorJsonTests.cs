@@ -90,7 +90,7 @@ public sealed partial class TensorJsonTests
         return stream.ToArray();
     }
 
-    // Half a surrogate pair is no text.
+    // A lone surrogate is not valid text.
     private static bool IsText(string text) =>
         Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
 

@@ -52,7 +52,7 @@ public sealed class EpollTransportTests
         for (var i = 0; i < 20; i++)
             names.Add(await http.GetStringAsync(server.Url, Token));
 
-        // The first of a connection may still be on the thread that began it.
+        // A connection's first request may run on the accepting thread.
         Assert.Contains(names, name => name.StartsWith("sockets-", StringComparison.Ordinal));
     }
 
@@ -80,7 +80,7 @@ public sealed class EpollTransportTests
         for (var i = 0; i < 20; i++)
             answers.Add(await http.GetStringAsync(server.Url, Token));
 
-        // The first of a connection may still be on the thread that began it.
+        // A connection's first request may run on the accepting thread.
         Assert.Contains("True True", answers);
         Assert.DoesNotContain("True False", answers);
     }
@@ -118,7 +118,7 @@ public sealed class EpollTransportTests
         using var client = await server.ConnectAsync();
         client.ReceiveBufferSize = 64 * 1024;
         await SendAsync(client, "GET / HTTP/1.0\r\n\r\n");
-        // The first bytes have come, so that it writes.
+        // The first bytes show that the server is writing.
         Assert.NotEqual(0, await client.ReceiveAsync(new byte[1], Token));
         var before = -1;
         while (before != Volatile.Read(ref written))
@@ -266,7 +266,7 @@ public sealed class EpollTransportTests
                     })
             );
         }
-        // The server hears of the ends after the clients.
+        // The server notices the closes later than the clients.
         var port = ((IPEndPoint)server.EndPoint).Port;
         for (var i = 0; EstablishedAt(port) > 0; i++)
         {
@@ -452,7 +452,7 @@ public sealed class EpollTransportTests
     private static async Task<int> ReceiveRestAsync(Socket socket) =>
         await socket.ReceiveAsync(new byte[1024], Token);
 
-    // The server's sockets of the kernel's table that this process holds, but the one that listens.
+    // Counts this process's server-side sockets, except the listener.
     private static int EstablishedAt(int port)
     {
         var held = OpenSockets();

@@ -8,7 +8,7 @@ using OrleansMl.Sockets;
 
 namespace OrleansMl.Gateway.Tests.Sockets;
 
-/// <summary>Two requests come while their thread is at a third, which then finds both at one look.</summary>
+/// <summary>Two requests arrive while their thread handles a third, so one poll returns both.</summary>
 public sealed class SocketTimesTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -31,7 +31,7 @@ public sealed class SocketTimesTests
             {
                 isNoted = arrivals.All(arrival => arrival <= sent);
                 arrivals.Clear();
-                // The system notes arrivals a little after the first socket asked for it.
+                // Kernel timestamping starts shortly after the first socket enables it.
                 return isNoted;
             }
         );
@@ -67,7 +67,7 @@ public sealed class SocketTimesTests
         );
     }
 
-    // Until the end of a round says that it is enough; it gets the time at which both were sent, and comes before their answers are read.
+    // Repeats until 'end' returns true. It gets the send time and runs before the responses are read.
     private static async Task RunAsync(Action<HttpContext, Socket> handle, Func<long, bool> end)
     {
         using var sent = new ManualResetEventSlim(initialState: true);

@@ -169,7 +169,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
             GrainCluster.Cancel
         );
         Assert.Equal(2, blessed.LatestVersion);
-        // What was found stays beside who decided otherwise.
+        // The anomalies are kept along with the override.
         Assert.Equal("a row is missing", blessed.Verdicts[0].Anomalies[0].Text);
     }
 

@@ -8,12 +8,10 @@ using OrleansMl.Core.Training.Architectures;
 namespace OrleansMl.Grains.Tests.Federated;
 
 /// <summary>Scores models of <see cref="KnownNetwork"/>: the error is how far the bias, the file's last number, is from the right one.</summary>
-/// <param name="right">It.</param>
 internal sealed class BiasEvaluator(float right) : IRoundEvaluator
 {
     private int _scored;
 
-    /// <summary>Models that were scored.</summary>
     public int Scored => _scored;
 
     public async Task<Evaluation> ScoreAsync(

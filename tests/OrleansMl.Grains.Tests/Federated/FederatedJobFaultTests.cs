@@ -6,12 +6,12 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Whatever dies at whatever moment, a job ends with the weights that its updates make, and each device has each of its rounds once.</summary>
+/// <summary>Whichever write fails, a job ends with the correct weights and counts each device's round once.</summary>
 public sealed class FederatedJobFaultTests
 {
     private const string Reference = "reference";
 
-    // Seconds in which a job that woke up does all that it finds undone.
+    // Seconds that a reactivated job needs to finish its pending work.
     private const int Settled = 5;
 
     [Theory]
@@ -104,10 +104,10 @@ public sealed class FederatedJobFaultTests
         Assert.Equal((FederatedJobPhase.Cancelled, null), (ended.Phase, ended.Error));
     }
 
-    /// <summary>Runs a job for each write that one makes, all at once: of each another write fails, and each is restarted twice.</summary>
+    /// <summary>Runs one job per write concurrently. A different write fails in each, and each is restarted twice.</summary>
     private static async Task FailEachAsync(JobWorld world, FaultPlan faults, bool after)
     {
-        // How often a row is written depends on the clock: as many jobs more leave none out.
+        // The number of row writes depends on timing; the extra jobs ensure that all are covered.
         const int More = 5;
         await world.Devices.RegisterManyAsync(
             [new byte[] { 1 }, new byte[] { 2 }],
@@ -154,7 +154,7 @@ public sealed class FederatedJobFaultTests
 
     private static async Task<ArtifactId?> RunAsync(JobWorld world, string job)
     {
-        // What a caller does who got no answer.
+        // Retry like a caller whose response was lost.
         await world.SubmitUntilDoneAsync(
             JobWorld.Spec(job, spec => spec with { Cohort = spec.Cohort with { Size = 2 } })
         );

@@ -10,7 +10,7 @@ using OrleansMl.Services.Federated;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>What a job's definition makes of its rounds: when it ends, who takes part, what may change.</summary>
+/// <summary>Tests a job's rules for stopping, participation and changes.</summary>
 public sealed class FederatedJobRulesTests
 {
     [Fact]

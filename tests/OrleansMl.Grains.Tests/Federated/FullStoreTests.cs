@@ -4,7 +4,7 @@ using OrleansMl.Services.Federated;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>A round's end for which the store of artifacts has no room.</summary>
+/// <summary>Tests ending a round while the artifact store is full.</summary>
 public sealed class FullStoreTests
 {
     // The sum of a mean is stored when a leaf is sealed; a median's first file is that of the next weights.
@@ -21,7 +21,7 @@ public sealed class FullStoreTests
         for (var device = 1; device <= 3; device++)
             Assert.True((await world.SendAsync(round, device)).Accepted);
 
-        // More tries than any other trouble may take.
+        // More attempts than other failures are allowed.
         var left = new FederatedOptions().MaxWorkAttempts + 10;
         var tried = new TaskCompletionSource<bool>(
             TaskCreationOptions.RunContinuationsAsynchronously

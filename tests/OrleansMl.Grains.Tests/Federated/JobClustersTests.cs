@@ -10,7 +10,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Jobs with a model for each group of devices, beside the same arithmetic written down plainly.</summary>
+/// <summary>Compares clustered jobs with a naive reference computation.</summary>
 public sealed class JobClustersTests
 {
     private const string Weight = "heads.y.0.weight";

@@ -10,7 +10,7 @@ namespace OrleansMl.Grains.Tests.Federated;
 /// <summary>Jobs whose devices are offline, and jobs that ended prematurely.</summary>
 public sealed class JobResumeTests
 {
-    // Of the test's clock, which runs on while updates are on their way.
+    // Measured on the fake clock, which advances while updates are in flight.
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
 
     [Fact]

@@ -9,7 +9,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Whole jobs, with weights that are really computed, beside the same arithmetic written down plainly.</summary>
+/// <summary>Compares complete jobs with a naive reference computation.</summary>
 public sealed class JobStrategiesTests
 {
     [Fact]
@@ -25,7 +25,7 @@ public sealed class JobStrategiesTests
         await world.PlayAsync("phones", rounds: 2);
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
 
-        // Devices 1 to 3 of no more that are known; each tensor has one value, its control changes as it does.
+        // Devices 1 to 3 are the entire population. Each tensor has one value, and its control variate has the same delta.
         var moved = Enumerable.Range(1, 2).Sum(Mean);
         var last = Read(world, done.Base);
         Assert.Equal(1 + moved, last.Get("heads.y.0.weight").AsSingles()[0], 1e-6);

@@ -22,10 +22,10 @@ namespace OrleansMl.Grains.Tests.Federated;
 /// <summary>Silos with jobs, leaves and a directory; the test plays devices, which find open rounds as selectors do.</summary>
 internal sealed class JobWorld : IAsyncDisposable
 {
-    // Longer than an act of a job waits before it is repeated.
+    // Longer than a job's retry delay.
     private const int PatientTicks = 6;
 
-    /// <summary>What SCAFFOLD's second set of tensors begins with.</summary>
+    /// <summary>The prefix of SCAFFOLD's control tensors.</summary>
     public const string Control = "control/";
 
     private readonly Parts _parts;
@@ -54,11 +54,7 @@ internal sealed class JobWorld : IAsyncDisposable
     public IFederatedDirectoryGrain Directory =>
         Cluster.Grains.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key);
 
-    /// <summary>Starts silos.</summary>
-    /// <param name="silos">How many.</param>
     /// <param name="realWork">Whether weights are really computed; else by <see cref="ScriptedWork"/>.</param>
-    /// <param name="start">The start's weights.</param>
-    /// <param name="configure">Of the silos' services.</param>
     public static async Task<JobWorld> StartAsync(
         int silos = 1,
         bool realWork = false,
@@ -175,7 +171,7 @@ internal sealed class JobWorld : IAsyncDisposable
         }
     }
 
-    /// <summary>Which of a job's models a device takes.</summary>
+    /// <summary>Picks a device's cluster.</summary>
     public static int Choose(RoundPlan round, long device) => (int)(device % round.Plan.Clusters);
 
     /// <summary>What a device changes a weight by.</summary>
@@ -226,7 +222,7 @@ internal sealed class JobWorld : IAsyncDisposable
             })
         );
 
-    /// <summary>Devices 1 to so many take part in the next rounds.</summary>
+    /// <summary>Runs the next rounds with devices 1 to <c>devices</c>.</summary>
     public async Task<int> PlayAsync(string job, int rounds, int devices = 3, int after = 0)
     {
         for (var i = 0; i < rounds; i++)
@@ -239,7 +235,7 @@ internal sealed class JobWorld : IAsyncDisposable
         return after;
     }
 
-    /// <summary>The job once something holds; the clock runs meanwhile.</summary>
+    /// <summary>Advances the clock until the job meets the condition.</summary>
     public async Task<FederatedJobSnapshot> WaitAsync(
         string job,
         Func<FederatedJobSnapshot, bool> holds
@@ -262,8 +258,8 @@ internal sealed class JobWorld : IAsyncDisposable
         WaitAsync(job, now => now.Phase == phase);
 
     /// <summary>
-    /// Lets the clock run until a task ends, only when the silos are quiet: a second at a time, and ten where nothing came of the last ones,
-    /// as before a deadline. Several may wait at once: the clock is one.
+    /// Advances the clock while the silos are idle, until the task ends: by one second, or ten after ticks without progress. Concurrent callers
+    /// share the clock.
     /// </summary>
     public async Task<T> DriveAsync<T>(Task<T> task)
     {

@@ -6,7 +6,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>The smallest network that a trainer would leave behind: y = w·x + b, with the dataset and configuration that tell of it.</summary>
+/// <summary>A minimal trained network, y = w·x + b, with its dataset and configuration.</summary>
 internal static class KnownNetwork
 {
     public static readonly DatasetVersionId Dataset = new("lines", 1);
@@ -25,7 +25,7 @@ internal static class KnownNetwork
             SafetensorsTensor.Of("heads.y.0.bias", [1], [2f]),
         ]);
 
-    /// <summary>Imports the dataset; what a version of the network says of itself.</summary>
+    /// <summary>Imports the dataset and returns the network's lineage.</summary>
     public static async Task<ModelLineage> ImportAsync(GrainCluster cluster)
     {
         await cluster

@@ -10,7 +10,7 @@ public sealed class LostLedgerTests
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Absence = TimeSpan.FromHours(1);
 
-    // A call may fail when the ledger's own patience ends, or go well because that outlasted the absence.
+    // A call either exhausts the ledger's retry timeout or outlasts the outage.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -10,9 +10,6 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Grains.Tests.Federated;
 
 /// <summary>A secure aggregation device that a test drives step by step. Retries while a silo or the database is unavailable.</summary>
-/// <param name="steps">The way of its messages.</param>
-/// <param name="intake">The way of its update.</param>
-/// <param name="round">In which it takes part.</param>
 /// <param name="number">From 1.</param>
 /// <param name="change">Its update.</param>
 /// <param name="identity">For the active mode.</param>
@@ -44,7 +41,7 @@ internal sealed class MaskingDevice(
     private TaskClaims Task =>
         new(round.Job, round.Round, round.Plan.Revision, number, DateTimeOffset.MaxValue);
 
-    /// <summary>Asks for what a step needs, and makes the message. Ends when the step before does.</summary>
+    /// <summary>Waits for the previous step, fetches this step's input and builds the message.</summary>
     /// <exception cref="ConflictException">The device has no further part.</exception>
     public async Task PrepareAsync(SecureStep step)
     {
@@ -67,7 +64,6 @@ internal sealed class MaskingDevice(
         };
     }
 
-    /// <summary>Sends what was prepared.</summary>
     public Task<UpdateAnswer> SendAsync(SecureStep step) =>
         InsistAsync(() =>
             step is SecureStep.Update

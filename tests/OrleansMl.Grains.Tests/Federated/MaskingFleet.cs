@@ -52,7 +52,6 @@ internal sealed class MaskingFleet : IDisposable
         ];
     }
 
-    /// <summary>The round's steps in their order.</summary>
     public IReadOnlyList<SecureStep> Steps =>
         SecureGroup.Of(_round.Plan.Secure!, "", size: 0).Steps;
 
@@ -64,10 +63,10 @@ internal sealed class MaskingFleet : IDisposable
             RoundLeaves.Key(_round.Job, _round.Round, 0)
         );
 
-    /// <summary>Some of them are never heard of again.</summary>
+    /// <summary>Drops devices permanently.</summary>
     public void Vanish(int count) => _devices.RemoveRange(_devices.Count - count, count);
 
-    /// <summary>Has all that are left make a step. The clock runs until all have what they need for it, and stands while they send.</summary>
+    /// <summary>Runs a step on all remaining devices. The clock advances while they prepare, and is frozen while they send.</summary>
     public async Task SendAsync(SecureStep step)
     {
         await PrepareAsync(step);
@@ -91,7 +90,6 @@ internal sealed class MaskingFleet : IDisposable
     /// <exception cref="ConflictException">The round failed.</exception>
     public Task PrepareAsync(SecureStep step) => _world.DriveAsync(PrepareAllAsync(step));
 
-    /// <summary>All steps, from the first to the last.</summary>
     public async Task SendAllAsync()
     {
         foreach (var step in Steps)

@@ -4,7 +4,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Finished rounds in memory, failing by plan.</summary>
+/// <summary>In-memory round history with fault injection.</summary>
 internal sealed class MemoryRoundHistory(FaultPlan faults) : IRoundHistory
 {
     private readonly Lock _gate = new();

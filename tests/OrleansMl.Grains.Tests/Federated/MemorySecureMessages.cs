@@ -4,16 +4,15 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>The steps' messages in memory, failing by plan: they outlive a silo of the test, as the database does.</summary>
+/// <summary>In-memory step messages with fault injection. Like the database, they outlive a silo.</summary>
 internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Job, int Round, int Leaf), Leaf> _leaves = [];
 
-    /// <summary>All that was ever written, also what is forgotten.</summary>
+    /// <summary>Every message written, including deleted ones.</summary>
     public ConcurrentQueue<SecureMessage> Written { get; } = new();
 
-    /// <summary>Messages that are kept.</summary>
     public int Count
     {
         get

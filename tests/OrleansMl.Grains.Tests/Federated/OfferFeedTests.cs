@@ -17,7 +17,7 @@ public sealed class OfferFeedTests
             new TestSilo("gateway", ["cpu:0"]),
             new TestSilo("serve,train", ["cpu:0"])
         );
-        // Silos start side by side: which of them became the gateway, its own roles say.
+        // Silos start concurrently, so identify the gateway by its roles.
         var sinks = cluster.Inner.Silos.ToDictionary(
             silo =>
                 silo.ServiceProvider.GetRequiredService<IOptions<SiloMetadata>>().Value.Metadata[

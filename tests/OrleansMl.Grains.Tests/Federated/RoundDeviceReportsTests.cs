@@ -59,7 +59,7 @@ public sealed class RoundDeviceReportsTests
             (await world.Devices.FindAsync(1, GrainCluster.Cancel))!
                 is { BytesDown: 900, BytesUp: 90 }
         );
-        // Nobody told of the second: its updates came all the same, and so did the steps before.
+        // The second round has no reports, but its updates imply the earlier steps.
         Assert.All(rounds[1].Steps, step => Assert.Equal(3, step.Value));
     }
 

@@ -9,7 +9,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Rounds whose updates become one by another rule than their mean.</summary>
+/// <summary>Tests aggregation rules other than the plain mean.</summary>
 public sealed class RoundRulesTests
 {
     private const int Devices = 10;
@@ -28,7 +28,7 @@ public sealed class RoundRulesTests
             static spec => spec with { Aggregation = new AggregationSpec { Rule = "median" } }
         );
         await world.OpenAsync(leaves: 2);
-        // 1 to 9 tell their number; the last one anything.
+        // Devices 1 to 9 send their number; the last sends an outlier.
         for (var device = 1; device <= Devices; device++)
             Assert.True(
                 (await SendAsync(world, device, device < Devices ? device : 1e5f)).Accepted
@@ -61,7 +61,7 @@ public sealed class RoundRulesTests
                 }
         );
         await world.OpenAsync(clip: Clip);
-        // Each far too long, however many examples it claims.
+        // Each norm far exceeds the clip, whatever the example count.
         for (var device = 1; device <= Devices; device++)
             await SendAsync(world, device, 1, examples: device * 100);
 
@@ -225,7 +225,7 @@ public sealed class RoundRulesTests
         {
             await world.OpenAsync();
             Assert.Equal(DeviceStatus.Active, (await FindAsync(1)).Status);
-            // The same again is no worse.
+            // A repeat adds no penalty.
             for (var i = 0; i < 2; i++)
                 Assert.Equal(
                     UpdateRefusals.NotFinite,
@@ -262,7 +262,7 @@ public sealed class RoundRulesTests
                 }
         );
         await world.OpenAsync(clip: 2);
-        // 141 long each, as by noise on 20,000 values.
+        // Each has a norm of 141, like noise on 20,000 values.
         for (var device = 1; device <= Devices; device++)
             Assert.True((await SendAsync(world, device, 1)).Accepted);
 

@@ -22,7 +22,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Silos, a ledger, a store and a job that the test plays: rounds with devices that send what they are told.</summary>
+/// <summary>Silos, a ledger and a store, with a scripted job and devices.</summary>
 internal sealed class RoundsWorld : IAsyncDisposable
 {
     public const string Job = "phones";
@@ -52,10 +52,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
     public ArtifactId? State { get; private set; }
 
     /// <summary>Starts silos and prepares a job.</summary>
-    /// <param name="silos">How many.</param>
     /// <param name="weights">What the first round begins with.</param>
-    /// <param name="change">Of the job's ask.</param>
-    /// <param name="options">Of the silos.</param>
     /// <param name="evaluator">Scores models; the start is then a <see cref="KnownNetwork"/>.</param>
     public static async Task<RoundsWorld> StartAsync(
         int silos,
@@ -251,7 +248,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
             var told = Script.SealedAsync(Plan.Round, leaf);
             while (!told.IsCompleted)
             {
-                // As the job does, from a silo that lives, until it has heard.
+                // Like the job, retry from a live silo until the result arrives.
                 try
                 {
                     await Leaf(leaf).SealAsync(GrainCluster.Cancel);
@@ -287,7 +284,6 @@ internal sealed class RoundsWorld : IAsyncDisposable
         return result;
     }
 
-    /// <summary>The ask for the open round's next weights.</summary>
     public CombineRound Ask(IReadOnlyList<LeafResult> leaves, bool register = false) =>
         new()
         {
@@ -305,7 +301,7 @@ internal sealed class RoundsWorld : IAsyncDisposable
     /// <summary>Kills the silo on which a leaf lives.</summary>
     public async Task KillHostAsync(int leaf)
     {
-        // By a silo that lives: the client's own gateway may have died before.
+        // Use a live silo: the client's gateway may already be dead.
         var host = await GrainCluster.RetryAsync(async () =>
             await Of<IGrainFactory>(0)
                 .GetGrain<IManagementGrain>(0)

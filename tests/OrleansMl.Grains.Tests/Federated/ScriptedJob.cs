@@ -8,7 +8,7 @@ using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>A job as its leaves and its long work see it, played by the test: it answers in the place of the job's grain and keeps what it is told.</summary>
+/// <summary>Intercepts the calls of leaves and background work to the job grain, and records their reports.</summary>
 internal sealed class ScriptedJob : IOutgoingGrainCallFilter
 {
     private readonly ConcurrentDictionary<
@@ -18,19 +18,18 @@ internal sealed class ScriptedJob : IOutgoingGrainCallFilter
 
     private readonly RoundDeviceReports _devices = new();
 
-    /// <summary>The rounds that last.</summary>
+    /// <summary>The rounds in progress.</summary>
     public ConcurrentDictionary<int, RoundBrief> Rounds { get; } = new();
 
-    /// <summary>The round that is open.</summary>
     public int Open { get; set; }
 
-    /// <summary>The highest count told, by round and leaf.</summary>
+    /// <summary>The highest reported count, by round and leaf.</summary>
     public ConcurrentDictionary<(int Round, int Leaf), int> Counts { get; } = new();
 
     /// <summary>Leaves whose devices are through the steps of secure aggregation.</summary>
     public ConcurrentDictionary<(int Round, int Leaf), bool> Through { get; } = new();
 
-    /// <summary>Refusals told, by reason.</summary>
+    /// <summary>Reported rejections by reason.</summary>
     public IReadOnlyDictionary<string, int> Rejected
     {
         get

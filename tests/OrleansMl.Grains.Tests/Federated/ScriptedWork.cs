@@ -8,7 +8,7 @@ using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>Long work that takes no time: the next weights are named after all that they follow from, so that equal names mean equal rounds.</summary>
+/// <summary>Instant round work. The next weights' ID is derived from all inputs, so equal IDs mean equal rounds.</summary>
 internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
 {
     /// <summary>What devices share.</summary>
@@ -27,7 +27,6 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
     /// <summary>While set, requests get no response, as from a dead silo.</summary>
     public bool Silent { get; set; }
 
-    /// <summary>Jobs that were given up.</summary>
     public ConcurrentQueue<string> Abandoned { get; } = new();
 
     public static ArtifactId Artifact(string name) =>
@@ -131,7 +130,7 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
                 }
                 catch (Exception error)
                 {
-                    // As the real one's: the job could not be told, and asks again.
+                    // As in production, the job requests it again if the report is lost.
                     Lost = error;
                 }
             },

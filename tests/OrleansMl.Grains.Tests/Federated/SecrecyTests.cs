@@ -8,12 +8,12 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>What a cluster learns of its devices in a secure round, found by looking at all of it.</summary>
+/// <summary>Searches all of a cluster's data for leaks from a secure round.</summary>
 public sealed class SecrecyTests
 {
     private const int Elements = 1_000;
 
-    /// <summary>Values that follow each other in an update: by chance no other bytes are like them.</summary>
+    /// <summary>The number of consecutive values to search for; enough to rule out accidental matches.</summary>
     private const int Values = 4;
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class SecrecyTests
             Assert.False(Has(stored, bytes), $"device {device.Number}'s {form} are stored");
         }
 
-        // The search finds what is there: the sum, and each update of a job without masks.
+        // Positive control: the search finds the sum, and each update of an unmasked job.
         var sum = new long[Values];
         foreach (var device in fleet.Devices)
         {
@@ -62,7 +62,7 @@ public sealed class SecrecyTests
         }
         Assert.True(Has(stored, Bytes(sum)));
         await world.SubmitAsync(
-            // One more than come: the round stays open, and its rows whole.
+            // One more than will arrive, so the round stays open and keeps its rows.
             JobWorld.Spec("open", spec => spec with { Cohort = spec.Cohort with { Size = 4 } })
         );
         await world.PlayAsync("open", rounds: 1);

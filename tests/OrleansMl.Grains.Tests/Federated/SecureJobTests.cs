@@ -117,7 +117,7 @@ public sealed class SecureJobTests
         Assert.Contains("4 devices remain after the step Update, but at least 5", first.Error);
         Assert.Contains("No updates were revealed", first.Error);
         Assert.NotEmpty(rejected.Message);
-        // No share of a secret was ever told.
+        // No secret share was revealed.
         Assert.DoesNotContain(
             world.Messages.Written,
             message => message.Round == 1 && message.Step == (int)SecureStep.Unmask
@@ -232,7 +232,7 @@ public sealed class SecureJobTests
         var noise = Weights(world, done)
             .Select((value, i) => value - fleet.Devices.Average(device => device.Change[i]))
             .ToArray();
-        // A quorum of 5 has all of it, so 6 have √(6/5) as much. 20,000 draws tell it to half a percent.
+        // A quorum of 5 supplies the full noise, so 6 supply √(6/5) times as much. 20,000 samples estimate it to 0.5%.
         var expected = Noise * Clip * Math.Sqrt(6.0 / 5) / Devices;
         var deviation = Math.Sqrt(noise.Average(value => value * value));
         Assert.InRange(deviation, 0.97 * expected, 1.03 * expected);

@@ -107,7 +107,7 @@ public sealed class SecureSilosTests
             }
             catch (ObjectDisposedException)
             {
-                // By way of the silo that is being killed.
+                // The call went through the silo that is being killed.
             }
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, cancellationToken)
                 .ContinueWith(static _ => { }, TaskScheduler.Default);

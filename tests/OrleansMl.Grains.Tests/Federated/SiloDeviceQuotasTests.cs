@@ -18,7 +18,7 @@ public sealed class SiloDeviceQuotasTests
         var reports = 0;
         while (shares.Of("silo-0") < target)
         {
-            // It accepts as many as it may, sends the next one away, and tells so.
+            // The silo fills its quota, rejects the next device and reports that.
             Assert.Contains("silo-0", shares.Report("silo-0", shares.Of("silo-0"), true, silos));
             Assert.True(++reports < 500, $"{shares.Of("silo-0")} of {target}");
         }

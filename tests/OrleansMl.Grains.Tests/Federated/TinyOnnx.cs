@@ -3,7 +3,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>The least of an ONNX file: a graph that has weights as constants, named and written as our exporter does.</summary>
+/// <summary>A minimal ONNX file with weights named and encoded as by our exporter.</summary>
 internal static class TinyOnnx
 {
     public static byte[] Write(SafetensorsFile weights)

@@ -3,7 +3,6 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-/// <summary>What doesn't count, and what it says to the device.</summary>
 public sealed class UpdateRefusalTests
 {
     private static readonly SafetensorsFile Start = new([

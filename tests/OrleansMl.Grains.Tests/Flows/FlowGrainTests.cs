@@ -174,7 +174,7 @@ public sealed class FlowGrainTests
             expected: null,
             GrainCluster.Cancel
         );
-        // It is for no topic.
+        // The flow has no topic trigger.
         await TakeAsync("0-1");
         Assert.Empty(await RunsAsync(world));
 
@@ -264,7 +264,7 @@ public sealed class FlowGrainTests
         var flow = Flow(world);
         await flow.SetAsync(Data, "ada", expected: null, GrainCluster.Cancel);
 
-        // Were they to wait for each other, a call would end with its time.
+        // A deadlock would time out one of the calls.
         for (var i = 0; i < 200; i++)
             await Task.WhenAll(
                 people.CommitAsync(TestDatasets.Commit($"c{i}"), GrainCluster.Cancel),

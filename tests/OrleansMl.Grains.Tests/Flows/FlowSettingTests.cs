@@ -4,7 +4,7 @@ using static OrleansMl.Grains.Tests.Flows.FlowWorld;
 
 namespace OrleansMl.Grains.Tests.Flows;
 
-/// <summary>What can be known before a run is told when a flow is set, not in the night.</summary>
+/// <summary>Errors that can be found statically are reported when a flow is saved.</summary>
 public sealed class FlowSettingTests
 {
     private const string Count = "a: { do: count, with: { to: 1 } }";

@@ -5,10 +5,9 @@ using OrleansMl.Core.Events;
 
 namespace OrleansMl.Grains.Tests.Flows;
 
-/// <summary>Remembers which consumer groups there are. Nothing else is asked of it.</summary>
+/// <summary>Records consumer groups; supports nothing else.</summary>
 public class SeenGroups : DispatchProxy
 {
-    /// <summary>They, by topic and name.</summary>
     public ConcurrentDictionary<GroupId, GroupKind> Groups { get; } = new();
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)

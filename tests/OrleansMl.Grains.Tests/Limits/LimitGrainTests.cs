@@ -21,7 +21,7 @@ public sealed class LimitGrainTests
     private static ILimitGrain Grain(GrainCluster cluster) =>
         cluster.Grains.GetGrain<ILimitGrain>(Subject);
 
-    /// <summary>What the gateway of one silo does, over that silo's own grain factory.</summary>
+    /// <summary>Creates a limit registry like a silo's gateway does.</summary>
     private static LimitRegistry Gateway(GrainCluster cluster, int silo) =>
         new(
             new Source(
@@ -94,7 +94,7 @@ public sealed class LimitGrainTests
         }
         Assert.Equal(24, count);
 
-        // Killed: it tells nothing and gives nothing back.
+        // A killed silo neither reports usage nor returns quota.
         a.Dispose();
         await cluster.Inner.KillSiloAsync(cluster.Inner.Silos[0], Cancel);
         for (var i = 0; i < 60; i++)

@@ -26,7 +26,7 @@ public sealed class ModelCallersTests
             GrainCluster.Cancel
         );
         var held = await model.GetAsync(GrainCluster.Cancel);
-        // Trained again with the inputs that callers know: they get it, as ever.
+        // A version with the original inputs is served as usual.
         await model.RegisterVersionAsync(TestModels.Registration("c3"), GrainCluster.Cancel);
         var followed = await model.GetAsync(GrainCluster.Cancel);
         await model.RegisterVersionAsync(

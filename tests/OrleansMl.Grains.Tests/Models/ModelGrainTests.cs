@@ -222,7 +222,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
             );
             struck = cluster.Faults.Struck;
             cluster.Faults.Disarm();
-            // The activation may go at any moment: what was answered is durable.
+            // Acknowledged changes survive deactivation.
             await cluster.DeactivateAsync(model);
 
             Assert.Equal(1, version.Id.Version);
@@ -243,7 +243,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     {
         var cluster = shared.Cluster;
         var model = cluster.Model(_model);
-        // The version's record can't be written, so the number is given and no more.
+        // Writing the version's record fails, so only its number is allocated.
         cluster.Faults.Arm(1, after: false, only: $"state model-version/{_model}");
         await Assert.ThrowsAsync<UnavailableException>(() =>
             model.RegisterVersionAsync(TestModels.Registration("c1"), GrainCluster.Cancel)

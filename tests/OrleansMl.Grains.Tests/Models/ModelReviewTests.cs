@@ -5,7 +5,6 @@ using OrleansMl.Grains.Tests.Serving;
 
 namespace OrleansMl.Grains.Tests.Models;
 
-/// <summary>A model whose versions need approval.</summary>
 public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly string _model = shared.NewName();
@@ -40,7 +39,7 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
 
         Assert.Equal(VersionStage.Production, moved.StageOf(2));
         Assert.Equal(VersionStage.Retired, moved.StageOf(1));
-        // Back to what has served before needs nobody's leave.
+        // Rolling back to a previously served version needs no approval.
         Assert.Equal(1, (await MoveAsync(1)).Aliases["champion"]);
     }
 

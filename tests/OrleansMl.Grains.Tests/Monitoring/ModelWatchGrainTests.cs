@@ -58,7 +58,7 @@ public sealed class ModelWatchGrainTests
         await watched.CallAsync(Digits);
         var watcher = watched.Services(0).GetRequiredService<CallWatcher>();
 
-        // The first look asks for the profile, a later one finds it.
+        // The first poll requests the profile; a later one finds it.
         for (
             var look = 0;
             look < 1_000 && !watcher.Versions.Any(v => v.Counter is not null);
@@ -91,7 +91,7 @@ public sealed class ModelWatchGrainTests
         Assert.True(raised.Value > 0.5);
         Assert.Empty(watched.Port.Events);
 
-        // What could not be published is, by the next activation.
+        // The next activation retries the failed publication.
         await watched.Cluster.DeactivateAsync(watched.Watch);
         watched.Port.Fault = null;
         Assert.Equivalent(
@@ -315,7 +315,7 @@ public sealed class ModelWatchGrainTests
                 Payloads = new PayloadPolicy { Sample = 1, MaxBufferedBytes = 64 << 10 },
             }
         );
-        // A row takes some 200 bytes beside its tensors: some 300 fit.
+        // A row takes about 200 bytes plus its tensors, so about 300 fit.
         await watched.CallAsync(Enumerable.Repeat(1f, 600));
         await watched.ReportAsync();
         await watched

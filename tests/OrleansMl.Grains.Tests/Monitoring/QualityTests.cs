@@ -183,7 +183,7 @@ public sealed class QualityTests
         return watched;
     }
 
-    /// <summary>Calls the model, which gives back what it is given: the probability of yes beside that of no.</summary>
+    /// <summary>Calls the echo model with the probabilities of both classes.</summary>
     private static async Task<IReadOnlyList<PredictionId>> CallAsync(
         WatchedCluster watched,
         string reference,

@@ -151,7 +151,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
             );
     }
 
-    /// <summary>Has a silo count what waits, once the profile is read, and report it.</summary>
+    /// <summary>Makes a silo count its queued calls, once the profile is loaded, and report them.</summary>
     public async Task ReportAsync(int silo = 0)
     {
         var watcher = Services(silo).GetRequiredService<CallWatcher>();
@@ -160,7 +160,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
         await Services(silo).GetRequiredService<WatchReporter>().ReportAsync(GrainCluster.Cancel);
     }
 
-    /// <summary>Lets time pass, a window first, until something is so.</summary>
+    /// <summary>Advances the clock by one window, and then until the condition holds.</summary>
     public async Task CloseAsync(Func<Task<bool>> until)
     {
         Cluster.Time.Advance(TimeSpan.FromSeconds(60));
@@ -180,7 +180,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
         Assert.Fail("What was waited for did not come within 600 s of the fake clock.");
     }
 
-    /// <summary>Whether there are so many alerts, of which so many stand.</summary>
+    /// <summary>Checks the total and active alert counts.</summary>
     public async Task<bool> HasAlertsAsync(int all, int standing)
     {
         try

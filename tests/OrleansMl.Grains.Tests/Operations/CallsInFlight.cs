@@ -3,7 +3,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Operations;
 
-/// <summary>Counts the silos' grain calls under way, so that a test lets its clock run only when nothing is on its way.</summary>
+/// <summary>Counts grain calls in flight, so that tests advance the clock only when there are none.</summary>
 internal sealed class CallsInFlight : IOutgoingGrainCallFilter
 {
     private readonly Lock _gate = new();

@@ -82,7 +82,7 @@ internal sealed class GrainCluster : IAsyncDisposable
                 silo.AddOrleansMlGrains();
                 silo.AddOutgoingGrainCallFilter(Calls);
                 silo.UseInMemoryReminderService();
-                // Tests of jobs give silos slots for them; elsewhere nothing beats beside what is tested.
+                // Job tests add their own slots; other tests need no scoring heartbeats.
                 silo.Services.Configure<ScoringOptions>(options => options.Slots = 0);
                 silo.Services.AddSingleton<TimeProvider>(Time);
                 silo.Services.UseTimeProviderForBackgroundAreas(TimeProvider.System);
@@ -194,10 +194,7 @@ internal sealed class GrainCluster : IAsyncDisposable
         return await task;
     }
 
-    /// <summary>
-    /// Orleans reads silos' metadata and kinds of grains in its own time, and gives no signal when it has. A grain that could go
-    /// nowhere before is placed again by the clock, which stands still here.
-    /// </summary>
+    /// <summary>Polls until Orleans has propagated silo metadata and grain types, which it does not signal. A failed placement would retry on the frozen clock.</summary>
     private async Task KnowEachOtherAsync()
     {
         while (

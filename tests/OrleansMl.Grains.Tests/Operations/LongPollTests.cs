@@ -13,12 +13,12 @@ public sealed class LongPollTests
             IFederatedDirectoryGrain.Key
         );
         var first = await directory.WaitAsync(new() { Silo = "test" }, GrainCluster.Cancel);
-        // A new directory first gathers what jobs tell it, an old one waits for news; its clock stands still for both.
+        // A new directory first collects the jobs' reports, and an old one waits for changes. The frozen clock blocks both.
         var waits = directory.WaitAsync(
             new SelectorReport { Silo = "test", Seen = first.Revision },
             GrainCluster.Cancel
         );
-        // Answered after the one before it has come.
+        // This returns only after the previous call has arrived.
         await directory.WaitAsync(new() { Silo = "other" }, GrainCluster.Cancel);
 
         await cluster.Inner.StopSiloAsync(cluster.Inner.Silos[0], GrainCluster.Cancel);

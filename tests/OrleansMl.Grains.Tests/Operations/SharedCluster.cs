@@ -9,7 +9,6 @@ public sealed class SharedCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => Cluster = await GrainCluster.StartAsync();
 
-    /// <summary>A name that no other test has.</summary>
     public string NewName() => $"churn-{Interlocked.Increment(ref _names):000}";
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();

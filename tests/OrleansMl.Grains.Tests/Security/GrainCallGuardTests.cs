@@ -82,7 +82,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
             () => cluster.Model("m").MoveAliasAsync(move, Cancel)
         );
         Assert.Contains("operator", rejected, StringComparison.Ordinal);
-        // No role opens what is between silos, or Orleans' own.
+        // No role grants access to silo-internal or Orleans system calls.
         Assert.Contains(
             "is not available to clients",
             await RejectedAsync(

@@ -84,7 +84,7 @@ internal static class GuardedCluster
             )
             .Token;
 
-    /// <summary>What the outgoing filter of a client with a token does.</summary>
+    /// <summary>Attaches a token like a client's outgoing filter.</summary>
     public static async Task<T> WithAsync<T>(string token, Func<Task<T>> call)
     {
         RequestContext.Set(GrainCallHeaders.Token, token);

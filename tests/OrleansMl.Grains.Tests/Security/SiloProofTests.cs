@@ -14,7 +14,7 @@ using OrleansMl.Testing.Security;
 
 namespace OrleansMl.Grains.Tests.Security;
 
-/// <summary>What proves a silo, where the proof goes, and where it must not.</summary>
+/// <summary>Tests silo authentication, and where its proof may be sent.</summary>
 public sealed class SiloProofTests
 {
     private static readonly GrainId Grain = GrainId.Create("model", "m");

@@ -10,7 +10,6 @@ using static OrleansMl.Grains.Tests.Security.GuardedCluster;
 
 namespace OrleansMl.Grains.Tests.Security;
 
-/// <summary>Runs of Orleans clients.</summary>
 public sealed class TrainingByClientsTests
 {
     private static CancellationToken Cancel => GrainCluster.Cancel;

@@ -50,10 +50,10 @@ internal sealed class FakeEngine : IInferenceEngine, ILocalArtifacts
     /// <summary>Artifacts that are real files, by hash; others are their own hash.</summary>
     public ConcurrentDictionary<string, string> Files { get; } = new();
 
-    /// <summary>Artifacts that the store doesn't give, until it does.</summary>
+    /// <summary>Artifacts whose download blocks until their task completes.</summary>
     public ConcurrentDictionary<ArtifactId, Task> Late { get; } = new();
 
-    /// <summary>Counts those who wait for one of these.</summary>
+    /// <summary>Counts the callers waiting for such an artifact.</summary>
     public SemaphoreSlim Waiting { get; } = new(0);
 
     public async Task<IArtifactLease> AcquireAsync(

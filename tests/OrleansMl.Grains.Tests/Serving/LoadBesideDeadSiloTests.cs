@@ -35,7 +35,7 @@ public sealed class LoadBesideDeadSiloTests
             await Local(cluster)
                 .PredictAsync(Version, TestModels.Request(1, 2), GrainCluster.Cancel)
         );
-        // At once: the clock stands still, and no time is waited for.
+        // The clock is frozen, so this must succeed without a backoff.
         var answer = await Local(cluster)
             .PredictAsync(Version, TestModels.Request(1, 2), GrainCluster.Cancel);
 

@@ -73,7 +73,7 @@ public sealed class PipelineGrainTests
         var next = await cluster
             .Model("piped")
             .RegisterVersionAsync(Pipeline("p4") with { ExpectedLatest = 1 }, GrainCluster.Cancel);
-        // A repeat gets its first answer, whatever is the newest now.
+        // A retry returns the original result, whatever the latest version is.
         var again = await cluster
             .Model("piped")
             .RegisterVersionAsync(Pipeline("p4") with { ExpectedLatest = 1 }, GrainCluster.Cancel);

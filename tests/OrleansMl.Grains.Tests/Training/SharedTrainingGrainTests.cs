@@ -14,7 +14,7 @@ public sealed class SharedTrainingGrainTests
 
         var gathering = meeting.GatherAsync(3, GrainCluster.Cancel);
         var joining = new List<Task>();
-        // Less than a call may take; each who asks makes a change.
+        // Stay below the call timeout; each join is a change.
         for (var seconds = 0; seconds < 15; seconds++)
         {
             joining.Add(meeting.JoinAsync(1, GrainCluster.Cancel));

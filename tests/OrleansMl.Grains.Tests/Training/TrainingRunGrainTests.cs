@@ -343,7 +343,7 @@ public sealed class TrainingRunGrainTests
         // A call on its way to an activation that ends may be told to try again.
         var next = await GrainCluster.RetryAsync(() => run.GetAsync(GrainCluster.Cancel));
         Assert.Empty(next!.Checkpoints);
-        // The next activation read what is true, and takes the report.
+        // The next activation reads the stored state and accepts the report.
         await run.ReportCheckpointAsync(1, TestRuns.Checkpoint("r1", 10), GrainCluster.Cancel);
         Assert.Single((await run.GetAsync(GrainCluster.Cancel))!.Checkpoints);
 

@@ -3,7 +3,7 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Work;
 
-/// <summary>Finds a silo gone until the attempt of the number that it is to count to.</summary>
+/// <summary>Fails as if a silo were down, until the attempt number reaches the count target.</summary>
 internal sealed class CallsTheDead : IWork<CountWork.Ask, CountWork.Reached>
 {
     public Task<CountWork.Reached> RunAsync(

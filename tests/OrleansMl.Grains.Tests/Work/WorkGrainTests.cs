@@ -168,7 +168,7 @@ public sealed class WorkGrainTests
             silo
         );
 
-        // A silo within this process may still say that it leaves.
+        // An in-process silo may still announce its shutdown.
         Assert.True(
             again.Attempts[0].Outcome is AttemptOutcome.LeaseLost or AttemptOutcome.HandedOver
         );
@@ -182,7 +182,7 @@ public sealed class WorkGrainTests
         await world.SubmitAsync("w", to: 1_000);
         await world.DriveAsync("w", work => work.Progress?.Done >= 1);
 
-        // The clock stands still: the attempt tries again for ever.
+        // The clock is frozen, so the retries never time out.
         world.Cluster.Faults.Down = true;
         await world.Cluster.Inner.KillSiloAsync(world.Cluster.Inner.Silos[0], GrainCluster.Cancel);
         Assert.Empty(world.Cluster.Inner.Silos);
@@ -192,7 +192,7 @@ public sealed class WorkGrainTests
     public async Task An_older_attempt_is_rejected_and_the_same_end_twice_is_one()
     {
         await using var world = await WorkWorld.StartAsync();
-        // No silo has so many slots: the attempts here are the test's own.
+        // No silo has this many slots, so the test controls all attempts.
         await world.SubmitAsync("w", slots: 200);
         await BeginAsync(world, "first");
         Assert.Equal(AttemptDirective.Continue, await ReportAsync(world, 1, "[1]"));

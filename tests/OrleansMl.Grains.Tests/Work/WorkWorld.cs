@@ -12,7 +12,7 @@ using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Grains.Tests.Work;
 
-/// <summary>A cluster whose silos know how to count.</summary>
+/// <summary>A cluster with the counting task registered.</summary>
 internal sealed class WorkWorld : IAsyncDisposable
 {
     private WorkWorld(GrainCluster cluster, FolderArtifacts files) =>
@@ -85,7 +85,7 @@ internal sealed class WorkWorld : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // An attempt may still try to tell of its end, by the cluster's clock.
+        // An attempt may still be retrying its final report on the fake clock.
         var stopping = Cluster.DisposeAsync().AsTask();
         while (!stopping.IsCompleted)
         {

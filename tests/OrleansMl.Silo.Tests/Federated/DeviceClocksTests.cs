@@ -36,7 +36,7 @@ public sealed class DeviceClocksTests(SharedFederatedSilo shared)
                 var options = new DeviceSessionOptions { Job = job };
                 devices.Add((client, await client.Federated.OpenDeviceAsync(options, Token)));
                 var idle = await devices[^1].Session.TakePartAsync(NoWork, Token);
-                // Half to one and a half of what devices wait while nothing is open.
+                // 0.5 to 1.5 times the idle retry delay.
                 Assert.InRange(idle.ComeBackIn.TotalSeconds, 30, 90);
             }
             await silo.SubmitAsync(job, devices.Count);

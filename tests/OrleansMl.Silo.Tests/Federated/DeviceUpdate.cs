@@ -13,7 +13,7 @@ internal static class DeviceUpdate
     private const int WeightBytes = FederatedSilo.Width * FederatedSilo.Width * sizeof(float);
     private const int BiasBytes = FederatedSilo.Width * sizeof(float);
 
-    /// <summary>A device's change of the model; the same number makes the same.</summary>
+    /// <summary>Creates a deterministic update for a device.</summary>
     public static byte[] Of(int device)
     {
         var (weight, bias) = (
@@ -29,7 +29,7 @@ internal static class DeviceUpdate
     /// <summary>Writes a file.</summary>
     /// <param name="weight">Row by row.</param>
     /// <param name="bias">A value a column.</param>
-    /// <param name="examples">What a device says that it trained on; 0: nothing is said.</param>
+    /// <param name="examples">The reported example count; 0 omits it.</param>
     public static byte[] Write(float[] weight, float[] bias, int examples = 0)
     {
         var width = FederatedSilo.Width;
@@ -54,7 +54,7 @@ internal static class DeviceUpdate
         return file;
     }
 
-    /// <summary>One place of each kind, as bytes of the file that come before the connection breaks.</summary>
+    /// <summary>Lists one byte offset of each kind at which to break the upload.</summary>
     public static IReadOnlyList<(string Place, int Bytes)> Cuts(byte[] file)
     {
         var data = file.Length - WeightBytes - BiasBytes;

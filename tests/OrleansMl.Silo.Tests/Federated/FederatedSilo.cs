@@ -13,7 +13,6 @@ namespace OrleansMl.Silo.Tests.Federated;
 /// <summary>A whole silo in this process with a model, y = x·weight + bias, that devices train.</summary>
 internal sealed class FederatedSilo : IAsyncDisposable
 {
-    /// <summary>The model's name.</summary>
     public const string Model = "start";
 
     /// <summary>Values of a row of x, and of y.</summary>
@@ -29,7 +28,6 @@ internal sealed class FederatedSilo : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Where it answers.</summary>
     public Uri Url => _silo.Http;
 
     public IServiceProvider Services => _silo.Services;
@@ -37,7 +35,6 @@ internal sealed class FederatedSilo : IAsyncDisposable
     /// <summary>An operator's client.</summary>
     public OrleansMlClient Client { get; }
 
-    /// <summary>Starts it.</summary>
     /// <param name="settings">Further arguments of the silo's command line.</param>
     public static async Task<FederatedSilo> StartAsync(params string[] settings)
     {
@@ -54,9 +51,7 @@ internal sealed class FederatedSilo : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins a job of one round that needs the updates of so many devices.</summary>
-    /// <param name="job">Its name.</param>
-    /// <param name="devices">How many.</param>
+    /// <summary>Submits a one-round job that needs the given number of updates.</summary>
     /// <param name="rule">How they are combined.</param>
     /// <param name="overprovision">How many times as many devices get the task.</param>
     public Task<FederatedJobSnapshot> SubmitAsync(
@@ -77,13 +72,13 @@ internal sealed class FederatedSilo : IAsyncDisposable
             Token
         );
 
-    /// <summary>The job once something holds.</summary>
+    /// <summary>Waits until the job meets the condition.</summary>
     public async Task<FederatedJobSnapshot> WaitAsync(
         string job,
         Func<FederatedJobSnapshot, bool> holds
     )
     {
-        // What it waits for need not be a change of its state.
+        // Poll, since the condition need not involve a state change.
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         while (true)
         {
@@ -95,7 +90,7 @@ internal sealed class FederatedSilo : IAsyncDisposable
         }
     }
 
-    /// <summary>The weights in which a job ends when nothing happens: devices 1 to so many send their updates.</summary>
+    /// <summary>Runs a job without faults and returns its final weights.</summary>
     public async Task<ArtifactId> RunAsync(string job, int devices, string rule = "mean")
     {
         await SubmitAsync(job, devices, rule);
@@ -108,7 +103,7 @@ internal sealed class FederatedSilo : IAsyncDisposable
         return await EndAsync(job, devices);
     }
 
-    /// <summary>The weights in which a job ended well, each of its rounds with all its devices.</summary>
+    /// <summary>Asserts that the job succeeded with all devices in each round, and returns its weights.</summary>
     public async Task<ArtifactId> EndAsync(string job, int devices)
     {
         var ended = await WaitAsync(job, now => now.EndedAt is not null);

@@ -60,7 +60,7 @@ internal sealed class RawDevice : IDisposable
         }
     }
 
-    /// <summary>Fetches the weights, or so many bytes of them.</summary>
+    /// <summary>Downloads the weights, or only their first bytes.</summary>
     public async Task FetchWeightsAsync(int? bytes = null)
     {
         using var answer = await _http.GetAsync(
@@ -76,9 +76,7 @@ internal sealed class RawDevice : IDisposable
             await weights.CopyToAsync(Stream.Null, Token);
     }
 
-    /// <summary>Begins to send an update, and ends the connection after so many bytes of it.</summary>
-    /// <param name="update">The whole.</param>
-    /// <param name="bytes">What of it is sent.</param>
+    /// <summary>Starts an upload and closes the connection after the given number of bytes.</summary>
     /// <param name="asPart">Whether the upload is resumable. If so, the connection closes once all sent bytes are on the gateway's disk.</param>
     /// <param name="answered">Whether the connection breaks when the answer begins.</param>
     public async Task BreakOffAsync(byte[] update, int bytes, bool asPart, bool answered = false)
@@ -101,12 +99,11 @@ internal sealed class RawDevice : IDisposable
         if (answered)
             await connection.ReadSomeAsync(1, Token);
         else if (asPart && bytes < update.Length)
-            // What stands in the gateway's buffers when a connection ends may be lost.
+            // Data in the gateway's buffers may be lost when the connection closes.
             while (await ReceivedAsync(update) != bytes)
                 await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Token);
     }
 
-    /// <summary>Sends an update whole.</summary>
     public Task<HttpResponseMessage> SendAsync(byte[] update) => SendAsync(update, from: null);
 
     /// <summary>Resumes an upload from the gateway's offset until it gets a response.</summary>
@@ -123,7 +120,7 @@ internal sealed class RawDevice : IDisposable
             }
             catch (HttpRequestException error) when (error.InnerException is IOException)
             {
-                // A refusal can reach it as the end of its connection, if it comes while the device still sends.
+                // A rejection during the upload may appear as a closed connection.
             }
         }
     }

@@ -9,13 +9,11 @@ internal sealed class SmallDisk : IAsyncDisposable
 
     private SmallDisk(string path, bool isOwn) => (Path, _isOwn) = (path, isOwn);
 
-    /// <summary>Where it is mounted.</summary>
     public string Path { get; }
 
     private string Filler => System.IO.Path.Combine(Path, "filler");
 
     /// <summary>Mounts it; the test is skipped where that isn't allowed.</summary>
-    /// <param name="mebibytes">Its size.</param>
     public static async Task<SmallDisk> MountAsync(int mebibytes)
     {
         var disk = await TryMountAsync(mebibytes);
@@ -24,8 +22,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     }
 
     /// <summary>Mounts it; null where that isn't allowed.</summary>
-    /// <param name="mebibytes">Its size.</param>
-    /// <param name="at">A folder that is there; null: a new one.</param>
+    /// <param name="at">An existing folder; null creates one.</param>
     public static async Task<SmallDisk?> TryMountAsync(int mebibytes, string? at = null)
     {
         var path = at ?? Directory.CreateTempSubdirectory("oml-disk-").FullName;
@@ -43,7 +40,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         return mounted ? new SmallDisk(path, at is null) : null;
     }
 
-    /// <summary>Takes all the room that is left.</summary>
+    /// <summary>Uses up the free space.</summary>
     public void Fill()
     {
         using var file = new FileStream(
@@ -63,17 +60,16 @@ internal sealed class SmallDisk : IAsyncDisposable
             }
             catch (IOException)
             {
-                // No room for so much.
+                // Retry with a smaller block.
             }
         }
     }
 
-    /// <summary>Gives the room back.</summary>
     public void Clear() => File.Delete(Filler);
 
     public async ValueTask DisposeAsync()
     {
-        // Lazily: a process may still look at it.
+        // Unmount lazily, since a process may still use it.
         await RunAsync("umount", "-l", Path);
         if (_isOwn)
             Directory.Delete(Path);

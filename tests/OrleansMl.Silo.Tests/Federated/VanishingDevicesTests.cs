@@ -1,6 +1,6 @@
 namespace OrleansMl.Silo.Tests.Federated;
 
-/// <summary>Devices that are never heard of again. Those of secure rounds are in the tests of the grains.</summary>
+/// <summary>Tests device dropouts. The grain tests cover them for secure rounds.</summary>
 [Collection(nameof(SharedFederatedSilo))]
 public sealed class VanishingDevicesTests(SharedFederatedSilo shared)
 {

@@ -7,7 +7,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>Every file of cluster-config is read as its reader reads it.</summary>
+/// <summary>Parses every file in cluster-config as its consumer would.</summary>
 public sealed class ClusterConfigTests
 {
     private static readonly string Folder = Path.Combine(FindRoot(), "cluster-config");

@@ -1,4 +1,4 @@
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>A span as it was sent; ids in hexadecimal digits, without a parent an empty one.</summary>
+/// <summary>An exported span. IDs are hexadecimal; a root span's parent is empty.</summary>
 internal sealed record CollectedSpan(string Trace, string Id, string Parent, string Name);

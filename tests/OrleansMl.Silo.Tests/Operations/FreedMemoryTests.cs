@@ -5,7 +5,7 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>The process's memory is looked at, so nothing else may run meanwhile.</summary>
+/// <summary>Runs in isolation, because it measures the process's memory.</summary>
 [Collection(nameof(FreedMemoryTests))]
 [CollectionDefinition(nameof(FreedMemoryTests), DisableParallelization = true)]
 public sealed class FreedMemoryTests
@@ -37,7 +37,7 @@ public sealed class FreedMemoryTests
         Marshal.FreeHGlobal(kept);
     }
 
-    // Pieces too small for mappings of their own; the last one keeps the others from the heap's end, where glibc itself gives them back.
+    // The blocks are below the mmap threshold. The last one pins the top of the heap, so that glibc does not trim it automatically.
     private static nint FreeAllButOne(int mebibytes)
     {
         const int Bytes = 64 * 1024;

@@ -18,7 +18,6 @@ internal static class KubernetesFiles
         ["cert-manager.io/v1/Issuer"] = typeof(Dictionary<object, object>),
     };
 
-    /// <summary>cluster-config.</summary>
     public static string Folder { get; } =
         Path.GetFullPath(Path.Combine(FolderOf(), "..", "..", "..", "cluster-config"));
 
@@ -35,7 +34,7 @@ internal static class KubernetesFiles
     public static async Task<IReadOnlyList<object>> BuildAsync(string path)
     {
         var (_, version) = await RunAsync("version", "--client");
-        // Components came with kustomize 4, which kubectl has since 1.21 and tells of since 1.24.
+        // Components need kustomize 4, which kubectl includes since 1.21 and reports since 1.24.
         Assert.SkipUnless(
             version.Contains("Kustomize Version", StringComparison.Ordinal),
             "This machine has no kubectl of version 1.24 or later."

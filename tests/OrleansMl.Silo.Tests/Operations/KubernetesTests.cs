@@ -5,7 +5,7 @@ using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>The files of cluster-config for Kubernetes are objects that it knows, fit each other, and fit the silo that they start.</summary>
+/// <summary>Checks that the Kubernetes manifests are valid and consistent with each other and the silo.</summary>
 public sealed class KubernetesTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-kube-").FullName;

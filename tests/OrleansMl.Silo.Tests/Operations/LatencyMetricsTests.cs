@@ -7,7 +7,7 @@ using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>What a silo tells of times beside what its callers measured.</summary>
+/// <summary>Compares a silo's latency metrics with its callers' measurements.</summary>
 public sealed class LatencyMetricsTests
 {
     private const string Model = "layers";
@@ -48,7 +48,7 @@ public sealed class LatencyMetricsTests
         Assert.Equal(1, page.Sum($"{metric}_count", ("model", Model), ("outcome", "invalid")));
         foreach (var part in new[] { 0.5, 0.99 })
         {
-            // However busy the machine is: each call's time holds the model's, and its caller's holds both. A bucket is a tenth wide.
+            // Under any load, model time ≤ gateway time ≤ caller time. Buckets are 10% wide.
             var told = page.Quantile(part, metric, successes);
             var run = page.Quantile(part, "oml_predictor_duration_seconds");
             Assert.InRange(told, run / 1.11, measured[(int)Math.Ceiling(part * Calls) - 1] * 1.11);

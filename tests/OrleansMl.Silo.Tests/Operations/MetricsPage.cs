@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>What a silo answers Prometheus.</summary>
+/// <summary>A parsed Prometheus scrape.</summary>
 internal sealed partial class MetricsPage
 {
     private readonly List<(

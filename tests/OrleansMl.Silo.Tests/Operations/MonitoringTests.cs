@@ -9,7 +9,7 @@ using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Operations;
 
-/// <summary>The alert rules and the dashboard of <c>cluster-config/monitoring</c> ask for what silos tell.</summary>
+/// <summary>Checks that the alert rules and dashboard in <c>cluster-config/monitoring</c> query metrics that silos export.</summary>
 public sealed partial class MonitoringTests
 {
     private static readonly string Folder = Path.GetFullPath(
@@ -29,7 +29,7 @@ public sealed partial class MonitoringTests
         );
         var page = await MetricsPage.ReadAsync(silo.Http, TestContext.Current.CancellationToken);
         var told = page.Names.ToHashSet();
-        // Most counters of failures are told from their first event on: their instruments say what their names will be.
+        // Most failure counters appear only after their first event, so derive their names from the instruments.
         var possible = Instruments().SelectMany(Names).ToHashSet();
         Assert.Empty(
             told.Where(name => name.StartsWith("oml_", StringComparison.Ordinal)).Except(possible)
@@ -71,7 +71,7 @@ public sealed partial class MonitoringTests
             .Where(panel => panel.TryGetProperty("targets", out _))
             .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())
             .Select(target => target.GetProperty("expr").GetString()!)
-            // What Grafana puts in.
+            // Substitute Grafana's variable.
             .Select(query => query.Replace("$__rate_interval", "5m", StringComparison.Ordinal))
             .Select((query, i) => new { record = $"query:{i}", expr = query });
         var file = Path.GetTempFileName();
@@ -154,7 +154,7 @@ public sealed partial class MonitoringTests
             },
         };
         listener.Start();
-        // Static instruments are there once their class is.
+        // Static instruments exist only after their class is initialized.
         foreach (
             var type in AppDomain
                 .CurrentDomain.GetAssemblies()

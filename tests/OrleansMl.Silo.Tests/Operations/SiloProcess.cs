@@ -19,7 +19,7 @@ internal sealed class SiloProcess : IDisposable
     public static Task<SiloProcess> StartAsync(string directory, params string[] args) =>
         UpAsync(directory, Launch([.. Line(directory, args)]));
 
-    /// <summary>The same with a silo that knows the tests' own kind of work, which this program is when told so.</summary>
+    /// <summary>Starts this test program as a silo with the counting task registered.</summary>
     public static Task<SiloProcess> StartCountingAsync(string directory, params string[] args) =>
         UpAsync(directory, Launch(["silo", .. Line(directory, args)], "OrleansMl.Silo.Tests.dll"));
 
@@ -44,7 +44,7 @@ internal sealed class SiloProcess : IDisposable
             lines.Add(line);
             if (!line.Contains(" is up with roles ", StringComparison.Ordinal))
                 continue;
-            // Read on, or a full pipe would stop the silo.
+            // Drain the pipe, or the silo would block.
             _ = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
             using var record = JsonDocument.Parse(
                 await File.ReadAllTextAsync(
@@ -69,7 +69,7 @@ internal sealed class SiloProcess : IDisposable
         );
     }
 
-    /// <summary>Runs a silo that is to end by itself: its exit code and what it said.</summary>
+    /// <summary>Runs a silo that is expected to exit.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(params string[] args)
     {
         using var process = Launch(args);
@@ -79,7 +79,7 @@ internal sealed class SiloProcess : IDisposable
         return (process.ExitCode, await output + await errors);
     }
 
-    /// <summary>Asks it to stop; its exit code.</summary>
+    /// <summary>Sends SIGTERM and returns the exit code.</summary>
     public async Task<int> StopAsync()
     {
         using (var kill = Process.Start("kill", ["-TERM", $"{_process.Id}"]))
@@ -88,7 +88,6 @@ internal sealed class SiloProcess : IDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Kills it.</summary>
     public async Task KillAsync()
     {
         _process.Kill();

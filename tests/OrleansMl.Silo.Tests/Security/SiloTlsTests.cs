@@ -84,7 +84,7 @@ public sealed class SiloTlsTests : IDisposable
         );
         var port = record.RootElement.GetProperty("gatewayPort").GetInt32();
 
-        // A certificate opens the connection, and no grain.
+        // A certificate permits the connection, but no grain calls.
         await Assert.ThrowsAsync<AccessRefusedException>(() => AskPoolAsync(Client(port, null)));
         Assert.Equal(0, await AnonymousResponseAsync(port));
         using var gateway = new OrleansMlClient(silo.Url.ToString());
@@ -199,7 +199,7 @@ public sealed class SiloTlsTests : IDisposable
         return (thumbprint!, response.Version);
     }
 
-    // Bytes that the silo says to who has no certificate, in TLS to its end.
+    // Counts the bytes sent to a TLS client without a certificate.
     private static async Task<int> AnonymousResponseAsync(int port)
     {
         using var socket = new TcpClient();

@@ -3,8 +3,7 @@ using OrleansMl.Engines.Onnx.Tests.Serving;
 namespace OrleansMl.Silo.Tests.Serving;
 
 /// <summary>A model whose outputs are its inputs.</summary>
-/// <param name="Name">The model's.</param>
-/// <param name="Inputs">Its inputs; each has an output of the same form, with <c>_out</c> behind the name.</param>
+/// <param name="Inputs">The inputs; each has a matching output with the suffix <c>_out</c>.</param>
 /// <param name="Labels">Names of classes.</param>
 internal sealed record EchoModel(string Name, EchoInput[] Inputs, params string[] Labels)
 {

@@ -8,7 +8,7 @@ internal sealed class ErrorLog : ILoggerProvider
 {
     private readonly ConcurrentQueue<string> _errors = new();
 
-    /// <summary>Errors since the last look; they are kept no longer.</summary>
+    /// <summary>Returns and clears the logged errors.</summary>
     public IReadOnlyList<string> Take()
     {
         if (_errors.IsEmpty)

@@ -22,7 +22,7 @@ using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>One model and the same rows by every way that there is to an answer: the bits of the answers are the same.</summary>
+/// <summary>Every inference path must give bit-identical predictions.</summary>
 public sealed class ExecutionModesTests : IAsyncLifetime
 {
     private const string Name = "modes";

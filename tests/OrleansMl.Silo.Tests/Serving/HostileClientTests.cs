@@ -243,7 +243,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Fact]
     public async Task A_connection_that_is_cut_within_the_models_run_leaves_nothing_and_is_no_error_of_ours()
     {
-        // Some thousand runs of the model, so that there is time to go.
+        // Thousands of model runs leave time to disconnect.
         const string Long =
             """{"parameters":{"explain":{"baseline":"zero","method":"shapley-sampling","samples":9000}},"inputs":[{"name":"x","datatype":"FP32","shape":[1,3],"data":[1,2,3]}]}""";
         for (var i = 0; i < 10; i++)
@@ -254,7 +254,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
                 RawClient.Head("grid", $"{Json}Content-Length: {Long.Length}\r\n") + Long,
                 Token
             );
-            // Taken by the server; answered by none, or already.
+            // Wait until the request is in flight or finished.
             while (Silo.Server.InFlight == 0 && Silo.Server.Answered == before)
                 await Task.Yield();
             client.Reset();

@@ -17,7 +17,7 @@ public sealed class HostileSilo : IAsyncLifetime
                 "1",
                 "--Http:GraceSeconds",
                 "1.1",
-                // An answer may take its bytes over this, and some are of megabytes.
+                // The response timeout is its size divided by this rate, and some are megabytes.
                 "--Http:MinResponseBytesPerSecond",
                 "10000000",
                 "--Gateway:MaxInferenceBytes",

@@ -42,9 +42,8 @@ internal sealed class InProcessSilo : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
-    /// <summary>Starts it with its models.</summary>
     /// <param name="settings">Further arguments of the silo's command line.</param>
-    /// <param name="models">Its models, which give back what they get; null: all that there are.</param>
+    /// <param name="models">The echo models to import; null for all.</param>
     /// <param name="register">Registers further services.</param>
     public static async Task<InProcessSilo> StartAsync(
         string[] settings,

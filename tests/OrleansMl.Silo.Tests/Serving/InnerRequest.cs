@@ -127,7 +127,6 @@ internal sealed class InnerRequest
 
     public long? MaxRequestBodySize { get; set; } = 30_000_000;
 
-    /// <summary>What was answered, whole.</summary>
     public ReadOnlyMemory<byte> Answer => _answer.GetBuffer().AsMemory(0, (int)_answer.Length);
 
     public void OnStarting(Func<object, Task> callback, object state) =>
@@ -148,7 +147,7 @@ internal sealed class InnerRequest
         HasStarted = true;
     }
 
-    /// <summary>What a server does when the application has returned.</summary>
+    /// <summary>Completes the response as a server does after the application returns.</summary>
     public async Task EndAsync()
     {
         await StartAsync(CancellationToken.None);

@@ -14,7 +14,6 @@ internal sealed class InnerServer(IServer sockets) : IServer
 
     public IFeatureCollection Features => sockets.Features;
 
-    /// <summary>Requests that are not ended.</summary>
     public int InFlight
     {
         get

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>A client of HTTP/1.1 that writes what it likes.</summary>
+/// <summary>An HTTP/1.1 client that can send arbitrary bytes.</summary>
 internal sealed class RawClient : IDisposable
 {
     private readonly Socket _socket;
@@ -71,12 +71,12 @@ internal sealed class RawClient : IDisposable
         }
         catch (SocketException)
         {
-            // Reset, perhaps behind an answer.
+            // Reset, possibly after a response.
         }
         return text.ToString();
     }
 
-    /// <summary>Reads so many bytes at least.</summary>
+    /// <summary>Reads at least the given number of bytes.</summary>
     public async Task ReadSomeAsync(int bytes, CancellationToken cancellationToken)
     {
         var buffer = new byte[4096];
@@ -89,10 +89,10 @@ internal sealed class RawClient : IDisposable
         }
     }
 
-    /// <summary>Says that no more comes; answers are still read.</summary>
+    /// <summary>Half-closes the connection.</summary>
     public void EndSending() => _socket.Shutdown(SocketShutdown.Send);
 
-    /// <summary>Cuts the connection, so that the other side is told of a reset.</summary>
+    /// <summary>Aborts the connection with a TCP reset.</summary>
     public void Reset()
     {
         _socket.LingerState = new LingerOption(true, 0);

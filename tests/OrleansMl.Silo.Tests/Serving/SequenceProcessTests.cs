@@ -8,7 +8,7 @@ using OrleansMl.Silo.Tests.Operations;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>A sequence and a cache on a real silo: its engine, its database, its death.</summary>
+/// <summary>Tests sequences and caching on a real silo process, including a crash.</summary>
 public sealed class SequenceProcessTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("oml-test-").FullName;
@@ -32,7 +32,7 @@ public sealed class SequenceProcessTests : IDisposable
         }
         using var again = await SiloProcess.StartAsync(_directory);
 
-        // Its answer might not have arrived: it is asked for again.
+        // Retry as if the response had been lost.
         Assert.Equal(3, await SumAsync(again, 2, """{"sequence_id":7}""", "b"));
         Assert.Equal(7, await SumAsync(again, 4, """{"sequence_id":7}""", "c"));
         // Ending clears the row and the next start rewrites it, all in one activation.

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
-/// <summary>Callers who ask for models that don't exist. Alone: the process's memory is looked at.</summary>
+/// <summary>Runs in isolation, because it measures the process's memory.</summary>
 [Collection(nameof(UnknownModelTests))]
 [CollectionDefinition(nameof(UnknownModelTests), DisableParallelization = true)]
 public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<HostileSilo>
@@ -40,7 +40,7 @@ public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<Hosti
     private static async Task<long> MemoryAsync()
     {
         var least = long.MaxValue;
-        // Activations end a moment behind the answer.
+        // Activations end shortly after the response.
         for (var i = 0; i < 5; i++)
         {
             await Task.Yield();

@@ -4,7 +4,7 @@ using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 
-/// <summary>A run that remembers what its attempts told it, and answers as the test says.</summary>
+/// <summary>A fake run that records its attempts' reports and returns scripted directives.</summary>
 internal sealed class FakeRun : ITrainingRunGrain, ITrainingRuns
 {
     private readonly Channel<object> _told = Channel.CreateUnbounded<object>();
@@ -16,7 +16,7 @@ internal sealed class FakeRun : ITrainingRunGrain, ITrainingRuns
 
     public ITrainingRunGrain Get(TrainingRunId run) => this;
 
-    /// <summary>The next thing of this type that was told; others are passed over, but an attempt's end: nothing follows it.</summary>
+    /// <summary>Waits for the next report of this type. Skips others, except an attempt's end, which is final.</summary>
     public async Task<T> NextAsync<T>()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

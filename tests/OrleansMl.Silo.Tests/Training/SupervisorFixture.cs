@@ -83,7 +83,7 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
 
     public List<int> ProcessIds { get; } = [];
 
-    /// <summary>What the check of a model ends in; null: it passes.</summary>
+    /// <summary>The exception thrown by the model check; null if it passes.</summary>
     public Exception? ModelRefusal { get; set; }
 
     public Task VerifyAsync(TrainingOutcome outcome, CancellationToken cancellationToken) =>
@@ -158,7 +158,7 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
             Bytes = 4,
         };
 
-    /// <summary>Ends when the slot is idle: everything was told and cleaned up.</summary>
+    /// <summary>Waits until the slot has reported and cleaned up everything.</summary>
     public async Task IdleAsync()
     {
         var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -8,7 +8,7 @@ using OrleansMl.Silo.Tests.Operations;
 
 namespace OrleansMl.Silo.Tests.Work;
 
-/// <summary>Work of a kind of its own on a real silo: its database, its death.</summary>
+/// <summary>Tests a custom task on a real silo process, including a crash.</summary>
 public sealed class WorkProcessTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("oml-test-").FullName;

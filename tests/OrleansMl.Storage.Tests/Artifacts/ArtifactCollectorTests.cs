@@ -176,7 +176,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
 
         public bool Fails { get; set; }
 
-        /// <summary>Does something and waits for the look at references that follows from it.</summary>
+        /// <summary>Runs an action and waits for the reference scan that it triggers.</summary>
         public async Task NextAsync(Action cause)
         {
             _turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -4,7 +4,6 @@ using OrleansMl.Core.Artifacts;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 
-/// <summary>What every artifact store does.</summary>
 public abstract class ArtifactStoreContract : IAsyncLifetime
 {
     protected static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -234,10 +233,10 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     /// <summary>Changes a byte of what is stored, behind the store's back.</summary>
     protected abstract Task DamageAsync(ArtifactId id, byte[] content);
 
-    /// <summary>With no artifact stored, there are no bytes left in any corner.</summary>
+    /// <summary>Asserts that an empty store has no leftover data.</summary>
     protected abstract Task AssertNothingLeftAsync();
 
-    /// <summary>Bytes that depend on their number alone.</summary>
+    /// <summary>Generates deterministic content of the given length.</summary>
     protected static byte[] Content(int bytes)
     {
         var content = new byte[bytes];

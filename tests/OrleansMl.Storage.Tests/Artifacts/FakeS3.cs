@@ -29,7 +29,7 @@ internal sealed class FakeS3 : IAsyncDisposable
     /// <summary>Every request, as method and range.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
-    /// <summary>Whose key signed the last request.</summary>
+    /// <summary>The access key that signed the last request.</summary>
     public string AccessKey { get; private set; } = "";
 
     /// <summary>Requests that are not answered at all.</summary>
@@ -38,7 +38,7 @@ internal sealed class FakeS3 : IAsyncDisposable
     /// <summary>Requests that are answered with 503 SlowDown.</summary>
     public int SlowDowns { get; set; }
 
-    /// <summary>Bodies of which nothing more comes after some bytes, on a connection that stays open.</summary>
+    /// <summary>The number of responses that stall mid-body with the connection open.</summary>
     public int Stalls { get; set; }
 
     /// <summary>Whether the caller has s3:ListBucket.</summary>
@@ -132,7 +132,7 @@ internal sealed class FakeS3 : IAsyncDisposable
         context.Response.Headers.ETag = ETag;
     }
 
-    /// <summary>As of an object encrypted with a key of KMS, from a server that doesn't say so.</summary>
+    /// <summary>A non-MD5 ETag, as for a KMS-encrypted object whose encryption is not reported.</summary>
     private static string ETag => $"\"{Guid.NewGuid():N}\"";
 
     private async Task SendAsync(HttpContext context, byte[] content, int first, int? last)
@@ -170,7 +170,7 @@ internal sealed class FakeS3 : IAsyncDisposable
         context.Abort();
     }
 
-    /// <summary>The answer to a HEAD has no body, so that the code is not told.</summary>
+    /// <summary>Sends an error. HEAD responses have no body, and so no error code.</summary>
     private static async Task RejectAsync(
         HttpContext context,
         int status,

@@ -29,7 +29,7 @@ internal sealed class FakeSts : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    /// <summary>The access key tells the token and the role that it was given for. It ends within the time in which the SDK looks for another.</summary>
+    /// <summary>Issues an access key that encodes the token and role, and expires within the SDK's refresh window.</summary>
     private static async Task AnswerAsync(HttpContext context)
     {
         var form = await context.Request.ReadFormAsync(context.RequestAborted);

@@ -4,7 +4,6 @@ using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 
-/// <summary>The artifact store of the tests does what every store does.</summary>
 public sealed class FolderArtifactsTests : ArtifactStoreContract
 {
     private FolderArtifacts Fake => (FolderArtifacts)Store;

@@ -7,7 +7,6 @@ using OrleansMl.Storage.Artifacts;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 
-/// <summary>What S3 does on a bad day.</summary>
 public sealed class S3FaultsTests : IAsyncLifetime
 {
     private const int Bytes = 100_000;
@@ -110,7 +109,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
         var token = Path.Combine(_folder, "token");
         var environment = new Dictionary<string, string>
         {
-            // Without keys the SDK would ask the machine's own address for them.
+            // Without keys, the SDK would query the instance metadata service.
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_ENDPOINT_URL_STS"] = sts.Address,
             ["AWS_REGION"] = "eu-west-1",

@@ -89,7 +89,7 @@ public sealed class S3Server : IAsyncDisposable
             if (line is null)
                 throw new InvalidOperationException("s3rver ended before it listened.");
         } while (!line.Contains("listening", StringComparison.OrdinalIgnoreCase));
-        // Its log is read on and dropped: a full pipe would stop it.
+        // Drain the log: a full pipe would block the server.
         _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
         return (process, new Uri($"http://127.0.0.1:{port}/"));
     }

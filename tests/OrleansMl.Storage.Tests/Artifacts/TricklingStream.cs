@@ -10,7 +10,7 @@ internal sealed class TricklingStream(byte[] content, int piece) : Stream
     /// <summary>Bytes after which it throws.</summary>
     public int BreaksAfter { get; init; } = int.MaxValue;
 
-    /// <summary>Told the bytes read so far, before each read.</summary>
+    /// <summary>Called before each read with the number of bytes read so far.</summary>
     public Action<int>? OnRead { get; init; }
 
     public override bool CanRead => true;

@@ -12,7 +12,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Storage.Tests.Federated;
 
-/// <summary>What every registry of devices does: both databases, and the fake that grains are tested with (no provider).</summary>
+/// <summary>Contract tests for device registries: both databases and, without a provider, the fake.</summary>
 public abstract class DeviceRegistryContract(DatabaseProvider? provider, PostgresServer postgres)
     : IAsyncLifetime
 {
@@ -161,7 +161,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         Assert.All(first, number => Assert.InRange(number, 1, 5_000));
     }
 
-    // The first takes numbers by chance, the second reads all devices.
+    // The first case samples random numbers; the second scans all devices.
     [Theory]
     [InlineData(100, 50)]
     [InlineData(2_500, 2)]
@@ -240,7 +240,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         );
         await CountAsync("first", 0.25, 2, 99);
         await CountAsync("second", 0.5, 2);
-        // As jobs do that were restarted, and callers whose answer was lost.
+        // Repeat the call, as after a job restart or a lost response.
         await Task.WhenAll(
             Enumerable.Range(0, 5).Select(_ => Ledger.CountAsync("second", 1, 0.5, Token))
         );
@@ -306,7 +306,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         Assert.Equal([5, 4], await Registry.ListBarredAsync(2, Token));
         await Registry.SetStatusAsync(5, DeviceStatus.Active, Token);
         Assert.Equal([4, 2], await Registry.ListBarredAsync(10, Token));
-        // Registering again is no way out.
+        // Registering again does not lift the block.
         var again = await Registry.RegisterAsync(Secret(4), Ios, Token);
         Assert.Equal((4, DeviceStatus.Blocked), (again.Number, again.Status));
     }

@@ -11,7 +11,10 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Storage.Tests.Federated;
 
-/// <summary>What only tables have: other processes, a limit of label sets, references of artifacts, finished rounds, the steps of secure aggregation.</summary>
+/// <summary>
+/// Tests behavior specific to the SQL ledger: multiple processes, the label set limit, artifact references, finished rounds and secure
+/// aggregation steps.
+/// </summary>
 public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresServer postgres)
     : DatabaseTest(provider, postgres)
 {

@@ -4,7 +4,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
-/// <summary>What a catalogue in a database does beside.</summary>
+/// <summary>Additional contract tests for database-backed catalogs.</summary>
 public abstract class CatalogTableContract(DatabaseProvider provider, PostgresServer postgres)
     : CatalogContract(provider, postgres)
 {

@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
-/// <summary>What docs/operations/backup-and-restore.md tells to do with a cluster's database works with the silo's own connection string.</summary>
+/// <summary>Runs the database commands of docs/operations/backup-and-restore.md with the silo's connection string.</summary>
 public sealed partial class DocumentedBackupTests(PostgresServer server)
 {
     [Fact]

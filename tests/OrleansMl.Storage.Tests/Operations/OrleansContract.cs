@@ -311,7 +311,7 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
         Assert.Equal(stuck.IAmAliveTime, kept.Item1.IAmAliveTime);
     }
 
-    // A silo deletes the dead of former weeks by itself.
+    // Silos automatically delete dead members from earlier weeks.
     private static readonly DateTime Today = TimeProvider.System.GetUtcNow().UtcDateTime.Date;
 
     private static MembershipEntry Entry(int generation) =>

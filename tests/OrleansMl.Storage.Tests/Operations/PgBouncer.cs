@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace OrleansMl.Storage.Tests.Operations;
 
-/// <summary>A real PgBouncer (Debian: pgbouncer) before a PostgreSQL server, as it is without settings of the operator's. Without it tests are skipped.</summary>
+/// <summary>A real PgBouncer (Debian: pgbouncer) with default settings. Tests are skipped if it is not installed.</summary>
 internal sealed class PgBouncer : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/pgbouncer";
@@ -59,7 +59,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             if (line is null)
                 throw new InvalidOperationException("pgbouncer ended before it listened.");
         } while (!line.Contains("process up", StringComparison.Ordinal));
-        // Its log is read on and dropped: a full pipe would stop it.
+        // Drain the log: a full pipe would block the server.
         _ = process.StandardError.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
         (target.Host, target.Port) = ("127.0.0.1", port);
         return new PgBouncer(folder, process, target.ConnectionString);

@@ -32,7 +32,7 @@ public sealed class PostgresServer : IAsyncDisposable
         {
             var connection = await CreateDatabaseAsync();
             await migrateAsync(connection);
-            // Nothing is copied that somebody is connected to.
+            // A template database must have no open connections.
             NpgsqlConnection.ClearAllPools();
             return new NpgsqlConnectionStringBuilder(connection).Database!;
         }
@@ -86,7 +86,7 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         var server = await TestScript.RunAsync("postgres", "start", _folder, $"{_port}");
         await using var source = NpgsqlDataSource.Create(server);
-        // Each test has a database of hundreds of files; to make all of them outlive a power cut takes longer than the tests.
+        // Each test's database has hundreds of files; syncing them takes longer than the tests.
         foreach (var change in new[] { "ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()" })
         {
             await using var command = source.CreateCommand(change);

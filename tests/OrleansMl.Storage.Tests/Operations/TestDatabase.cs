@@ -34,7 +34,7 @@ public sealed class TestDatabase : IAsyncDisposable
             migrate: false
         );
 
-    /// <summary>A database that is there; null: a new SQLite file.</summary>
+    /// <summary>Opens an existing database, or a new SQLite file if the connection string is null.</summary>
     public static async Task<TestDatabase> OpenAsync(
         DatabaseProvider provider,
         string? connectionString,

@@ -5,10 +5,9 @@ namespace OrleansMl.Storage.Tests.Operations;
 /// <summary>Runs a script of the repository.</summary>
 internal static class TestScript
 {
-    /// <summary>The repository's folder.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The last line that it prints.</summary>
+    /// <summary>Runs a script and returns its last line of output.</summary>
     /// <exception cref="InvalidOperationException">It ended with an error.</exception>
     public static async Task<string> RunAsync(string name, params string[] arguments)
     {

@@ -37,7 +37,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
 
         Assert.Equal(1, await next.MigrateAsync(Token));
         Assert.True(await next.IsOpenAsync(Token));
-        // The way back, and forward again.
+        // Roll back, and upgrade again.
         Assert.Equal(0, await last.MigrateAsync(Token));
         Assert.Equal(0, await next.MigrateAsync(Token));
         Assert.True(await next.IsOpenAsync(Token));
@@ -81,7 +81,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
         Assert.Equal(expected, Convert.ToHexStringLower(digest)[..16]);
     }
 
-    /// <summary>What the last release can't work beside waits in a file NNNN-name.finish.sql.</summary>
+    /// <summary>Changes that would break the previous release belong in NNNN-name.finish.sql.</summary>
     [Theory]
     [InlineData("PostgreSql")]
     [InlineData("Sqlite")]

@@ -5,7 +5,7 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Storage.Tests.Security;
 
-/// <summary>What an audit log in a database does beside.</summary>
+/// <summary>Additional contract tests for database-backed audit logs.</summary>
 public abstract class AuditTableContract(DatabaseProvider provider, PostgresServer postgres)
     : AuditLogContract(provider, postgres)
 {

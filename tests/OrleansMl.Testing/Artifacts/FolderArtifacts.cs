@@ -7,7 +7,7 @@ using OrleansMl.Core.Artifacts;
 namespace OrleansMl.Testing.Artifacts;
 
 /// <summary>An artifact store in a folder of its own, which the silos of a test share.</summary>
-/// <param name="time">What <see cref="ArtifactInfo.StoredAt"/> is by.</param>
+/// <param name="time">The clock for <see cref="ArtifactInfo.StoredAt"/>.</param>
 public sealed class FolderArtifacts(TimeProvider? time = null)
     : IArtifactStore,
         IArtifactExpiry,
@@ -21,7 +21,7 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
     /// <summary>Whether the disk is full: nothing more can be put.</summary>
     public bool IsFull { get; set; }
 
-    /// <summary>What putting waits for.</summary>
+    /// <summary>Awaited by each write.</summary>
     public Func<Task>? Patience { get; set; }
 
     /// <summary>How often an artifact was asked for as a file.</summary>
@@ -30,10 +30,8 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
     /// <summary>Files that somebody still holds.</summary>
     public int OpenLeases => Volatile.Read(ref _leases);
 
-    /// <summary>All that is stored.</summary>
     public IReadOnlyCollection<ArtifactId> Known => [.. _stored.Keys];
 
-    /// <summary>Files in its folder.</summary>
     public int Files => _folder.GetFiles().Length;
 
     public string PathOf(ArtifactId id) => Path.Combine(_folder.FullName, id.Hex);
@@ -143,7 +141,7 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
     private ArtifactInfo Keep(ArtifactId id, long bytes, string part)
     {
         File.Move(part, PathOf(id), overwrite: true);
-        // Known once it can be read: others look while this one is written.
+        // Publish only once it is readable, since others read concurrently.
         return _stored[id] = new ArtifactInfo(id, bytes, (time ?? TimeProvider.System).GetUtcNow());
     }
 

@@ -4,7 +4,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Artifacts;
 
-/// <summary>Who needs which artifacts, in memory; writes fail by plan.</summary>
+/// <summary>In-memory artifact references with fault injection.</summary>
 public sealed class MemoryArtifactReferences(FaultPlan faults) : IArtifactReferences
 {
     private readonly Lock _gate = new();

@@ -3,17 +3,17 @@ using System.Text.RegularExpressions;
 
 namespace OrleansMl.Testing.Datasets;
 
-/// <summary>Spoils a table as it happens on the way: one column, or some rows twice.</summary>
+/// <summary>Injects realistic faults into a table: a corrupted column or duplicated rows.</summary>
 public sealed partial class PlantedFaults
 {
-    /// <summary>The rows that came twice.</summary>
+    /// <summary>The name of the duplicate-rows fault.</summary>
     public const string Twice = "a tenth of the rows twice";
 
     private const int ManyValues = 8;
     private readonly string[][] _cells;
     private readonly int _width;
 
-    /// <param name="csv">Lines with commas, the first of them names.</param>
+    /// <param name="csv">CSV lines, starting with the header.</param>
     public PlantedFaults(IEnumerable<string> csv)
     {
         string[] lines = [.. csv.Where(line => line.Length > 0)];
@@ -21,7 +21,6 @@ public sealed partial class PlantedFaults
         _cells = [.. lines.Select(line => Cells(line)[.._width])];
     }
 
-    /// <summary>What can go wrong.</summary>
     public static IReadOnlyList<string> Names { get; } =
     [
         "another unit",
@@ -36,8 +35,7 @@ public sealed partial class PlantedFaults
         Twice,
     ];
 
-    /// <summary>The spoiled table and the columns that are wrong in it; null where the table has no such column.</summary>
-    /// <param name="name">What goes wrong.</param>
+    /// <summary>Returns the corrupted table and the affected columns; null if no column is suitable.</summary>
     /// <param name="seed">Decides in which column.</param>
     public (string Csv, IReadOnlyList<string> Columns)? Plant(string name, int seed)
     {

@@ -321,7 +321,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     {
         var (down, up) = (device.BytesDown + report.BytesDown, device.BytesUp + report.BytesUp);
         if (report.Refusals == 0)
-            // As it was written: what is forgotten since is taken off whenever it is read.
+            // Use the stored value: decay is applied on every read.
             return _devices[device.Number] with { BytesDown = down, BytesUp = up };
         var reputation = Reputation.After(device.Reputation, 0, report.Refusals);
         _rejected[device.Number] = Today;

@@ -18,13 +18,13 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     private readonly Dictionary<(string Job, int BaseRound, long Device), UpdateEntry> _updates =
     [];
 
-    /// <summary>Whose rounds are counted; null: nobody's.</summary>
+    /// <summary>The registry in which rounds are counted, if any.</summary>
     public MemoryDeviceRegistry? Devices { get; set; }
 
     /// <summary>Delays or fails lookups of sealed leaves, to simulate a database outage.</summary>
     public Func<Task>? Patience { get; set; }
 
-    /// <summary>Runs before an update is written: a test that must come between holds it up here.</summary>
+    /// <summary>Runs before an update is written, so that a test can block it.</summary>
     public Func<UpdateEntry, Task>? BeforeAdd { get; set; }
 
     /// <summary>Runs before a leaf is fenced.</summary>

@@ -12,10 +12,9 @@ public sealed class FaultPlan
     /// <summary>Effects since the plan was armed.</summary>
     public int Effects { get; private set; }
 
-    /// <summary>Whether the fault has struck.</summary>
     public bool Struck { get; private set; }
 
-    /// <summary>What it struck.</summary>
+    /// <summary>The name of the effect that failed.</summary>
     public string StruckAt { get; private set; } = "nothing";
 
     /// <summary>Only effects of which the name contains this count; null: all.</summary>

@@ -6,7 +6,7 @@ using Orleans.Serialization.TypeSystem;
 
 namespace OrleansMl.Testing.Operations;
 
-/// <summary>Leaves out what silos and clients do at their start for a long life among many grains: tests start hundreds of them.</summary>
+/// <summary>Skips startup work that only benefits long-lived silos and clients, since tests start hundreds.</summary>
 public static class LightStart
 {
     private static TypeConverter? _types;
@@ -14,7 +14,7 @@ public static class LightStart
     /// <summary>Call it among the first things that configure a silo or a client.</summary>
     public static IServiceCollection StartLight(this IServiceCollection services) =>
         services
-            // Each silo would make room for a million grains, which every garbage collection and every change of members goes through.
+            // The default preallocates for a million grains, which slows every garbage collection and membership change.
             .Configure<GrainDirectoryOptions>(options => options.CacheSize = 1_000)
             // Silos of the whole product check at their start what they can serialize.
             .Configure<TypeManifestOptions>(options => options.EnableConfigurationAnalysis = false)

@@ -6,7 +6,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Testing.Operations;
 
-/// <summary>The catalogue in memory; writes fail by plan.</summary>
+/// <summary>An in-memory catalog with fault injection.</summary>
 public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
 {
     private readonly ConcurrentDictionary<(string Kind, string Key), CatalogEntry> _rows = new();
@@ -18,7 +18,7 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
 
     public void Add(CatalogEntry entry) => _rows[(entry.Kind, entry.Key)] = entry;
 
-    /// <summary>Makes it as it was at first.</summary>
+    /// <summary>Resets to the initial state.</summary>
     public void Forget()
     {
         _rows.Clear();

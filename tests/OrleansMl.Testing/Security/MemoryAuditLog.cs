@@ -4,7 +4,6 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Testing.Security;
 
-/// <summary>The audit log in memory.</summary>
 public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
 {
     private readonly Lock _gate = new();
@@ -23,7 +22,7 @@ public sealed class MemoryAuditLog(TimeProvider? time = null) : IAuditLog
         }
     }
 
-    /// <summary>Makes it as it was at first.</summary>
+    /// <summary>Resets to the initial state.</summary>
     public void Forget()
     {
         lock (_gate)

@@ -4,7 +4,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Serving;
 
-/// <summary>Outcomes in memory; writes fail by plan.</summary>
+/// <summary>In-memory outcomes with fault injection.</summary>
 public sealed class MemoryFeedbackStore(FaultPlan faults) : IFeedbackStore
 {
     private readonly Lock _gate = new();

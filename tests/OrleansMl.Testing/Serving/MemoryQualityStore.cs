@@ -4,7 +4,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Serving;
 
-/// <summary>Predictions and their outcomes in memory; writes fail by plan.</summary>
+/// <summary>In-memory predictions and outcomes with fault injection.</summary>
 public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
 {
     private static readonly Pair Nothing = new(null, null);
@@ -15,7 +15,6 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         QualityCounters
     > _windows = [];
 
-    /// <summary>Predictions that are kept.</summary>
     public int Kept
     {
         get

@@ -6,7 +6,7 @@ using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Training;
 
-/// <summary>Metric points in memory; writes fail by plan.</summary>
+/// <summary>In-memory metric points with fault injection.</summary>
 public sealed class MemoryMetricsStore(FaultPlan faults) : ITrainingMetricsStore
 {
     private readonly Lock _gate = new();

@@ -14,7 +14,6 @@ public static class RandomEncoders
     private const string Tokenizer =
         """{"pre_tokenizer":{"type":"BertPreTokenizer"},"post_processor":{"type":"BertProcessing","cls":["[CLS]",5],"sep":["[SEP]",6]},"model":{"type":"WordPiece","unk_token":"[UNK]","vocab":{"[PAD]":0,"[UNK]":1,"red":2,"green":3,"blue":4,"[CLS]":5,"[SEP]":6}}}""";
 
-    /// <summary>The classes.</summary>
     public static IReadOnlyList<string> Colors { get; } = ["red", "green", "blue"];
 
     /// <summary>Returns a noisy PNG file in one of the <see cref="Colors"/>.</summary>

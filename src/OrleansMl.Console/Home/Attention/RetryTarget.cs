@@ -1,7 +1,6 @@
 namespace OrleansMl.Console.Home.Attention;
 
 /// <summary>A failed task or training run.</summary>
-/// <param name="Id">Its ID.</param>
 /// <param name="TaskKind">The task's kind; null for a training run.</param>
 public sealed record RetryTarget(string Id, string? TaskKind)
 {

@@ -11,7 +11,6 @@ namespace OrleansMl.Console.Models.Playground;
 
 /// <summary>One field of the try-it form.</summary>
 /// <param name="Input">The input that it fills.</param>
-/// <param name="Kind">Its control.</param>
 /// <param name="IsKey">Whether features are looked up by its value.</param>
 public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKey)
 {

@@ -22,7 +22,6 @@ public sealed class SplitBoundaries(SplitPolicy policy)
     private SplitKey _last = SplitKey.Missing;
 
     /// <summary>Counts a row.</summary>
-    /// <param name="key">Its key.</param>
     /// <param name="isAdded">Whether the new version adds it.</param>
     public void Add(SplitKey key, bool isAdded)
     {

@@ -16,7 +16,6 @@ public static class GraphValues
 
     /// <summary>Declares a tensor whose first dimension is the batch.</summary>
     /// <param name="name">The tensor's name.</param>
-    /// <param name="type">Its element type.</param>
     /// <param name="row">One example's shape, in which one dimension may be −1.</param>
     /// <param name="variable">The name of that dimension, if other tensors share it.</param>
     public static ValueInfoProto Batched(

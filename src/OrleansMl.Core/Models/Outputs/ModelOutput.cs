@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Core.Models.Outputs;
 
 /// <summary>One logical output of a model, and the tensors that carry it.</summary>
-/// <param name="Kind">Its meaning.</param>
 /// <param name="Value">The predicted value. For a classifier without a label tensor, this is the same tensor as <see cref="Probabilities"/>.</param>
 public sealed record ModelOutput(OutputKind Kind, TensorSignature Value)
 {

@@ -26,7 +26,7 @@ public sealed record QualityCounters
     /// <summary>The number of classification outcomes with probabilities.</summary>
     public long Scored { get; init; }
 
-    /// <summary>Of classes with probabilities: the true labels that matched no class of the model.</summary>
+    /// <summary>For classifiers with probabilities: the number of true labels that matched no class of the model.</summary>
     public long Unmatched { get; init; }
 
     /// <summary>The sum of −ln p of the true class.</summary>

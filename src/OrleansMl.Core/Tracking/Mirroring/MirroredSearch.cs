@@ -17,7 +17,6 @@ public static class MirroredSearch
 
     /// <summary>Returns the copy of the search, followed by those of its trials.</summary>
     /// <param name="search">The search.</param>
-    /// <param name="state">Its state.</param>
     /// <param name="best">The run that trained its result, if there is one yet.</param>
     public static IReadOnlyList<MirroredRun> Of(
         WorkSnapshot search,

@@ -1,7 +1,6 @@
 namespace OrleansMl.Core.Tracking.Search;
 
 /// <summary>One entry of <c>order_by</c>.</summary>
-/// <param name="Field">What to sort by.</param>
 /// <param name="IsAscending">Whether the smallest value comes first.</param>
 public sealed record SortKey(SearchField Field, bool IsAscending)
 {

@@ -9,8 +9,6 @@ internal static class ImputedValues
 {
     /// <summary>Returns the value as it would be written in a CSV file; null if the model learned from missing values or must reject them.</summary>
     /// <param name="input">The input's configuration.</param>
-    /// <param name="column">Its column.</param>
-    /// <param name="transform">Its transform.</param>
     /// <param name="earlier">The same input of a warm start's version, or null.</param>
     public static string? Of(
         InputFeatureConfig input,

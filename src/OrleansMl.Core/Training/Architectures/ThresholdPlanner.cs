@@ -14,8 +14,6 @@ internal static class ThresholdPlanner
 
     /// <summary>Completes a head. Returns null when errors were reported.</summary>
     /// <param name="head">The head with its classes.</param>
-    /// <param name="output">Its configuration.</param>
-    /// <param name="column">Its column.</param>
     /// <param name="start">The same head of the version that the training starts from, or null.</param>
     public static HeadPlan? Plan(
         HeadPlan head,

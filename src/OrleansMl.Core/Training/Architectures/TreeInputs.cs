@@ -5,14 +5,13 @@ using OrleansMl.Core.Training.Configuration.Features;
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// What trees get of an input: numbers as they are, so that decisions can be read, and missing values as they are if
-/// training has any: each split learns which way they go.
+/// Plans the inputs of tree models. Numbers are not scaled, so that splits stay readable. Missing values are kept if the training data has any:
+/// each split learns a default direction.
 /// </summary>
 internal static class TreeInputs
 {
     /// <summary>Adapts an input plan for trees, which use no layers.</summary>
     /// <param name="input">The input as planned for a network.</param>
-    /// <param name="config">Its configuration.</param>
     /// <param name="then">The same input of a warm start's trees, or null.</param>
     public static InputPlan Of(InputPlan input, InputFeatureConfig config, InputPlan? then)
     {

@@ -51,7 +51,6 @@ public sealed record GraphPlan(
 
     /// <summary>Returns where the fine-tuned file has a head's scores.</summary>
     /// <param name="head">One of the plan's heads.</param>
-    /// <param name="source">What it reads.</param>
     internal GraphHead ScoresOf(HeadPlan head, GraphHead source) =>
         head.Layers.Count > 0
             ? GraphHead.Of(

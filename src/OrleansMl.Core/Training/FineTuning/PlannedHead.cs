@@ -4,6 +4,5 @@ namespace OrleansMl.Core.Training.FineTuning;
 
 /// <summary>A head on an imported graph.</summary>
 /// <param name="Head">The head. It has layers only if it is new or has new classes.</param>
-/// <param name="Source">What it reads.</param>
 /// <param name="Then">The head as the start version has it; null if it is new.</param>
 internal sealed record PlannedHead(HeadPlan Head, GraphHead Source, HeadPlan? Then);

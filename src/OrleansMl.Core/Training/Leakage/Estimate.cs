@@ -2,7 +2,6 @@ namespace OrleansMl.Core.Training.Leakage;
 
 /// <summary>A score that was measured on a sample.</summary>
 /// <param name="Value">The score.</param>
-/// <param name="StandardError">Its standard error.</param>
 internal readonly record struct Estimate(double Value, double StandardError)
 {
     /// <summary>

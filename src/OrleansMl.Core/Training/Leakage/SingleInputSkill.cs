@@ -6,7 +6,6 @@ namespace OrleansMl.Core.Training.Leakage;
 /// Cross-validates a model that has one input. Skill is R² for numbers and the Brier skill score for classes: 0 for a constant
 /// prediction and 1 for a perfect one. An identifier gets no skill, because its held-out values were never seen.
 /// </summary>
-/// <param name="outcome">What to predict.</param>
 /// <param name="rows">The rows to use.</param>
 /// <param name="folds">Each row's fold, below <see cref="Folds"/>.</param>
 internal sealed class SingleInputSkill(Outcome outcome, int[] rows, int[] folds)

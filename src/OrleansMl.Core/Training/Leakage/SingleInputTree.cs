@@ -19,7 +19,6 @@ internal sealed class SingleInputTree
 
     /// <summary>Returns the cuts in ascending order.</summary>
     /// <param name="input">Each row's input.</param>
-    /// <param name="outcome">What to predict.</param>
     /// <param name="sortedRows">The rows to fit on, in ascending order of the input.</param>
     /// <param name="depth">The tree's maximum depth.</param>
     public static List<double> Fit(double[] input, Outcome outcome, int[] sortedRows, int depth)

@@ -18,7 +18,6 @@ public static class ClassImbalance
 
     /// <summary>Describes the imbalance of an output in a sentence. Returns null when there is little.</summary>
     /// <param name="output">The output's name.</param>
-    /// <param name="classes">Its labels.</param>
     /// <param name="counts">The rows of each class.</param>
     /// <param name="kind">Which rows these are, such as <c>training</c>.</param>
     public static string? Describe(

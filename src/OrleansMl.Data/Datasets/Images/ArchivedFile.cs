@@ -7,7 +7,6 @@ namespace OrleansMl.Data.Datasets.Images;
 
 /// <summary>A file in a ZIP archive.</summary>
 /// <param name="Path">Its normalized path in the archive, which is never used as a path on disk.</param>
-/// <param name="Entry">Its entry.</param>
 internal sealed record ArchivedFile(string Path, ZipArchiveEntry Entry)
 {
     private const int SignatureBytes = 32;

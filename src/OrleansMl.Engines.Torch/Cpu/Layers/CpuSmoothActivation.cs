@@ -7,9 +7,7 @@ namespace OrleansMl.Engines.Torch.Cpu.Layers;
 
 /// <summary>GELU, SiLU, tanh or the sigmoid.</summary>
 /// <param name="kind">The function.</param>
-/// <param name="input">Its arguments.</param>
 /// <param name="slopes">Memory for the derivative at each argument, which the forward pass keeps.</param>
-/// <param name="output">Its values.</param>
 internal sealed unsafe class CpuSmoothActivation(
     ActivationKind kind,
     Activations input,

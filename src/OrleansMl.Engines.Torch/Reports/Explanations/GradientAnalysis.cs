@@ -9,7 +9,6 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Reports.Explanations;
 
 /// <summary>Computes a <see cref="GradientRequest"/>.</summary>
-/// <param name="device">Its device.</param>
 /// <param name="pulse">Called for each pass through the model.</param>
 /// <param name="maxRows">The most rows whose gradients fit into memory together.</param>
 internal sealed class GradientAnalysis(

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Services.Deletion.Planning;
 
 /// <summary>A reference to a resource in a definition or in a running job.</summary>
-/// <param name="User">Whoever refers to it.</param>
+/// <param name="User">The dependent that refers to the target.</param>
 /// <param name="Kind">The resource's kind; null for a name in a document, which can be of any kind.</param>
 /// <param name="Target">The name, optionally followed by <c>@</c> and a version or alias.</param>
 internal sealed record ResourceUsage(Dependent User, ResourceKind? Kind, string Target)

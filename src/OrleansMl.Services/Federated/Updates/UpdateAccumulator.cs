@@ -59,7 +59,6 @@ internal sealed partial class UpdateAccumulator(
 
     /// <summary>Returns the sum of exactly these updates. Called after the ledger is fenced.</summary>
     /// <param name="rows">All of the leaf's rows; at least one.</param>
-    /// <param name="cancellationToken">Cancels reading missing updates.</param>
     public async Task<LeafSum> SumAsync(
         IReadOnlyCollection<UpdateEntry> rows,
         CancellationToken cancellationToken

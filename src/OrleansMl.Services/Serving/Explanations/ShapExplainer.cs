@@ -36,7 +36,6 @@ public sealed class ShapExplainer(
     private int _requests;
 
     /// <summary>Explains the rows. Nothing that monitors the model's traffic sees its predictions.</summary>
-    /// <param name="signature">Its signature.</param>
     /// <param name="rows">The inputs of the rows to explain, followed by those of the background.</param>
     /// <param name="count">The number of rows to explain.</param>
     /// <param name="request">The options.</param>

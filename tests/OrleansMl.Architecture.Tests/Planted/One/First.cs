@@ -2,5 +2,5 @@ using OrleansMl.Architecture.Tests.Planted.Two;
 
 namespace OrleansMl.Architecture.Tests.Planted.One;
 
-/// <summary>With <see cref="Second"/>, the circle that the rule about areas finds.</summary>
+/// <summary>Forms a deliberate cycle with <see cref="Second"/> for the area rule to detect.</summary>
 internal sealed record First(Second? Other);

@@ -2,5 +2,5 @@ using OrleansMl.Architecture.Tests.Planted.One;
 
 namespace OrleansMl.Architecture.Tests.Planted.Two;
 
-/// <summary>With <see cref="First"/>, the circle that the rule about areas finds.</summary>
+/// <summary>Forms a deliberate cycle with <see cref="First"/> for the area rule to detect.</summary>
 internal sealed record Second(First? Other);

@@ -1,13 +1,9 @@
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>
-/// Whether a figure grows. Of each minute the lowest sample counts, which is nearest to what is really kept: above it lies what the
-/// collector has not taken yet. The slope is Theil's and Sen's: the median of the slopes between all pairs of minutes, which a few odd
-/// minutes don't move.
-/// </summary>
+/// <summary>Estimates memory growth with the outlier-resistant Theil-Sen slope. Uses each minute's lowest sample, which includes the least uncollected garbage.</summary>
 internal static class MemoryTrend
 {
-    /// <summary>Minutes, after warm-up, below which a slope says nothing.</summary>
+    /// <summary>The minimum minutes after warm-up for a meaningful slope.</summary>
     public const int LeastMinutes = 8;
 
     /// <summary>Bytes a minute, from samples by their minute since the start; null: too few minutes.</summary>

@@ -1,18 +1,17 @@
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>One change of what a name means, as the one who made it saw it.</summary>
-/// <param name="Shares">Versions by number, or an alias, each with its part of the calls; the parts sum to 1.</param>
-/// <param name="Begun">When it was asked for: from then on it may hold.</param>
+/// <summary>A routing change, as seen by its requester.</summary>
+/// <param name="Shares">Version numbers or aliases with their traffic fractions, which sum to 1.</param>
+/// <param name="Begun">The request time, from which the change may be in effect.</param>
 internal sealed record RouteChange(IReadOnlyList<(string Version, double Part)> Shares, long Begun)
 {
     private readonly long[] _answers = new long[Shares.Count];
 
-    /// <summary>When the cluster said that it holds; null: not yet.</summary>
+    /// <summary>The acknowledgment time; null until then.</summary>
     public long? Acknowledged { get; set; }
 
-    /// <summary>Answers by share that came from calls made while this and nothing else held.</summary>
+    /// <summary>Responses per target, for calls made while only this change was in effect.</summary>
     public IReadOnlyList<long> Answers => _answers;
 
-    /// <summary>Counts one.</summary>
     public void Count(int share) => _answers[share]++;
 }

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
 /// <summary>
-/// What a name of the model meant when. A change may hold from when it was asked for; what was before it may hold until the change
-/// was acknowledged and the silos' refresh time has passed. Times are the process's timestamps. Thread-safe.
+/// The routing history of a model reference. A change may apply from its request; the previous route may apply until the acknowledgment plus
+/// the refresh interval. Times are process timestamps. Thread-safe.
 /// </summary>
 internal sealed class RouteTimeline(
     string name,
@@ -20,10 +20,9 @@ internal sealed class RouteTimeline(
     private readonly Lock _gate = new();
     private readonly List<RouteChange> _changes = [];
 
-    /// <summary>The name.</summary>
     public string Name => name;
 
-    /// <summary>Notes that a change is about to be asked for.</summary>
+    /// <summary>Records a change before it is requested.</summary>
     public RouteChange Begin(params IReadOnlyList<(string Version, double Part)> shares)
     {
         lock (_gate)
@@ -34,18 +33,18 @@ internal sealed class RouteTimeline(
         }
     }
 
-    /// <summary>Notes that the cluster has said that the change holds.</summary>
+    /// <summary>Records a change's acknowledgment.</summary>
     public void Acknowledge(RouteChange change)
     {
         lock (_gate)
             change.Acknowledged = time.GetTimestamp();
     }
 
-    /// <summary>Judges an answer, and counts it for its share.</summary>
-    /// <param name="version">The version that it names.</param>
+    /// <summary>Checks a response's version and counts it for its target.</summary>
+    /// <param name="version">The version that served the call.</param>
     /// <param name="started">When the call began, before its first try.</param>
-    /// <param name="ended">When the answer was there.</param>
-    /// <returns>For how long before the call began the version had been out of the name's meaning, by an acknowledged change; zero: it was in. Null: it never was in.</returns>
+    /// <param name="ended">When the response arrived.</param>
+    /// <returns>How long before the call an acknowledged change had removed the version; zero if it was routed, null if it never was.</returns>
     public TimeSpan? Lateness(int version, long started, long ended)
     {
         lock (_gate)
@@ -100,7 +99,7 @@ internal sealed class RouteTimeline(
         return unseen;
     }
 
-    /// <summary>Changes of which the shares were not kept.</summary>
+    /// <summary>Lists the changes whose observed traffic split was off.</summary>
     public IReadOnlyList<string> Skewed()
     {
         List<string> skewed = [];
@@ -126,7 +125,7 @@ internal sealed class RouteTimeline(
         return skewed;
     }
 
-    /// <summary>How many changes held long enough for their shares to be judged.</summary>
+    /// <summary>The number of changes with enough calls to check their split.</summary>
     public int Judged
     {
         get

@@ -89,7 +89,7 @@ public sealed class ServingSoakTests(ClusterFixture cluster, ITestOutputHelper o
             TestContext.Current.CancellationToken
         );
         KeepLogs(folder);
-        // The other tests' silos again.
+        // Restore the cluster for the other tests.
         await cluster.Script.RunAsync("scale", "3");
         output.WriteLine(report);
         Assert.True(
@@ -137,7 +137,7 @@ public sealed class ServingSoakTests(ClusterFixture cluster, ITestOutputHelper o
         }
     }
 
-    // What else runs on the machine can hold all of it up; who reads the times must know.
+    // Other processes can stall the machine; record pauses to explain the latencies.
     private static async Task WatchPausesAsync(
         SoakTally tally,
         SoakJournal journal,

@@ -6,9 +6,8 @@ using OrleansMl.Cluster.Tests.Operations;
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
 /// <summary>
-/// Samples of one silo's memory: what the kernel counts as resident, and what is left of the managed heap when it has been collected
-/// whole, which is asked for once a minute: by itself a silo with memory to spare goes for hours without. Thread-safe to read when
-/// sampling has ended.
+/// Samples a silo's resident memory and managed heap. Forces a full collection every minute, since a silo with spare memory may run for hours
+/// without one. Safe to read once sampling has ended.
 /// </summary>
 internal sealed class SiloMemory(ClusterScript script, string silo, string file, TimeProvider time)
     : IDisposable
@@ -25,7 +24,6 @@ internal sealed class SiloMemory(ClusterScript script, string silo, string file,
     /// <summary>Samples of the resident memory by the minute since the start.</summary>
     public IReadOnlyList<(double Minute, double Bytes)> Resident => _resident;
 
-    /// <summary>Samples of the managed heap.</summary>
     public IReadOnlyList<(double Minute, double Bytes)> ManagedHeap => _heap;
 
     /// <summary>The last sample of the resident memory, in bytes.</summary>
@@ -68,7 +66,7 @@ internal sealed class SiloMemory(ClusterScript script, string silo, string file,
 
     public void Dispose() => _http.Dispose();
 
-    // Whoever begins to listen to this keyword has the runtime collect all generations; so dotnet-gcdump does it.
+    // Subscribing to this keyword triggers a full collection, as in dotnet-gcdump.
     private static async Task CollectAsync(int process)
     {
         using var session = await new DiagnosticsClient(process).StartEventPipeSessionAsync(

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>The soak's checks find what they are there for.</summary>
 [Trait("category", "cluster")]
 public sealed class SoakChecksTests
 {

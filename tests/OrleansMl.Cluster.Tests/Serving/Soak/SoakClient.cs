@@ -13,7 +13,6 @@ internal sealed class SoakClient(
     private readonly List<OrleansMlClient> _retired = [];
     private volatile OrleansMlClient? _current;
 
-    /// <summary>How its tensors travel.</summary>
     public TensorFormat Format => format;
 
     /// <summary>The client for a call that begins now.</summary>

@@ -36,7 +36,6 @@ internal sealed class SoakClients : IDisposable
             Start(i, endpoints, i / 2);
     }
 
-    /// <summary>One of the clients.</summary>
     public SoakClient At(int number) => _clients[number % _clients.Length];
 
     /// <summary>Restarts one app with the current endpoints, beginning with the given one.</summary>

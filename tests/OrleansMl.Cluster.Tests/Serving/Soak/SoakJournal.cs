@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>What happened when, to the console at once and into a file. Thread-safe.</summary>
+/// <summary>Logs timestamped events to the console and a file. Thread-safe.</summary>
 internal sealed class SoakJournal : IDisposable
 {
     private readonly Lock _gate = new();
@@ -23,7 +23,7 @@ internal sealed class SoakJournal : IDisposable
         lock (_gate)
         {
             _file.WriteLine(line);
-            // Past the test platform, which shows a test's own output when it has ended.
+            // Bypass the test platform, which buffers output until the test ends.
             Console.Out.WriteLine(line);
             Console.Out.Flush();
         }

@@ -3,7 +3,7 @@ using OrleansMl.Client;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>Callers that ask for predictions at a bounded rate: by alias, by the model's split and by number; of one row and of many; JSON and binary. Every answer is judged at once.</summary>
+/// <summary>Generates rate-limited predictions (by alias, split and version; one or many rows; JSON and binary) and checks each response.</summary>
 internal sealed class SoakLoad(
     SoakClients clients,
     SoakTally tally,
@@ -13,7 +13,7 @@ internal sealed class SoakLoad(
     TimeProvider time
 )
 {
-    /// <summary>Calls until it is told to stop; a call under way then is waited for.</summary>
+    /// <summary>Calls until stopped, and then waits for the calls in flight.</summary>
     public Task RunAsync(CancellationToken stop) =>
         Task.WhenAll(Enumerable.Range(0, SoakSettings.Callers).Select(i => CallAsync(i, stop)));
 
@@ -55,7 +55,7 @@ internal sealed class SoakLoad(
         var started = time.GetTimestamp();
         try
         {
-            // No token: the run's end does not break a call off, so that none is lost from sight.
+            // No cancellation, so that calls in flight at the end are checked too.
             var answer = await client
                 .Use()
                 .Model(SoakModel.Name, reference)

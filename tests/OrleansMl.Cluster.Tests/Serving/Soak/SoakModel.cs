@@ -20,7 +20,6 @@ internal static class SoakModel
     private const int LargestWeight = 7;
     private const int BetweenVersions = 3 * Features * LargestInput * LargestWeight;
 
-    /// <summary>The version's ONNX file.</summary>
     public static byte[] Onnx(int version)
     {
         var weights = new float[Features * Outputs];
@@ -57,11 +56,10 @@ internal static class SoakModel
         return rows;
     }
 
-    /// <summary>The rows as the model takes them.</summary>
     public static InferenceTensor Tensor(float[] rows) =>
         TensorData.Float32(Input, rows, rows.Length / Features, Features);
 
-    /// <summary>What a version answers to rows.</summary>
+    /// <summary>Computes a version's expected output.</summary>
     public static InferenceTensor Answer(float[] rows, int version)
     {
         var count = rows.Length / Features;
@@ -75,7 +73,7 @@ internal static class SoakModel
         return TensorData.Float32(Output, values, count, Outputs);
     }
 
-    /// <summary>What is wrong with an answer, judged by the version that it names; null: nothing.</summary>
+    /// <summary>Checks a response against the version that it names; null if it is correct.</summary>
     public static string? Problem(float[] rows, InferenceResponse answer)
     {
         var count = rows.Length / Features;

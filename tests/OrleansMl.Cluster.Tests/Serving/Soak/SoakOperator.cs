@@ -99,7 +99,7 @@ internal sealed class SoakOperator(
 
     private double Second(int minute, int stream, Random own)
     {
-        // When the kill of this minute comes, all streams know alike.
+        // All streams derive the same kill time for this minute.
         var common = new Random(HashCode.Combine(settings.Seed, minute));
         var kill = 5 + (40 * common.NextDouble());
         return stream switch

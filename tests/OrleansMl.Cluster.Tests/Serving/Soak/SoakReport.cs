@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>What the run showed, as a table, and the verdict.</summary>
+/// <summary>Formats the soak's results and verdict.</summary>
 internal sealed class SoakReport(
     SoakSettings settings,
     SoakTally tally,
@@ -13,7 +13,7 @@ internal sealed class SoakReport(
 {
     private readonly StringBuilder _text = new();
 
-    /// <summary>Judges memory, then writes all down.</summary>
+    /// <summary>Checks memory growth and writes the report.</summary>
     public string Write()
     {
         JudgeMemory("resident memory", memory.Resident, SoakSettings.ResidentBound);
@@ -89,7 +89,7 @@ internal sealed class SoakReport(
             $"{Mib(after[0].Bytes)} after warm-up, {Mib(after[^1].Bytes)} at the end, {Mib(after.Min(s => s.Bytes))} to {Mib(after.Max(s => s.Bytes))}";
         if (MemoryTrend.Slope(samples, settings.WarmUpMinutes) is not { } slope)
         {
-            // A short run is a trial of the rest, by its own choice; it says so.
+            // A short run skips the memory check and reports that.
             Row(
                 _text,
                 $"{SoakSettings.Survivor}, {what}",

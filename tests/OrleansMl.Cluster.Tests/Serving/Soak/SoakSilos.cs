@@ -5,7 +5,7 @@ namespace OrleansMl.Cluster.Tests.Serving.Soak;
 /// <summary>The silo processes that come and go. Thread-safe.</summary>
 internal sealed class SoakSilos(ClusterScript script, Random random) : IDisposable
 {
-    // One beside the survivor always stays, so that there is a silo to fail over to.
+    // Keep one silo in addition to the survivor, for failover.
     private readonly SemaphoreSlim _spare = new(1);
     private readonly Lock _gate = new();
     private readonly List<string> _running = ["silo-1", "silo-2", "silo-3"];
@@ -21,7 +21,6 @@ internal sealed class SoakSilos(ClusterScript script, Random random) : IDisposab
         }
     }
 
-    /// <summary>How many run.</summary>
     public int Count
     {
         get

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>What the run has seen: counts, times, and what was wrong. Thread-safe.</summary>
+/// <summary>The soak's counters, latencies and violations. Thread-safe.</summary>
 internal sealed class SoakTally(SoakJournal? journal = null)
 {
     // Enough to see a pattern; the number counts all.
@@ -17,10 +17,9 @@ internal sealed class SoakTally(SoakJournal? journal = null)
     private long _violationCount;
     private TimeSpan _latest;
 
-    /// <summary>Answers so far.</summary>
     public long Answers => Count("answers");
 
-    /// <summary>What was wrong so far; the first of it is in <see cref="Violations"/>.</summary>
+    /// <summary>The total number of violations; <see cref="Violations"/> holds the first ones.</summary>
     public long ViolationCount => Interlocked.Read(ref _violationCount);
 
     public IReadOnlyList<string> Violations
@@ -41,10 +40,10 @@ internal sealed class SoakTally(SoakJournal? journal = null)
         }
     }
 
-    /// <summary>The client's new tries, by what the try before met.</summary>
+    /// <summary>Client retries by cause.</summary>
     public IReadOnlyDictionary<string, long> Retries => _retries;
 
-    /// <summary>The longest for which a version answered new calls after a change that put it out was acknowledged.</summary>
+    /// <summary>The longest time that a version served new calls after its removal was acknowledged.</summary>
     public TimeSpan Latest
     {
         get
@@ -70,7 +69,6 @@ internal sealed class SoakTally(SoakJournal? journal = null)
         }
     }
 
-    /// <summary>Counts a new try of the client.</summary>
     public void Retried(string reason)
     {
         // The reason begins with the endpoint that failed.
@@ -93,14 +91,14 @@ internal sealed class SoakTally(SoakJournal? journal = null)
         journal?.Note($"VIOLATED: {what}");
     }
 
-    /// <summary>Something that the run is to show did not come about.</summary>
+    /// <summary>Records that a required scenario did not occur.</summary>
     public void Missed(string what)
     {
         lock (_gate)
             _inconclusive.Add(what);
     }
 
-    /// <summary>The times of calls, retries and all, at shares of them, in milliseconds.</summary>
+    /// <summary>Computes latency percentiles in milliseconds, including retries.</summary>
     public IReadOnlyList<double> Percentiles(params IReadOnlyList<double> shares)
     {
         lock (_gate)

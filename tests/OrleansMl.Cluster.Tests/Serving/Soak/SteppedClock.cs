@@ -1,6 +1,5 @@
 namespace OrleansMl.Cluster.Tests.Serving.Soak;
 
-/// <summary>A clock that a test sets forward.</summary>
 internal sealed class SteppedClock : TimeProvider
 {
     private long _now = 1_000_000_000;

@@ -42,7 +42,7 @@ public sealed class AttributionTests
     [Fact]
     public async Task Two_players_in_one_order_and_back_have_their_exact_values()
     {
-        // v(1) = 3, v(2) = 5, v(12) = 12: a half of what they make together goes to each.
+        // v(1) = 3, v(2) = 5, v(12) = 12: the interaction is split equally.
         double[] table = [0, 3, 5, 12];
 
         var shapley = await Attribution.ShapleyAsync(2, 2, 9, Values(mask => table[Index(mask)]));

@@ -4,7 +4,6 @@ using OrleansMl.Core.Federated.Configuration;
 
 namespace OrleansMl.Core.Tests.Federated.Configuration;
 
-/// <summary>What goes with several models, and what doesn't.</summary>
 public sealed class ClusterRulesTests
 {
     [Theory]

@@ -69,7 +69,7 @@ public sealed class DiscreteGaussianTests
     [Fact]
     public void Integers_alone_decide_as_the_estimate_does()
     {
-        // With a doubt of 1 every decision is made exactly. Both read the same bits, so both must draw the same noise.
+        // A margin of 1 forces exact arithmetic for every decision. Both read the same bits, so both must draw the same noise.
         foreach (var deviation in new[] { 0.4, 3.3, 12_345.678, 9e12 })
         {
             var estimated = new long[3_000];
@@ -98,7 +98,7 @@ public sealed class DiscreteGaussianTests
         new DiscreteGaussian().Add(second, 1e6);
         Assert.NotEqual(first, second);
 
-        // Another source can't be named from another assembly, let alone handed in, and the product has but the system's.
+        // Other assemblies cannot supply a random source, and production has only the system's.
         Assert.True(typeof(IRandomBytes).IsNotPublic);
         Assert.Equal(
             [typeof(SystemRandomBytes)],

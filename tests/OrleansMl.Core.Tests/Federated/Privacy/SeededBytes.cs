@@ -2,7 +2,7 @@ using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Core.Tests.Federated.Privacy;
 
-/// <summary>Random bytes that come again: for tests alone.</summary>
+/// <summary>Reproducible random bytes, for tests only.</summary>
 internal sealed class SeededBytes(int seed) : IRandomBytes
 {
     private readonly Random _random = new(seed);

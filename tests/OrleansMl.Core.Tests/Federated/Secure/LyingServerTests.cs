@@ -2,7 +2,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Tests.Federated.Secure;
 
-/// <summary>What a device does when the server asks for what it must not have.</summary>
+/// <summary>Tests a device's defenses against a malicious server.</summary>
 public sealed class LyingServerTests : IDisposable
 {
     private readonly Authority _authority = new();
@@ -66,7 +66,7 @@ public sealed class LyingServerTests : IDisposable
         round.Run(SecureStep.Keys, 9);
         var device = round.Fleet.Devices[0];
         var answer = round.Server.AnswerFor(device, SecureStep.Shares)!;
-        // The last row of the keys stands before the proofs: eight of 160 bytes.
+        // The last row of keys precedes eight proofs of 160 bytes.
         answer[^(8 * 160 + 1)] ^= 1;
         var error = Assert.Throws<SecureFailedException>(() => round.Fleet[device].Shares(answer));
         Assert.Contains("are not signed", error.Message, StringComparison.Ordinal);

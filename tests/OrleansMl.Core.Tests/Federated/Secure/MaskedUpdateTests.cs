@@ -51,7 +51,7 @@ public sealed class MaskedUpdateTests
             Rejected(Of("ring", SafetensorsType.I32, []), 3, 64)
         );
         Assert.Contains("'w' I32 [3]", Rejected(Of("w", SafetensorsType.I32, []), 3));
-        // Each would tell of the device's examples.
+        // Each would leak information about the device's examples.
         foreach (var key in (string[])["examples", "loss", "metric.accuracy"])
             Assert.Contains(
                 $"has the metadata key '{key}'",

@@ -59,7 +59,7 @@ internal sealed class SecureFleet : IDisposable
     public byte[] Masked(long device, byte[] answer) =>
         _clients[device].Mask(answer, UpdateOf(device), WeightOf(device), Quantizer);
 
-    /// <summary>The plain sum of what those devices quantize; the weights' sum stands last.</summary>
+    /// <summary>Computes the unmasked sum of the devices' quantized updates; the last element is the total weight.</summary>
     public long[] Expected(IEnumerable<long> devices)
     {
         var sum = new long[_elements + 1];
@@ -97,7 +97,7 @@ internal sealed class SecureFleet : IDisposable
             identity.Dispose();
     }
 
-    /// <summary>What all of a device's secrets follow from.</summary>
+    /// <summary>Returns the seed of a device's secrets.</summary>
     public static byte[] Root(long device)
     {
         var root = new byte[32];

@@ -14,13 +14,12 @@ internal sealed class SecureRound(SecureFleet fleet) : IDisposable
 
     public SecureServer Server { get; } = new(fleet.Group);
 
-    /// <summary>The masked updates that came.</summary>
     public Dictionary<long, byte[]> Updates { get; } = [];
 
-    /// <summary>The first <paramref name="count"/> of those that are left make a step; the rest are gone.</summary>
+    /// <summary>Runs a step with the first <paramref name="count"/> remaining devices; the rest drop out.</summary>
     public ClosedStep Run(SecureStep step, int count, Func<long, byte[], byte[]>? change = null)
     {
-        // Who goes is spread over the ring of neighbours: the list's order has nothing to do with it.
+        // Dropouts are spread over the neighbor ring, which is independent of the list's order.
         _members = _members[..count];
         var messages = new byte[count][];
         Parallel.For(

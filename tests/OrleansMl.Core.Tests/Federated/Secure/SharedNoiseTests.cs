@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tests.Federated.Secure;
 public sealed class SharedNoiseTests
 {
     [Theory]
-    // The quorum of 80 alone has all of it; with 5 % of 130 that conspire the 74 others have.
+    // The quorum of 80 supplies the full noise; if 5% of 130 collude, the other 74 do.
     [InlineData(0, 80)]
     [InlineData(0.05, 74)]
     public void The_fewest_honest_updates_that_may_count_have_all_of_the_noise(

@@ -24,7 +24,7 @@ public sealed class SimulationDocumentTests
     {
         var job = FederatedDocument.Parse(RepositoryFiles.Example(name));
 
-        // What federated-start.yaml makes, and what the other jobs make of it.
+        // The model from federated-start.yaml, or the one that other jobs derive from it.
         Assert.True(job.Start is { Model: "fashion-start" or "fashion-phones" });
     }
 

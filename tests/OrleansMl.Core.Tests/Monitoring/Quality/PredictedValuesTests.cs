@@ -20,7 +20,7 @@ public sealed class PredictedValuesTests
             ]
         );
 
-        // Its own label stands, where it has a threshold of its own.
+        // The model's label wins if it has its own threshold.
         Assert.Equal(["dog", "cat"], values.Select(value => value.Label));
         Assert.Equal(0.4, values[0].Confidence!.Value, 1e-6);
         Assert.Equal(0.6, values[0].Probabilities!["cat"], 1e-6);

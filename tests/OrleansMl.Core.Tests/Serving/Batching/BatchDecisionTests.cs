@@ -262,7 +262,7 @@ public sealed class BatchDecisionTests
                 .ToArray(),
         };
 
-    /// <summary>Gives its input, or to each row the sum over all of them.</summary>
+    /// <summary>Returns its input, or the sum of all rows for each row.</summary>
     private sealed class Rowwise(long[] shape, bool sum) : IInferenceSession
     {
         public ModelSignature Signature { get; } =

@@ -202,7 +202,7 @@ public sealed class BatchQueueTests
 
         public int Number { get; set; }
 
-        // A second taking is a defect of the queue, not a call given up.
+        // Taking a call twice is a bug in the queue, unlike an abandoned call.
         public bool TryTake()
         {
             if (Gone)

@@ -14,7 +14,7 @@ using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Core.Tests.Serving.Caching;
 
-/// <summary>An models with a cache over a predictor that counts.</summary>
+/// <summary>A response cache over a predictor that counts its runs.</summary>
 internal sealed class CacheWorld : IInferenceObserver, IDisposable
 {
     public CacheWorld(long maxBytes = 64L << 20)

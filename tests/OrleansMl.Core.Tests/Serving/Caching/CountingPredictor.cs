@@ -13,7 +13,7 @@ internal sealed class CountingPredictor : IVersionPredictor
 
     public int Runs => Volatile.Read(ref _runs);
 
-    /// <summary>What a run waits for.</summary>
+    /// <summary>Awaited by each run.</summary>
     public Func<InferenceRequest, Task>? Gate { get; set; }
 
     public async ValueTask<InferenceResponse> PredictAsync(

@@ -51,7 +51,7 @@ public sealed class PredictionCacheStoreTests
             Assert.NotNull(store.Take(Key(i), 0));
         }
 
-        // The first is on trial again, and goes for the next.
+        // The first is back on probation, and is evicted for the next.
         store.TryAdd(Answer(9));
 
         Assert.Null(store.Take(Key(0), 0));

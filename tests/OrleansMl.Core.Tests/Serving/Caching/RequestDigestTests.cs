@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Tests.Serving.Caching;
 
 public sealed class RequestDigestTests
 {
-    // Few letters and short lists, so that what differs only in where one thing ends and the next begins is met.
+    // A small alphabet and short lists produce inputs that differ only in their boundaries.
     private static readonly Gen<string> Text = Gen.Char["ab"]
         .Array[0, 3]
         .Select(of => new string(of));

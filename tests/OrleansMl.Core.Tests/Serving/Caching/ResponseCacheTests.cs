@@ -217,7 +217,7 @@ public sealed class ResponseCacheTests
     [Fact]
     public async Task An_answer_that_was_evicted_stays_whole_for_who_has_it()
     {
-        // Room for a few answers of 4 KiB each with what keeping one costs.
+        // Capacity for a few 4 KiB responses, including overhead.
         using var world = new CacheWorld(maxBytes: 20_000);
         var values = Enumerable.Range(1, 1_000).Select(i => (float)i).ToArray();
         (await world.CallAsync(1, CacheWorld.Request(values))).Release();

@@ -5,7 +5,7 @@ using static OrleansMl.Core.Tests.Serving.Pipelines.PipelineWorld;
 
 namespace OrleansMl.Core.Tests.Serving.Pipelines;
 
-/// <summary>Requests stand in pooled memory, which their caller gives back when the pipeline has answered.</summary>
+/// <summary>Requests use pooled memory, which the caller returns after the response.</summary>
 public sealed class PipelineMemoryTests
 {
     // Sizes of their own: no other test rents such arrays on this thread meanwhile.
@@ -45,7 +45,7 @@ public sealed class PipelineMemoryTests
         Assert.NotSame(buffer, ArrayPool<byte>.Shared.Rent(Bytes));
         response.Release();
         Assert.Same(buffer, ArrayPool<byte>.Shared.Rent(Bytes));
-        // A shadow of the model inside reads the same memory for longer, by what it is told here.
+        // An inner model's shadow needs this owner to retain the memory.
         Assert.Same(memory, world.Memory);
     }
 }

@@ -51,7 +51,7 @@ public sealed class PipelineRunTests
     [Fact]
     public void Only_unsure_rows_of_a_cascade_continue_and_every_row_has_its_own_answer_in_its_place()
     {
-        // A row [a, id]: the stage that is sure of it is a; its answer tells stage and row.
+        // In a row [a, id], stage a is the confident one; the output identifies the stage and the row.
         Gen.Int[1, 3]
             .Array[1, 40]
             .Seeded()

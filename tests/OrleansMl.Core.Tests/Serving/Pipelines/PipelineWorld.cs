@@ -53,13 +53,13 @@ internal sealed class PipelineWorld : IVersionPredictor, ILocalPredictor
     /// <summary>Rows that each model saw, call by call.</summary>
     public ConcurrentDictionary<string, ConcurrentQueue<float[][]>> Calls { get; } = new();
 
-    /// <summary>Whose memory the inputs of the last call of a model were in.</summary>
+    /// <summary>The memory that held the last call's inputs.</summary>
     public TensorMemory? Memory { get; private set; }
 
     /// <summary>By model: its calls wait for this.</summary>
     public ConcurrentDictionary<string, TaskCompletionSource> Gates { get; } = new();
 
-    /// <summary>By model: told when a call has come.</summary>
+    /// <summary>Signaled when a call arrives, by model.</summary>
     public ConcurrentDictionary<string, TaskCompletionSource> Entered { get; } = new();
 
     public bool Available { get; set; } = true;

@@ -144,7 +144,7 @@ public sealed class SignificanceTestsTests
             sequential += foundSequential ? 1 : 0;
             classical += foundClassical ? 1 : 0;
         }
-        // 5 % of 200 are 10; the classical test, looked at a hundred times, is fooled far more often.
+        // 5% of 200 is 10; with 100 interim looks, the fixed-horizon test has far more false positives.
         Assert.InRange(sequential, 0, 18);
         Assert.True(classical > 2 * sequential, $"{classical} against {sequential}");
     }

@@ -77,7 +77,7 @@ public sealed class TrafficRouterTests
     [InlineData(CanaryPhase.Watching, 1, 2, 1)]
     [InlineData(CanaryPhase.RollingBack, 0, 2, 0)]
     [InlineData(CanaryPhase.RollingBack, 0, 1, 0)]
-    // Over: the alias says.
+    // After the canary ends, the alias decides.
     [InlineData(CanaryPhase.RolledBack, 0, 1, 0)]
     [InlineData(CanaryPhase.Promoted, 1, 1, 0)]
     public void A_canary_gets_its_share_by_phase(

@@ -8,7 +8,6 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Core.Tests.Serving.Traffic;
 
-/// <summary>Models with traffic, for tests.</summary>
 internal static class TrafficWorld
 {
     public static TrafficRouter Router(TimeProvider time) =>

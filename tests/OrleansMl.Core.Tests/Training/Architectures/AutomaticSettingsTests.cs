@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Training.Architectures;
 
-/// <summary>What the data decides when a configuration says nothing.</summary>
+/// <summary>Tests the defaults that are inferred from the data.</summary>
 public sealed class AutomaticSettingsTests
 {
     private const string Smallest = """

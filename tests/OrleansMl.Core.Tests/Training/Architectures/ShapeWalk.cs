@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Tests.Training.Architectures;
 
-/// <summary>Walks a plan as data would, apart from the planner's own arithmetic, and fails where two layers don't fit.</summary>
+/// <summary>Propagates shapes through a plan independently of the planner, and fails on a mismatch.</summary>
 internal static class ShapeWalk
 {
     public static void Check(ModelPlan plan)

@@ -2,7 +2,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Tests.Training.Configuration;
 
-/// <summary>Files of the repository that tests hold against the code.</summary>
+/// <summary>Repository files that tests compare with the code.</summary>
 internal static class RepositoryFiles
 {
     /// <summary>Set to 1 to regenerate files instead of failing their tests.</summary>
@@ -24,7 +24,7 @@ internal static class RepositoryFiles
                         p.StartsWith(PathOf("examples", folder), StringComparison.Ordinal)
                     )
                 )
-                // Those of other things, such as pipelines, are read by the tests of those.
+                // Other document types, such as pipelines, have their own tests.
                 .Where(p =>
                     File.ReadAllText(p).Contains("\ninput_features:", StringComparison.Ordinal)
                 )

@@ -37,7 +37,7 @@ public sealed class BaselineTests
             precision: 12
         );
         Assert.Equal(evaluation.Metrics.Keys.Order(), evaluation.Baseline.Keys.Order());
-        // Two rows more than luck: four rows can't tell.
+        // Two more correct rows than the baseline are not significant with four rows.
         Assert.False(evaluation.BeatsBaseline["target"]);
     }
 

@@ -80,7 +80,7 @@ internal static class ForeignFuzzCase
         "{\"a\": {}}",
     ];
 
-    /// <summary>Writes the file that these random numbers make.</summary>
+    /// <summary>Generates a random file.</summary>
     public static byte[] Write(Random random) =>
         random.Next(2) == 0 ? WriteWorkbook(random) : Damage(random, Json(random));
 

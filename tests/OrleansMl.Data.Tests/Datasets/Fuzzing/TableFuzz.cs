@@ -22,7 +22,7 @@ internal sealed class TableFuzz(ulong seed, Action<string> say) : IDisposable
     /// <summary>The number of cases read successfully. The rest were rejected.</summary>
     public long Read { get; private set; }
 
-    /// <summary>Runs so many cases; returns what is wrong with the first bad one, or null.</summary>
+    /// <summary>Runs the cases; returns the first failure, or null.</summary>
     public string? Run(long cases)
     {
         var memory = 0L;

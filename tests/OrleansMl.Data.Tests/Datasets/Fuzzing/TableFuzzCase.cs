@@ -67,7 +67,7 @@ internal static class TableFuzzCase
         Encoding.UTF32,
     ];
 
-    /// <summary>Writes the file that these random numbers make.</summary>
+    /// <summary>Generates a random file.</summary>
     public static byte[] Write(Random random)
     {
         var separator = Pick(random, Separators);

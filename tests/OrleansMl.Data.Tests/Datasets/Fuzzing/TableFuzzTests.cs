@@ -10,7 +10,7 @@ public sealed class TableFuzzTests(ITestOutputHelper output)
         const int cases = 2_000;
         using var fuzz = new TableFuzz(20260101, output.WriteLine);
         Assert.Null(fuzz.Run(cases));
-        // Neither all right nor all wrong.
+        // Some files must be accepted and some rejected.
         Assert.InRange(fuzz.Read, cases / 10, cases * 9 / 10);
     }
 }

@@ -74,7 +74,7 @@ public sealed class ExplainedTreesTests : IDisposable
                 Explain("segment_probabilities", 0),
                 Explain("segment_probabilities", 2)
             );
-            // Scores of classes mean something against each other.
+            // Only differences between class scores are meaningful.
             Near(
                 Exact("segment_probabilities", values => Math.Log(values[0] / values[2])),
                 [.. first.Contributions.Zip(second.Contributions, (a, b) => a - b)]
@@ -168,7 +168,7 @@ public sealed class ExplainedTreesTests : IDisposable
         var start = row * size;
         if (input.Datatype == "BYTES")
         {
-            // Each text stands behind its length.
+            // Strings are length-prefixed.
             start = 0;
             for (var i = 0; i < row; i++)
                 start += SizeAt(start);

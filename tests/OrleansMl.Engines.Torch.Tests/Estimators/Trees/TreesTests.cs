@@ -114,7 +114,7 @@ public sealed class TreesTests : IDisposable
             Assert.Equal(answers.Length, served.Length);
             Assert.InRange(answers.Zip(served, (a, b) => Math.Abs(a - b)).Max() / scale, 0, 1e-5);
             Assert.True(served.Distinct().Count() > 50);
-            // Our own reading of the text, which a resumed training begins with, is the library's, too.
+            // Our parse of the model text, from which training resumes, also matches the library.
             Assert.Equal(scores, trees.Predict(rows), (a, b) => Math.Abs(a - b) < 1e-12);
         }
     }
@@ -204,7 +204,7 @@ public sealed class TreesTests : IDisposable
     {
         var data = Examples.Customers(600, 0, 200);
         var first = _bench.Train(data, Yaml, _observer);
-        // Another column before the others: those that the earlier trees decide by stand elsewhere now.
+        // A new first column shifts the feature indices of the earlier trees.
         var more =
             Yaml.Replace(
                 "input_features:",

@@ -8,7 +8,6 @@ using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Security.Jwt;
 
-/// <summary>What callers by tokens may use.</summary>
 public sealed class JwtLimitTests(GatewayCluster cluster)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -25,7 +24,7 @@ public sealed class JwtLimitTests(GatewayCluster cluster)
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
-        // Two requests a day: no third comes back while the test runs, however slow the machine is.
+        // Two requests per day, so the limit cannot refill during the test.
         await using var gateway = await TestGateway.StartAsync(
             cluster,
             secure: security =>

@@ -393,7 +393,7 @@ public sealed class JwtTests(GatewayCluster cluster)
 
         await AssertTakenAsync(gateway, issuer.Sign("r1", issuer.Claims()));
         await AssertTakenAsync(gateway, second.Sign("e1", second.Claims()));
-        // One issuer's key is none of the other's.
+        // One issuer's key is not valid for another.
         await AssertRejectedAsync(gateway, second.Sign("e1", issuer.Claims()), "does not publish");
         Assert.Empty(issuer.Asked);
         File.Delete(file);

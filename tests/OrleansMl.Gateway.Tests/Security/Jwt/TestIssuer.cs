@@ -24,10 +24,10 @@ internal sealed class TestIssuer : IAsyncDisposable
 
     public string Url => _app.Urls.First();
 
-    /// <summary>What discovery says it is; null: its address.</summary>
+    /// <summary>The issuer in the discovery document; null for the real address.</summary>
     public string? ClaimedIssuer { get; set; }
 
-    /// <summary>What discovery says of its keys' address; null: its own.</summary>
+    /// <summary>The JWKS address in the discovery document; null for the real one.</summary>
     public string? ClaimedKeys { get; set; }
 
     public bool Down { get; set; }

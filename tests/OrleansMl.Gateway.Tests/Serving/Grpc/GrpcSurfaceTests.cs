@@ -44,7 +44,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
             (model.Inputs[0].Name, model.Inputs[0].Datatype, model.Inputs[0].Shape.Single())
         );
         Assert.Equal("y", model.Outputs.Single().Name);
-        // Who waits for a model to be registered asks in a loop, which an error would end.
+        // Clients poll until a model is registered, and an error would end their loop.
         Assert.False(
             (
                 await client.ModelReadyAsync(new() { Name = "gm-none" }, cancellationToken: Token)
@@ -233,7 +233,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
             var (name, value) in new[]
             {
                 ("config", new ModelRepositoryParameter { StringParam = "{}" }),
-                // Taken for none, it would mean the version that is served.
+                // If ignored, it would default to the served version.
                 ("version", new ModelRepositoryParameter { Int64Param = 1 }),
             }
         )

@@ -119,7 +119,6 @@ internal sealed class GrpcWorld : IAsyncDisposable
         };
     }
 
-    /// <summary>A request of raw bytes.</summary>
     public static ModelInferRequest Raw(
         string model,
         string datatype,
@@ -139,7 +138,6 @@ internal sealed class GrpcWorld : IAsyncDisposable
         return request;
     }
 
-    /// <summary>A request of one number.</summary>
     public static ModelInferRequest Number(string model, float value, string id = "q") =>
         new()
         {

@@ -71,7 +71,7 @@ public sealed class BatchScheduleGrainTests
                     cluster.Cluster.Grains.GetGrain<IInferenceJobGrain>(First)
                 );
                 var done = await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
-                // What was struck may still be on its way out: then it is tried once more.
+                // The failed activation may still be deactivating, so retry once.
                 if (done.Pending is not null)
                     done = await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
 

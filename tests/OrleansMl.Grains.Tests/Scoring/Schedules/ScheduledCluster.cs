@@ -78,7 +78,7 @@ internal sealed class ScheduledCluster : IAsyncDisposable
     public async Task<BatchScheduleSnapshot> GetAsync() =>
         (await Grain.GetAsync(GrainCluster.Cancel))!;
 
-    /// <summary>What the reminder does.</summary>
+    /// <summary>Fires the reminder.</summary>
     public Task RemindAsync() =>
         Grain.AsReference<IRemindable>().ReceiveReminder("fire", default, GrainCluster.Cancel);
 

@@ -51,7 +51,7 @@ public sealed class RequestBurstTests : IDisposable
         Assert.Equal(4, First(await fine));
         Assert.DoesNotContain(1f, _session.Firsts.Skip(1));
 
-        // Of one thread: nothing may be awaited in it.
+        // Must stay on one thread, so it cannot await.
         (Task Left, Task Refused, Task<BatchResult> Fine) Burst()
         {
             var burst = new RequestBurst();
@@ -182,7 +182,7 @@ public sealed class RequestBurstTests : IDisposable
         Assert.Equal(3, First(await next));
     }
 
-    // So many calls that the thread is known to read nobody else's.
+    // Sends enough calls for the thread to count as dedicated.
     private static void Devote(ManualRequestThread reader, VersionBatcher batcher)
     {
         for (var i = 0; i <= 64; i++)

@@ -17,7 +17,7 @@ public sealed class ServingInstrumentsTests
         var time = new FakeTimeProvider();
         using var threads = new InferenceThreads(2, time);
         var counters = new ServingCounters(time);
-        // Other tests' silos measure, too: this name is only here.
+        // A unique name, since other tests' silos also record metrics.
         var version = new ModelVersionId("measured-here", 3);
         using var instruments = new ServingInstruments(
             threads,

@@ -215,7 +215,7 @@ public sealed class VersionBatcherTests : IDisposable
         var stays = Call(batcher, 3);
         await gone.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
-        // The model is still at the first call: nothing but the clock says it.
+        // The model is still on the first call, so only the timer can end this one.
         _time.Advance(TimeSpan.FromMilliseconds(6));
         var error = await Assert.ThrowsAsync<UnavailableException>(() => late);
         Assert.Contains("timed out after 5 ms", error.Message, StringComparison.Ordinal);

@@ -123,7 +123,7 @@ public sealed class ModelResidencyTests
                 residency.LoadAsync(new ModelVersionId("churn", version), GrainCluster.Cancel)
             )
             .ToList();
-        // One that had to go for the next before its load was reported is loaded again, or an error, which says so.
+        // A version evicted before its load is reported is either reloaded or fails with that reason.
         await Task.WhenAny(Task.WhenAll(loads));
 
         Assert.Equal(6, cluster.Engine.Loads.Distinct().Count());

@@ -6,7 +6,7 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Grains.Tests.Serving.Sequences;
 
-/// <summary>A model with a state: its answer is what it was given so far, each number times the version.</summary>
+/// <summary>A stateful model that returns the running sum of its inputs, each multiplied by the version.</summary>
 internal sealed class Accumulator : IVersionPredictor
 {
     public const string Model = "sums";
@@ -29,7 +29,7 @@ internal sealed class Accumulator : IVersionPredictor
 
     public int Runs => Volatile.Read(ref _runs);
 
-    /// <summary>What a run waits for.</summary>
+    /// <summary>Awaited by each run.</summary>
     public Func<InferenceRequest, Task>? Gate { get; set; }
 
     public async ValueTask<InferenceResponse> PredictAsync(

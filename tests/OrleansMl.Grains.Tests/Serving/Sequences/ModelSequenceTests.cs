@@ -192,7 +192,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     {
         var world = shared.World;
         var sequence = 0;
-        // What: 0 a call, 1 a repeat of the last one, 2 the activation ends, 3 the end, 4 a start.
+        // Operations: 0 call, 1 repeat the last call, 2 deactivate, 3 end, 4 start.
         var step = Gen.Select(Gen.Int[0, 6], Gen.Int[-5, 5], Gen.Int[0, 1]);
         await step.Array[1, 20]
             .Seeded()
@@ -469,7 +469,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         Assert.Contains(why, error.Message, StringComparison.Ordinal);
     }
 
-    // Seats are given back behind the answer.
+    // Capacity is released after the response.
     private static async Task LaterAsync(Func<Task> call)
     {
         while (true)

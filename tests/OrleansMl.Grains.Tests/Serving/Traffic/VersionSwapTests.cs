@@ -28,7 +28,7 @@ public sealed class VersionSwapTests
         var load = new Callers(services.GetRequiredService<ModelPredictor>());
         await load.UntilAsync(1, 50);
 
-        // Asked for first, as by the HTTP route: the new version loads while the old one answers.
+        // Explicit warm-up, as in the HTTP route: the new version loads while the old one serves.
         cluster.Engine.LoadGate.Reset();
         var warm = services
             .GetRequiredService<VersionWarmUp>()
@@ -40,7 +40,7 @@ public sealed class VersionSwapTests
         await MoveAsync(cluster, 2);
         await load.UntilAsync(2, 200);
 
-        // Not asked for: the silo itself loads it before its route leads there.
+        // Without a warm-up, the silo loads the version before routing to it.
         cluster.Engine.LoadGate.Reset();
         await MoveAsync(cluster, 3);
         await load.UntilAsync(2, 200);
@@ -218,7 +218,7 @@ public sealed class VersionSwapTests
                     .Select(_ => Task.Run(() => AskAsync(models), GrainCluster.Cancel))
             );
 
-        /// <summary>Waits for so many answers of a version in a row.</summary>
+        /// <summary>Waits for the given number of consecutive responses from a version.</summary>
         public async Task UntilAsync(int version, int times)
         {
             var row = 0;

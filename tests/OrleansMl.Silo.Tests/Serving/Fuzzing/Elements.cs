@@ -53,7 +53,7 @@ internal static class Elements
         "\\u00e4",
     ];
 
-    /// <summary>Bytes of an element; 0: a length and as many.</summary>
+    /// <summary>Returns an element's size in bytes; 0 if it is length-prefixed.</summary>
     public static int SizeOf(string datatype) =>
         datatype switch
         {
@@ -64,7 +64,6 @@ internal static class Elements
             _ => 0,
         };
 
-    /// <summary>An element as JSON.</summary>
     public static string Json(FuzzRandom random, string datatype, double wrong) =>
         random.Chance(wrong)
             ? random.Pick(WrongJson)
@@ -77,7 +76,6 @@ internal static class Elements
                 _ => $"{random.Next(256)}",
             };
 
-    /// <summary>So many elements as bytes.</summary>
     public static byte[] Bytes(FuzzRandom random, string datatype, int count, double wrong)
     {
         var size = SizeOf(datatype);

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>Whether an answer is one that the protocol allows.</summary>
+/// <summary>Checks responses against the protocol.</summary>
 internal static class FuzzAnswer
 {
     private const string HeaderLength = "Inference-Header-Content-Length";
@@ -14,10 +14,10 @@ internal static class FuzzAnswer
     // OK, INVALID_ARGUMENT, NOT_FOUND, RESOURCE_EXHAUSTED, UNIMPLEMENTED.
     private static readonly int[] GrpcStatuses = [0, 3, 5, 8, 12];
 
-    // CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE: of calls that ask for an answer in a time.
+    // CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE: allowed for calls with a deadline.
     private static readonly int[] LateStatuses = [1, 4, 14];
 
-    /// <summary>What is wrong with it; null: nothing.</summary>
+    /// <summary>Describes the protocol violation; null if there is none.</summary>
     public static string? Problem(FuzzCase request, InnerRequest answer)
     {
         if (answer.IsAborted)
@@ -38,7 +38,7 @@ internal static class FuzzAnswer
     public static bool IsTaken(InnerRequest answer) =>
         answer.StatusCode == 200 && GrpcStatus(answer) is null or "0";
 
-    /// <summary>Whether its time was up before the model was.</summary>
+    /// <summary>Whether the request timed out.</summary>
     public static bool IsLate(InnerRequest answer) =>
         answer.StatusCode == 503 || LateStatuses.Any(status => GrpcStatus(answer) == $"{status}");
 
@@ -70,7 +70,7 @@ internal static class FuzzAnswer
 
     private static string? AnswerProblem(InnerRequest answer)
     {
-        // What is compressed another test uncompresses.
+        // Another test covers compressed responses.
         if (answer.AnswerHeaders.ContentEncoding.Count > 0)
             return null;
         var bytes = answer.Answer;

@@ -5,7 +5,6 @@ namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 /// <summary>A request that must either succeed or be rejected in the protocol's error format.</summary>
 /// <param name="Path">Path and query.</param>
 /// <param name="Headers">Its headers; one name may come more than once.</param>
-/// <param name="Body">Its body.</param>
 internal sealed record FuzzCase(
     string Path,
     IReadOnlyList<KeyValuePair<string, string>> Headers,
@@ -14,7 +13,6 @@ internal sealed record FuzzCase(
 {
     private const string Method = "POST ";
 
-    /// <summary>Whether it is a gRPC call.</summary>
     public bool IsGrpc =>
         Headers.Any(header =>
             header.Key.Equals("content-type", StringComparison.OrdinalIgnoreCase)

@@ -3,10 +3,7 @@ using System.Diagnostics;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>
-/// Sends many cases to a silo, and looks at each answer; at the log; and, at the end, at what was left behind: pooled arrays, managed memory,
-/// requests under way, processor time.
-/// </summary>
+/// <summary>Fuzzes a silo, checking each response and the log, and finally pooled arrays, managed memory, requests in flight and CPU time.</summary>
 internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say)
 {
     // Threads keep a few arrays of their own.
@@ -30,7 +27,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
     private long _late;
     private long _next;
 
-    /// <summary>What went wrong; first what is known to be of the case that it names.</summary>
+    /// <summary>The failures, starting with those attributable to a specific case.</summary>
     public IReadOnlyList<FuzzFailure> Failures =>
         [
             .. _failures.OrderBy(failure =>
@@ -41,7 +38,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
     /// <summary>The number of accepted cases. The rest were rejected.</summary>
     public long Taken => _taken;
 
-    /// <summary>Runs so many cases of a surface, or as many as it takes to fail.</summary>
+    /// <summary>Runs a target's cases, stopping early on failure.</summary>
     public async Task RunAsync(
         FuzzTarget target,
         long cases,
@@ -52,7 +49,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
         var corpus = Corpus.Read(target.Name);
         say($"{target.Name}: {cases:N0} cases, seed {seed}, {corpus.Count} requests in the corpus");
         using var pools = new PoolWatch();
-        // The first tenth fills what is filled once.
+        // The first tenth warms up the caches.
         var watch = Stopwatch.StartNew();
         await RunAsync(target, corpus, cases / 10, workers, cancellationToken);
         var (pooled, memory) = await SettleAsync(pools);
@@ -82,7 +79,6 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
         await MeasureSlowestAsync();
     }
 
-    /// <summary>Sends one case.</summary>
     public async Task CheckAsync(FuzzCase request, long number)
     {
         using var inner = new InnerRequest(
@@ -156,7 +152,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
         }
     }
 
-    /// <summary>What is left when nothing is under way.</summary>
+    /// <summary>Measures retained arrays and memory once the server is idle.</summary>
     private async Task<(int Pooled, long Memory)> SettleAsync(PoolWatch pools)
     {
         await silo.Server.IdleAsync();
@@ -171,7 +167,7 @@ internal sealed class FuzzRun(InProcessSilo silo, ulong seed, Action<string> say
         return (pools.Outstanding, memory);
     }
 
-    // The machine may have been busy with something else: by processor time, alone, the least of three.
+    // To exclude background load, rerun each alone and take the lowest of three CPU times.
     private async Task MeasureSlowestAsync()
     {
         var slow = _slow.UnorderedItems.OrderByDescending(item => item.Priority).ToList();

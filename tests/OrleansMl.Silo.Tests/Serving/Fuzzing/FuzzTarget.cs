@@ -2,7 +2,7 @@ namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
 /// <summary>A surface, and how its cases are made.</summary>
 /// <param name="Name">As on the command line; the corpus's folder.</param>
-/// <param name="Make">A request; how often it is wrong at each place where it can be, from 0.</param>
+/// <param name="Make">Generates a request, given the probability of an error at each position.</param>
 internal sealed record FuzzTarget(string Name, Func<FuzzRandom, double, FuzzCase> Make)
 {
     // Per-field corruption rates. A request with many errors only exercises the first check.

@@ -1,6 +1,6 @@
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>A short run of what scripts/fuzz does at length, and all that once failed. Alone: the process's memory is looked at.</summary>
+/// <summary>A short run of scripts/fuzz, plus past failures. Runs in isolation, because it measures the process's memory.</summary>
 [Collection(nameof(FuzzTests))]
 [CollectionDefinition(nameof(FuzzTests), DisableParallelization = true)]
 public sealed class FuzzTests : IAsyncLifetime
@@ -32,7 +32,7 @@ public sealed class FuzzTests : IAsyncLifetime
             await run.RunAsync(target, Cases, 2, TestContext.Current.CancellationToken);
 
             AssertNone(run);
-            // Neither all right nor all wrong: the cases reach the model and its checks.
+            // A mix of accepted and rejected cases exercises both the model and validation.
             Assert.InRange(run.Taken, Cases / 10, Cases * 9 / 10);
         }
     }

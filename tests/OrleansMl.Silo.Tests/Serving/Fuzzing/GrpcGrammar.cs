@@ -4,7 +4,7 @@ using System.IO.Compression;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>Calls of the protocol over gRPC: framed messages of every method that changes nothing. Right ones where nothing is wrong.</summary>
+/// <summary>Generates framed calls of every read-only gRPC method; valid at an error rate of 0.</summary>
 internal static class GrpcGrammar
 {
     private const string Service = "/inference.GRPCInferenceService/";
@@ -48,7 +48,6 @@ internal static class GrpcGrammar
         "",
     ];
 
-    /// <summary>A call.</summary>
     public static FuzzCase Call(FuzzRandom random, double wrong)
     {
         var model = random.Pick(EchoModel.All);
@@ -142,7 +141,7 @@ internal static class GrpcGrammar
                 value.Number(5, random.Pick<ulong>([0, 1, ulong.MaxValue, 60_000_000]));
                 break;
             case 5:
-                // Two choices of one: the last counts.
+                // Two members of a oneof: the last wins.
                 value.Number(2, 1).Text(3, "x");
                 break;
             default:

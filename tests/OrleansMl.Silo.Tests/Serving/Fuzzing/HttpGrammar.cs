@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>Requests of inference over HTTP: JSON, JSON with binary tensors, raw bodies, examples by name. Right ones where nothing is wrong.</summary>
+/// <summary>Generates HTTP inference requests (JSON, binary tensors, raw bodies, named examples); valid at an error rate of 0.</summary>
 internal static class HttpGrammar
 {
     private const string HeaderLength = "Inference-Header-Content-Length";

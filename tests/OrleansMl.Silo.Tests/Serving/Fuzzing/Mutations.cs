@@ -72,7 +72,7 @@ internal static class Mutations
         for (var i = 1 + random.Next(4); i > 0; i--)
             Change(random, body, other.Body);
         var headers = request.Headers;
-        // Whether it still says how long the body is, a server has checked before.
+        // Fix Content-Length, which a real server would have enforced.
         headers =
         [
             .. headers.Select(header =>
@@ -132,7 +132,7 @@ internal static class Mutations
         }
     }
 
-    // What stands between two marks of punctuation.
+    // A token is the text between two punctuation marks.
     private static void ReplaceToken(FuzzRandom random, List<byte> body, int at)
     {
         var begin = at;

@@ -48,8 +48,8 @@ internal sealed class PoolWatch : EventListener
         }
         else
         {
-            // What was rented before the watch began is none of its business. An array is told as given back after another thread could
-            // rent it: until it is counted, the number may change.
+            // Ignore arrays rented before monitoring began. The return event can fire after another thread has rented the array again, so the
+            // count may change concurrently.
             while (_out.TryGetValue(key, out var count))
             {
                 if (

@@ -35,7 +35,6 @@ internal static class Shapes
             ),
         ];
 
-    /// <summary>Rows of a request.</summary>
     public static int Rows(FuzzRandom random) => 1 + random.Next(MostRows);
 
     /// <summary>The dimensions as they are written, at times wrong.</summary>
@@ -53,6 +52,5 @@ internal static class Shapes
             .ToArray();
     }
 
-    /// <summary>How many elements that are.</summary>
     public static int Count(long[] shape) => (int)shape.Aggregate(1L, (all, one) => all * one);
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansMl.Silo.Tests.Serving.Fuzzing;
 
-/// <summary>Writes protobuf by its wire format, so that what no generated class would write can be written too.</summary>
+/// <summary>Writes raw protobuf, including messages that generated code cannot produce.</summary>
 internal sealed class WireWriter
 {
     private readonly List<byte> _bytes = [];

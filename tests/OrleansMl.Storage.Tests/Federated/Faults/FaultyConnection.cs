@@ -26,7 +26,7 @@ internal sealed class FaultyConnection(DbConnection inner, StepPlan plan) : DbCo
     public override void Open()
     {
         inner.Open();
-        // A thousand runs: the system outlives their processes, so that nothing has to reach the disk.
+        // Only process crashes are simulated, so the thousand runs can skip fsync.
         using var command = inner.CreateCommand();
         command.CommandText = "PRAGMA synchronous = OFF";
         command.ExecuteNonQuery();

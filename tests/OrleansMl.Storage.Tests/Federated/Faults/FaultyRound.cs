@@ -33,16 +33,14 @@ internal sealed class FaultyRound(Database database, int seed)
     private int _mostDeaths = MostDeaths;
     private volatile bool _fenced;
 
-    /// <summary>Processes that died.</summary>
     public int Deaths => _deaths;
 
-    /// <summary>Updates that were acknowledged.</summary>
     public int Acknowledged => _acknowledged.Count;
 
     /// <summary>Devices that came too late.</summary>
     public int Rejected => _closed.Count;
 
-    /// <summary>Runs the round and tells what was wrong with it.</summary>
+    /// <summary>Runs the round and returns its violations.</summary>
     public async Task<IReadOnlyCollection<string>> RunAsync(CancellationToken token)
     {
         await AskAsync(async ledger =>
@@ -169,7 +167,7 @@ internal sealed class FaultyRound(Database database, int seed)
         }
     }
 
-    /// <summary>Asks the process that is alive until one answers.</summary>
+    /// <summary>Retries on the live process until a call succeeds.</summary>
     private async Task<T> AskAsync<T>(Func<SqlUpdateLedger, Task<T>> ask)
     {
         while (true)

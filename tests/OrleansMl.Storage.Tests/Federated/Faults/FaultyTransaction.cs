@@ -14,7 +14,7 @@ internal sealed class FaultyTransaction(DbConnection connection, DbTransaction i
     {
         plan.Step();
         inner.Commit();
-        // The worst moment: it is written, and nobody is told.
+        // The worst case: committed but not acknowledged.
         plan.Step();
     }
 

@@ -3,8 +3,8 @@ using Microsoft.Data.Sqlite;
 namespace OrleansMl.Storage.Tests.Federated.Faults;
 
 /// <summary>
-/// Counts what a process does to the database (statements, and the moments before and after each commit) and ends it at one of them: from
-/// then on nothing that it does has an effect. Some steps before, the database may break a connection, which the process survives.
+/// Counts database steps (statements, and before and after each commit) and simulates a crash at one, after which nothing has an effect. An
+/// earlier step may break the connection, which the process survives.
 /// </summary>
 internal sealed class StepPlan(int breaksAt, int diesAt)
 {

@@ -4,12 +4,12 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Clusters;
 
-/// <summary>Rounds over several models beside the paper's formula, written here in plain 64-bit floats.</summary>
+/// <summary>Compares clustered rounds with the paper's formula in double precision.</summary>
 public sealed class ClusterRoundsTests
 {
     private const int Clusters = 3;
 
-    /// <summary>Models whose borders lie within windows, and windows' within models.</summary>
+    /// <summary>A layout whose model and window boundaries do not align.</summary>
     private static readonly UpdateLayout One = UpdateLayout.Of([
         new ParameterSpec("a", [300, 200], true),
         new ParameterSpec("b", [9_001], true),

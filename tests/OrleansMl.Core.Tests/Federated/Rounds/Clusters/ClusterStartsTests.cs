@@ -30,7 +30,7 @@ public sealed class ClusterStartsTests : IDisposable
             var begun = MathF.Sin(i + 1);
             var values = models.Select(model => model[i]).ToArray();
             Assert.Equal(begun, values.Average(), 1e-6);
-            // No weight changes its sign: a variance stays one.
+            // No weight changes sign, so variances stay positive.
             Assert.All(values, value => Assert.InRange(value / begun, 0.6, 1.4));
         }
         var difference = Math.Sqrt(

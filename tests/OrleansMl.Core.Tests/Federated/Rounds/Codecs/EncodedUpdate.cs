@@ -5,7 +5,6 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Codecs;
 
-/// <summary>Updates on their way through a codec.</summary>
 internal static class EncodedUpdate
 {
     /// <summary>Layouts of one to four tensors, some empty, some longer than a codec's block.</summary>

@@ -69,7 +69,7 @@ public sealed class SparseCodecTests
 
     [Fact]
     public void A_mask_has_the_places_that_other_languages_draw_for_its_seed() =>
-        // By a few lines of Python after the class's remarks.
+        // Computed in Python from the algorithm in the class's remarks.
         Assert.Equal(
             (int[])[3, 15, 21, 26, 33, 68, 80, 85],
             new RandomMaskCodec(0.08, 42).GetPlaces(EncodedUpdate.Layout(100)).ToArray()

@@ -5,7 +5,6 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Codecs;
 
-/// <summary>What all codecs promise.</summary>
 public sealed class UpdateCodecTests
 {
     public static TheoryData<UpdateEncoding> Encodings { get; } =
@@ -50,7 +49,7 @@ public sealed class UpdateCodecTests
                     var whole = EncodedUpdate.Read(file);
                     var from = (int)(whole.Length * Math.Min(first, second));
                     var to = (int)(whole.Length * Math.Max(first, second));
-                    // What was there before must not shine through.
+                    // The buffer's old contents must be overwritten.
                     var window = Enumerable.Repeat(float.NaN, to - from).ToArray();
 
                     file.Read(0, from, window);

@@ -2,7 +2,6 @@ using OrleansMl.Core.Federated.Rounds.Robust;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Robust;
 
-/// <summary>A round's updates in memory.</summary>
 internal sealed class MemoryUpdates(IReadOnlyList<float[]> updates) : IUpdateWindows
 {
     public int Count => updates.Count;

@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Tests.Federated.Rounds.Robust;
 
-/// <summary>The rules as their papers write them: whole updates, 64-bit floats, no haste.</summary>
+/// <summary>Naive double-precision reference implementations of the rules, following their papers.</summary>
 internal static class PlainRules
 {
     public static double[] Mean(IReadOnlyList<float[]> updates) =>

@@ -1,9 +1,7 @@
 namespace OrleansMl.Core.Tests.Federated.Rounds.Robust;
 
-/// <summary>Updates from a seed.</summary>
 internal static class SampleUpdates
 {
-    /// <summary>Normally distributed ones.</summary>
     public static float[][] Normal(int count, int elements, int seed)
     {
         var random = new Random(seed);
@@ -26,11 +24,8 @@ internal static class SampleUpdates
         return updates;
     }
 
-    /// <summary>Honest updates around one that all share, then a share of others: honest ones times a factor.</summary>
-    /// <param name="honest">How many are honest.</param>
-    /// <param name="attackers">How many aren't.</param>
+    /// <summary>Generates honest updates around a common mean, followed by malicious ones scaled by a factor.</summary>
     /// <param name="factor">−1: signs flipped.</param>
-    /// <param name="elements">Of each.</param>
     public static float[][] Attacked(int honest, int attackers, float factor, int elements)
     {
         var random = new Random(7);

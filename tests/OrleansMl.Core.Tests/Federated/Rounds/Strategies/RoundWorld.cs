@@ -8,7 +8,6 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Strategies;
 
-/// <summary>A device's part in a round.</summary>
 internal sealed record Sent(
     float[] Delta,
     long Examples = 1,
@@ -82,7 +81,7 @@ internal sealed class RoundWorld : IDisposable
 
     public float[] Run(params Sent[] updates) => Run(updates, [.. updates.Select(_ => 0)]);
 
-    /// <summary>Runs a round; each update goes to the leaf that is named beside it.</summary>
+    /// <summary>Runs a round, sending each update to the leaf at the same index.</summary>
     public float[] Run(Sent[] updates, int[] leaves, IWorkers? workers = null)
     {
         _round++;

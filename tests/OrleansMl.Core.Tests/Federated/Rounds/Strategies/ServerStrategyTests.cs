@@ -4,7 +4,7 @@ using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Core.Tests.Federated.Rounds.Strategies;
 
-/// <summary>Five rounds of each strategy beside its paper's formula, written here in plain 64-bit floats.</summary>
+/// <summary>Compares five rounds of each strategy with its paper's formula in double precision.</summary>
 public sealed class ServerStrategyTests
 {
     private const int Elements = 13;
@@ -175,7 +175,7 @@ public sealed class ServerStrategyTests
     [Fact]
     public void Scaffold_with_true_devices_reaches_the_optimum_that_drift_keeps_fedavg_from()
     {
-        // Two devices with f(x) = a/2 (x − b)²: the best x of their sum is not the mean of where each is drawn to.
+        // Two devices with f(x) = a/2 (x − b)²: the global optimum is not the mean of the local optima.
         (double A, double B)[] devices = [(1, 0), (10, 1)];
         const double Best = 10.0 / 11;
         Assert.Equal(Best, Train("scaffold"), 1e-3);
