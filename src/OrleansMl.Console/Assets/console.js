@@ -1,13 +1,13 @@
 "use strict";
-// Blazor reports a lost connection, but not one that is rejected before it begins (a revoked key, a silo that is gone
-// or full): it only rejects a promise that nobody has. The page would stand still without a word.
+// Blazor reports a lost connection, but a rejected one (a revoked key, an unavailable or full silo) only causes an
+// unhandled promise rejection. The page would silently stop updating.
 addEventListener("unhandledrejection", (event) => {
     if (event.reason?.errorType === "FailedToNegotiateWithServerError")
         document.getElementById("blazor-error-ui").style.display = "block";
 });
 
-// A silo that has restarted is there but does not know the page's live part; only a new page has one. Blazor does this by itself
-// where a page has no dialog of its own.
+// A restarted silo does not know the page's circuit, so the page must reload. Blazor only does this automatically
+// for pages without a custom reconnect dialog.
 document.getElementById("components-reconnect-modal").addEventListener("components-reconnect-state-changed", (event) => {
     if (event.detail.state === "rejected")
         location.reload();
