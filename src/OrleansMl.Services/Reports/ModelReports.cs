@@ -61,6 +61,8 @@ public sealed class ModelReports(
         if (json.Length > options.Value.MaxBytes)
             json = JsonSerializer.SerializeToUtf8Bytes(WithoutPlots(report), ContractsJson.Options);
 
+        // Automatic reports have no enclosing scope, and the grain may add its reference on another silo.
+        using var writes = new ArtifactWriteScope();
         using var content = new MemoryStream(json);
         var summary = new ReportSummary
         {
