@@ -25,7 +25,13 @@ public sealed class FederatedRecordTests
     [Theory]
     [MemberData(nameof(Records))]
     public void A_record_that_travels_has_an_alias_of_ours(Type record) =>
-        Assert.Equal($"oml.{record.Name}", record.GetCustomAttribute<AliasAttribute>()?.Alias);
+        Assert.Equal(
+            // A renamed record keeps its released alias.
+            record.Name == "UpdateMetadata"
+                ? "oml.UpdateFacts"
+                : $"oml.{record.Name}",
+            record.GetCustomAttribute<AliasAttribute>()?.Alias
+        );
 
     [Fact]
     public void A_leafs_exact_sums_come_back() =>
