@@ -31,11 +31,14 @@ public sealed record ScoringDestination
 
     /// <summary>Compares all properties, and the lists by their elements.</summary>
     public bool Equals(ScoringDestination? other) =>
-        other is not null
-        && (Connection, Table, KeepLast, Prefix)
-            == (other.Connection, other.Table, other.KeepLast, other.Prefix)
-        && Key.SequenceEqual(other.Key)
-        && Columns.SequenceEqual(other.Columns);
+        ReferenceEquals(this, other)
+        || (
+            other is not null
+            && (Connection, Table, KeepLast, Prefix)
+                == (other.Connection, other.Table, other.KeepLast, other.Prefix)
+            && Key.SequenceEqual(other.Key)
+            && Columns.SequenceEqual(other.Columns)
+        );
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Connection, Table, Prefix);

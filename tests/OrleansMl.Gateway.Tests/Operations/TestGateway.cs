@@ -37,6 +37,7 @@ using OrleansMl.Gateway.Tests.Federated;
 using OrleansMl.Gateway.Tests.Security;
 using OrleansMl.Services;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Work;
@@ -137,6 +138,8 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(silo.GetRequiredService<IMembershipTable>());
         foreach (var kind in silo.GetServices<WorkKind>())
             services.AddSingleton(kind);
+        services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SiloExtensions>(silo));
+        services.AddSingleton<WorkKinds>();
         services.AddSingleton(silo.GetRequiredService<IOptions<ClusterOptions>>());
         services.AddSingleton(cluster.Storage.GetRequiredService<IClusterUpgrade>());
         services.AddSingleton(cluster.World);
