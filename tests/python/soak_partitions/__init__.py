@@ -1,0 +1,1 @@
+"""`scripts/soak partitions`: records a history under network faults and checks it. Needs only the standard library."""

@@ -1,0 +1,89 @@
+"""Applies faults to the cluster, and remembers when each silo was disturbed."""
+
+import math
+import signal
+import time
+from dataclasses import dataclass
+
+from . import network
+from .cluster import Cluster
+from .history import Request, clock, now
+from .schedule import Fault
+
+# A silo learns within Membership:TableRefreshSeconds (10) that it, or another silo, was declared dead.
+MEMBERSHIP_SECONDS = 15
+
+
+@dataclass
+class Disturbance:
+    kind: str
+    silos: tuple[str, ...]
+    start: float
+    end: float = math.inf
+
+
+def stale_since(request: Request, disturbances: list[Disturbance]) -> float:
+    """Returns the earliest time whose state a read may return.
+
+    Fencing stops the writes of a silo that was declared dead, but not its reads. A read through a disturbed silo may
+    therefore be as old as the disturbance, and one through another silo as old as that silo's view of the membership.
+    """
+    since = request.start
+    for each in sorted(disturbances, key=lambda each: each.end, reverse=True):
+        if request.silo in each.silos and each.start <= request.end and since <= each.end + MEMBERSHIP_SECONDS:
+            since = min(since, each.start)
+    if any(each.start <= request.end and request.start <= each.end + MEMBERSHIP_SECONDS for each in disturbances):
+        return min(since, request.start - MEMBERSHIP_SECONDS)
+    return since
+
+
+class Faults:
+    def __init__(self, cluster: Cluster) -> None:
+        self.disturbances: list[Disturbance] = []
+        self._cluster = cluster
+        self._active: dict[Fault, Disturbance] = {}
+
+    def follow(self, schedule: list[Fault]) -> None:
+        origin = now()
+        events = [(offset, ends, fault) for fault in schedule for ends, offset in enumerate((fault.start, fault.end))]
+        for offset, ends, fault in sorted(events, key=lambda event: event[:2]):
+            time.sleep(max(0, origin + offset - now()))
+            (self.end if ends else self.begin)(fault)
+
+    def begin(self, fault: Fault) -> None:
+        print(f"{clock(now())} {fault}")
+        self._active[fault] = disturbance = Disturbance(fault.kind, fault.silos, now())
+        # Neither a wrong clock nor a crash leaves a second activation behind.
+        if fault.kind not in ("skew", "kill"):
+            self.disturbances.append(disturbance)
+
+        self._update_links(fault)
+        if fault.kind == "skew":
+            self._cluster.set_clock(fault.silos[0], fault.skew_seconds)
+        elif fault.kind in ("pause", "kill"):
+            self._cluster.signal(fault.silos[0], signal.SIGSTOP if fault.kind == "pause" else signal.SIGKILL)
+
+    def end(self, fault: Fault) -> None:
+        disturbance = self._active.pop(fault)
+        self._update_links(fault)
+        if fault.kind == "skew":
+            self._cluster.set_clock(fault.silos[0], 0)
+        elif fault.kind == "pause":
+            self._cluster.signal(fault.silos[0], signal.SIGCONT)
+
+        disturbance.end = now()
+        if fault.kind != "kill":
+            print(f"{clock(now())} end of {fault}")
+
+    def with_evictions(self) -> list[Disturbance]:
+        """Adds the silos that exited by themselves: an overloaded machine gets them declared dead without any fault."""
+        return self.disturbances + [
+            Disturbance("eviction", (silo,), exited - 2 * MEMBERSHIP_SECONDS, exited - MEMBERSHIP_SECONDS)
+            for silo, exited, code in self._cluster.exits
+            if code != -signal.SIGKILL
+        ]
+
+    def _update_links(self, changed: Fault) -> None:
+        links = {link for fault in self._active for link in fault.links}
+        for receiver in {receiver for _, receiver in changed.links}:
+            network.drop_packets(receiver, [sender for sender, other in links if other == receiver])
