@@ -12,6 +12,10 @@ internal sealed class CliSession : IDisposable
     // Redirected output has no width, and its tables must not wrap.
     private const int PlainWidth = 1_000_000;
 
+    private const int QuickRetries = 6;
+
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromSeconds(75);
+
     private OrleansMlClient? _client;
 
     public CliSession(CliEnvironment environment, ParseResult arguments, CancellationToken stopping)
@@ -74,9 +78,10 @@ internal sealed class CliSession : IDisposable
             ApiKey =
                 Arguments.GetValue(GlobalOptions.ApiKey) ?? Environment.Variable("OML_API_KEY"),
             TimeProvider = Environment.TimeProvider,
-            // Interactive use: report an unreachable silo within seconds, but still wait for one that is being replaced.
-            MaxRetries = 6,
-            OnRetry = Json ? null : NoteRetry,
+            // Interactive use: report a silo that was never started within seconds, but wait for a cluster that has an outage.
+            MaxRetries = QuickRetries,
+            OutageTimeout = OutageTimeout,
+            OnRetry = NoteRetry,
         };
 
     public void Dispose() => _client?.Dispose();
@@ -163,8 +168,8 @@ internal sealed class CliSession : IDisposable
 
     private void NoteRetry(RetryNotice notice)
     {
-        // The first retries switch endpoints or wait briefly and are not worth reporting.
-        if (notice.Retry >= 3)
+        // The first retries switch endpoints or wait briefly and are not worth reporting. With --json, only an outage is.
+        if (notice.Retry >= (Json ? QuickRetries + 1 : 3))
             Note($"waiting for the cluster: {notice.Reason}");
     }
 }

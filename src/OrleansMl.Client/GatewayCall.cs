@@ -25,6 +25,9 @@ internal sealed record GatewayCall(HttpMethod Method, string Path)
     /// <summary>Whether <see cref="OrleansMlClientOptions.TransferTimeout"/> applies, both per attempt and in total.</summary>
     public bool Transfer { get; init; }
 
+    /// <summary>The size of a transfer that the gateway handles promptly. An attempt that takes too long for this size is repeated.</summary>
+    public long? TransferBytes { get; init; }
+
     /// <summary>The bearer token of this call. An empty string sends no token, and null sends the client's API key.</summary>
     public string? Token { get; init; }
 

@@ -10,11 +10,17 @@ internal sealed class GatewayCallState(GatewayCall call, CancellationToken calle
 
     public int Tries { get; set; }
 
+    /// <summary>The number of attempts that got no response.</summary>
+    public int LostAttempts { get; set; }
+
     /// <summary>The endpoints already tried.</summary>
     public HashSet<Uri> Asked { get; } = [];
 
     /// <summary>Whether a failed attempt may have been executed.</summary>
     public bool MayBeDone { get; set; }
+
+    /// <summary>How far the last failed attempt progressed.</summary>
+    public CallFailure Failure { get; set; }
 
     /// <summary>The last attempt's failure, for the message when all attempts fail.</summary>
     public string LastFailure { get; set; } = "no endpoint was tried";

@@ -17,6 +17,10 @@ namespace OrleansMl.Client;
 /// </summary>
 internal sealed class GatewayTransport : IDisposable
 {
+    // What the first attempt of a transfer of known size may take. A gateway holds an update for up to 20 s while it is committed.
+    private const double TransferSeconds = 30;
+    private const double TransferBytesPerSecond = 10_000;
+
     private static readonly ResiliencePropertyKey<GatewayCallState> StateKey = new("oml.call");
 
     private readonly OrleansMlClientOptions _options;
@@ -58,6 +62,8 @@ internal sealed class GatewayTransport : IDisposable
     public OrleansMlClientOptions Options => _options;
 
     public EndpointDirectory Endpoints => _endpoints;
+
+    public Retries Retries => _retries;
 
     public void Dispose()
     {
@@ -249,6 +255,7 @@ internal sealed class GatewayTransport : IDisposable
                     : HttpCompletionOption.ResponseContentRead,
                 context.CancellationToken
             );
+            _endpoints.RecordResponse();
             if (
                 GatewayFailure.IsTransient(response.StatusCode)
                 || response.StatusCode == HttpStatusCode.InsufficientStorage
@@ -264,6 +271,15 @@ internal sealed class GatewayTransport : IDisposable
             Failed(e.InnerException?.Message ?? e.Message, GatewayFailure.FailureOf(e));
             throw;
         }
+        // The handler reports its connection timeout as a cancellation, which would not be retried.
+        catch (OperationCanceledException e)
+            when (e.InnerException is TimeoutException
+                && !context.CancellationToken.IsCancellationRequested
+            )
+        {
+            Failed("timed out", CallFailure.Lost);
+            throw new HttpRequestException(e.Message, e);
+        }
         catch (OperationCanceledException) when (!state.Caller.IsCancellationRequested)
         {
             Failed("timed out", CallFailure.Lost);
@@ -273,6 +289,8 @@ internal sealed class GatewayTransport : IDisposable
         void Failed(string what, CallFailure how)
         {
             state.MayBeDone |= how is CallFailure.Away or CallFailure.Lost;
+            state.Failure = how;
+            state.LostAttempts += how is CallFailure.Lost ? 1 : 0;
             state.LastFailure = $"{endpoint.GetLeftPart(UriPartial.Authority)}: {what}";
             _endpoints.TurnFrom(endpoint);
         }
@@ -285,24 +303,36 @@ internal sealed class GatewayTransport : IDisposable
             TimeProvider = _options.TimeProvider,
         };
         builder.AddTimeout(
-            Limit(c => c.Transfer ? _options.TransferTimeout : _options.Timeout + c.Waits)
+            Limit(s => s.Call.Transfer ? _options.TransferTimeout : _options.Timeout + s.Call.Waits)
         );
         if (_options.MaxRetries > 0)
             builder.AddRetry(
                 _retries.Strategy<HttpResponseMessage>(
                     (context, outcome) => ShouldRetry(StateOf(context), outcome),
+                    (context, _) => _endpoints.IsOutage(StateOf(context).Failure),
                     (context, outcome) => Delay(StateOf(context), outcome.Result),
                     args => StateOf(args.Context).LastFailure
                 )
             );
-        builder.AddTimeout(
-            Limit(c => c.Transfer ? _options.TransferTimeout : _options.AttemptTimeout + c.Waits)
-        );
+        builder.AddTimeout(Limit(GetAttemptTimeout));
         return builder.Build();
     }
 
-    private static TimeoutStrategyOptions Limit(Func<GatewayCall, TimeSpan> limit) =>
-        new() { TimeoutGenerator = args => new(limit(StateOf(args.Context).Call)) };
+    private TimeSpan GetAttemptTimeout(GatewayCallState state)
+    {
+        if (!state.Call.Transfer)
+            return _options.AttemptTimeout + state.Call.Waits;
+        if (state.Call.TransferBytes is not { } bytes || _options.MaxRetries == 0)
+            return _options.TransferTimeout;
+
+        // The limit doubles after each attempt that got no response, so that a slow link still gets through.
+        var seconds =
+            (TransferSeconds + bytes / TransferBytesPerSecond) * Math.Pow(2, state.LostAttempts);
+        return TimeSpan.FromSeconds(Math.Min(seconds, _options.TransferTimeout.TotalSeconds));
+    }
+
+    private static TimeoutStrategyOptions Limit(Func<GatewayCallState, TimeSpan> limit) =>
+        new() { TimeoutGenerator = args => new(limit(StateOf(args.Context))) };
 
     private static GatewayCallState StateOf(ResilienceContext context) =>
         context.Properties.GetValue(StateKey, null!);

@@ -11,6 +11,11 @@ namespace OrleansMl.Client;
 /// <summary>The options with which an <see cref="OrleansMlClient"/> connects to a cluster.</summary>
 public sealed class OrleansMlClientOptions
 {
+    private static readonly TimeSpan DefaultOutageTimeout = TimeSpan.FromSeconds(75);
+
+    private int? _maxRetries;
+    private TimeSpan? _outageTimeout;
+
     /// <summary>
     /// The base addresses of one cluster's gateways. The default endpoint is <c>http://127.0.0.1:8080</c>. If you list several endpoints, a
     /// call that gets no response fails over to the next endpoint immediately, so callers do not notice a silo failure.
@@ -34,10 +39,11 @@ public sealed class OrleansMlClientOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// The timeout for one call, including all attempts. The default timeout is 60 s. This leaves time to recover from a silo failure, which should take at most 30 s. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open event stream
+    /// The timeout for one call, including all attempts. The default timeout is 90 s, which leaves time to retry through an outage of a
+    /// minute. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open event stream
     /// is limited only by <see cref="StreamIdleTimeout"/>.
     /// </summary>
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
 
     /// <summary>
     /// The timeout for one attempt. The default attempt timeout is 10 s. A shorter timeout speeds up failover when a silo hangs.
@@ -55,10 +61,26 @@ public sealed class OrleansMlClientOptions
     public TimeSpan StreamIdleTimeout { get; set; } = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// The maximum number of retries per call. By default, a call is retried up to 12 times. With the default delays, 12 retries give the
-    /// cluster enough time to recover from a silo failure.
+    /// The maximum number of retries per call. By default, a call is retried up to 12 times, and during an outage for
+    /// <see cref="OutageTimeout"/>. A number that you set applies during an outage too, unless you also set <see cref="OutageTimeout"/>.
+    /// Zero always disables retries.
     /// </summary>
-    public int MaxRetries { get; set; } = 12;
+    public int MaxRetries
+    {
+        get => _maxRetries ?? 12;
+        set => _maxRetries = value;
+    }
+
+    /// <summary>
+    /// How long after its first failure a call is retried beyond <see cref="MaxRetries"/> while the cluster is unavailable. The default is
+    /// 75 s, or zero if you set <see cref="MaxRetries"/>. A 429 response is not an outage. Neither is a refused connection before the
+    /// client has had any response, because the address is then probably wrong.
+    /// </summary>
+    public TimeSpan OutageTimeout
+    {
+        get => _outageTimeout ?? (_maxRetries is null ? DefaultOutageTimeout : TimeSpan.Zero);
+        set => _outageTimeout = value;
+    }
 
     /// <summary>
     /// The median delay before the first retry at the same endpoint. The retry delay grows exponentially and has random jitter, so that the
@@ -147,6 +169,10 @@ public sealed class OrleansMlClientOptions
         Positive(StreamIdleTimeout, nameof(StreamIdleTimeout));
         Positive(RetryDelay, nameof(RetryDelay));
         Positive(MaxRetryDelay, nameof(MaxRetryDelay));
+        if (OutageTimeout < TimeSpan.Zero || OutageTimeout > TimeSpan.FromDays(1))
+            throw new InvalidInputException(
+                $"{nameof(OutageTimeout)} must be from 0 to a day, got {OutageTimeout}."
+            );
         if (MaxRetries is < 0 or > 1000)
             throw new InvalidInputException(
                 $"{nameof(MaxRetries)} must be 0 to 1000, got {MaxRetries}."

@@ -4,6 +4,7 @@ namespace OrleansMl.Client;
 internal sealed class StreamRetry(GatewayTransport transport, string what)
 {
     private int _broken;
+    private long _firstBreak;
 
     /// <summary>Resets the count after an event arrived.</summary>
     public void Reset() => _broken = 0;
@@ -13,7 +14,9 @@ internal sealed class StreamRetry(GatewayTransport transport, string what)
     public async Task WaitAsync(string failure, CancellationToken cancellationToken)
     {
         var options = transport.Options;
-        if (_broken >= options.MaxRetries)
+        if (_broken == 0)
+            _firstBreak = options.TimeProvider.GetTimestamp();
+        if (!transport.Retries.Allows(_broken, _firstBreak, isOutage: true))
             throw new OrleansMlException(
                 $"{what}: the stream was interrupted {_broken + 1} times in a row and delivered no new events. Last error: {failure}."
             );

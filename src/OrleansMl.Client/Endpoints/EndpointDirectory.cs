@@ -19,6 +19,7 @@ internal sealed partial class EndpointDirectory : IDisposable
     private readonly CancellationTokenSource _disposed = new();
     private readonly Lock _gate = new();
     private volatile Uri[] _endpoints;
+    private volatile bool _hasResponded;
     private Uri _current;
     private long? _queriedAt;
     private bool _isDisposed;
@@ -67,6 +68,18 @@ internal sealed partial class EndpointDirectory : IDisposable
         RefreshAfter(_interval);
         return _endpoints;
     }
+
+    /// <summary>Records that an endpoint has responded, which shows that the cluster exists.</summary>
+    public void RecordResponse()
+    {
+        if (!_hasResponded)
+            _hasResponded = true;
+    }
+
+    /// <summary>Returns whether a failure indicates an outage, as opposed to a rate limit or a cluster that was never started.</summary>
+    public bool IsOutage(CallFailure failure) =>
+        failure is CallFailure.Away or CallFailure.Lost
+        || (failure is CallFailure.NotSent && _hasResponded);
 
     /// <summary>Fails over to the next endpoint, unless another caller already did.</summary>
     public void TurnFrom(Uri endpoint)

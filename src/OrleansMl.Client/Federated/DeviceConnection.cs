@@ -120,6 +120,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
                         ? FullContentType
                         : $"{FullContentType}, {DeltaContentType}",
                     Transfer = true,
+                    TransferBytes = expected.Bytes,
                 },
                 cancellationToken
             );
@@ -143,6 +144,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             {
                 Content = GatewayContent.Binary(update),
                 Transfer = true,
+                TransferBytes = update.Length,
             },
             DeviceJson.Default.UpdateAnswer,
             cancellationToken

@@ -12,6 +12,7 @@ internal static class GrainRetries
             .AddRetry(
                 new Retries(new OrleansMlClientOptions()).Strategy<object>(
                     (_, outcome) => IsTransient(outcome.Exception),
+                    (_, _) => true,
                     (_, _) => null,
                     retry => retry.Outcome.Exception!.Message
                 )

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import logging
 import os
 import random
 import shutil
@@ -17,6 +18,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from . import errors
 from ._bodies import Body
+from ._sockets import HANDLERS
 from ._version import VERSION
 
 T = TypeVar("T")
@@ -26,6 +28,11 @@ DEFAULT_URL = "http://127.0.0.1:8080"
 DEVICE_ROUTES = "/fl/v1/"
 TRANSFER_TIMEOUT = 3600.0
 
+_log = logging.getLogger("orleansml")
+
+_DEFAULT_RETRIES = 5
+_OUTAGE_SECONDS = 75.0
+_OUTAGE_DELAY = 5.0
 _LONGEST_DELAY = 30.0
 _NO_SILO_ADVICE = " Start a silo with 'oml up', or set OML_URL to its address."
 _PAGE_SIZE = 200
@@ -70,11 +77,13 @@ class _NoRedirects(urllib.request.HTTPRedirectHandler):
 
 
 class Transport:
-    def __init__(self, url: str | None, key: str | None, timeout: float, retries: int) -> None:
+    def __init__(self, url: str | None, key: str | None, timeout: float, retries: int | None) -> None:
         self._url = url
         self._key = key
         self._timeout = timeout
-        self._retries = retries
+        self._retries = _DEFAULT_RETRIES if retries is None else retries
+        self._outage_seconds = _OUTAGE_SECONDS if retries is None else 0.0
+        self._last_responder: str | None = None
 
     @property
     def url(self) -> str:
@@ -126,18 +135,23 @@ class Transport:
     ) -> T:
         """Sends a request and reads its response. `read` starts over if the connection breaks."""
         urls = self._urls()
-        opener = urllib.request.build_opener(_NoRedirects)
+        opener = urllib.request.build_opener(_NoRedirects, *HANDLERS)
+        responder = self._last_responder
+        first = urls.index(responder) if responder in urls else 0
 
-        attempt = 0
+        attempt, first_failure = 0, None
         while True:
-            url = urls[attempt % len(urls)]
-            delay = min(0.25 * 2**attempt, _LONGEST_DELAY) * random.uniform(0.75, 1.25)
+            url = urls[(first + attempt) % len(urls)]
+            longest = _OUTAGE_DELAY if self._outage_seconds else _LONGEST_DELAY
+            delay = min(0.25 * 2**attempt, longest) * random.uniform(0.75, 1.25)
             request = self._request(method, url + path + _query_text(query or {}), body, accept)
             request.headers.update(headers or {})
             try:
                 with opener.open(request, timeout=timeout or self._timeout) as response:
+                    self._last_responder = url
                     return read(response)
             except urllib.error.HTTPError as rejected:
+                self._last_responder = url
                 with rejected:
                     error = _error_of(rejected, url)
                 asked = rejected.headers.get("Retry-After", "")
@@ -147,14 +161,23 @@ class Transport:
                     # A silo's long Retry-After says nothing about the other silos.
                     delay = 0.0
                 is_transient = rejected.code in _TRANSIENT and delay <= 2 * _LONGEST_DELAY
+                is_outage = rejected.code != 429
             except (urllib.error.URLError, ConnectionError, TimeoutError, http.client.HTTPException) as broken:
                 reason = getattr(broken, "reason", broken)
                 advice = "" if path.startswith(DEVICE_ROUTES) else _NO_SILO_ADVICE
                 error = errors.UnavailableError(f"No response from {url}: {reason}.{advice}")
                 is_transient = not isinstance(reason, ssl.SSLCertVerificationError)
+                # A connection that fails at once, before any gateway has responded, suggests a wrong address.
+                is_outage = self._last_responder in urls or isinstance(reason, TimeoutError | ConnectionResetError)
 
-            if not is_transient or attempt >= self._retries:
+            if not is_transient:
                 raise error
+            if first_failure is None:
+                first_failure = time.monotonic()
+            if attempt >= self._retries:
+                if not is_outage or time.monotonic() + delay - first_failure >= self._outage_seconds:
+                    raise error
+                _log.warning("Waiting for the cluster: %s", error)
             time.sleep(delay)
             attempt += 1
 

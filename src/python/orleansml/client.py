@@ -32,10 +32,11 @@ class Client(
     `url` and `key` default to the environment variables OML_URL and OML_API_KEY, which are read at each call.
     `timeout` limits, in seconds, how long a read waits for the server; uploads and commands wait up to an hour.
     A call is repeated up to `retries` times if the cluster is unreachable or busy, without a second effect.
+    By default, it is repeated five times, and for 75 s during an outage.
     """
 
     def __init__(
-        self, url: str | None = None, key: str | None = None, *, timeout: float = 100, retries: int = 5
+        self, url: str | None = None, key: str | None = None, *, timeout: float = 100, retries: int | None = None
     ) -> None:
         self._transport = Transport(url, key, timeout, retries)
 

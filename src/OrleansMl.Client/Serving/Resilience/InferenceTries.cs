@@ -151,6 +151,7 @@ internal sealed partial class InferenceTries
                 context,
                 (Self: this, health.Endpoint)
             );
+            _endpoints.RecordResponse();
             if (context.Properties.TryGetValue(HedgeKey, out var isHedge) && isHedge)
                 _metrics.HedgeWon();
             return result;
@@ -159,6 +160,8 @@ internal sealed partial class InferenceTries
             when (e is OrleansMlException or TimeoutRejectedException or BrokenCircuitException)
         {
             failure = $"{health.Endpoint.GetLeftPart(UriPartial.Authority)}: {Describe(e)}";
+            if (e is OrleansMlException { Status: not null })
+                _endpoints.RecordResponse();
             if (e is not OrleansMlException { Failure: CallFailure.Refused or CallFailure.Busy })
                 _endpoints.TurnFrom(health.Endpoint);
             throw;
@@ -203,6 +206,7 @@ internal sealed partial class InferenceTries
             builder.AddRetry(
                 new Retries(_options).Strategy<object>(
                     (context, outcome) => IsRetryable(outcome.Exception, InferenceCall.Of(context)),
+                    (_, outcome) => _endpoints.IsOutage(FailureOf(outcome.Exception)),
                     (context, outcome) => Delay(outcome.Exception, InferenceCall.Of(context)),
                     NoticeRetry
                 )
@@ -262,7 +266,9 @@ internal sealed partial class InferenceTries
         {
             // The request was never sent.
             BrokenCircuitException e => !(e.RetryAfter >= call.Remaining),
-            TimeoutRejectedException => call.IsRepeatable,
+            // The handler reports its connection timeout as a cancellation.
+            TimeoutRejectedException
+            or OperationCanceledException { InnerException: TimeoutException } => call.IsRepeatable,
             // The requested delay would pass the deadline, so only another silo can still serve the call.
             OrleansMlException e when e.RetryAfter >= call.Remaining => e.Failure
                 == CallFailure.Away
@@ -290,6 +296,14 @@ internal sealed partial class InferenceTries
             _ => null,
         };
     }
+
+    private static CallFailure FailureOf(Exception? exception) =>
+        exception switch
+        {
+            OrleansMlException e => e.Failure,
+            BrokenCircuitException => CallFailure.NotSent,
+            _ => CallFailure.Lost,
+        };
 
     private static string Describe(Exception exception) =>
         exception switch
