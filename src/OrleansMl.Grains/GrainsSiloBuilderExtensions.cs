@@ -64,7 +64,6 @@ using OrleansMl.Services.Serving.Traffic;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Grains;
 
@@ -80,7 +79,7 @@ public static class GrainsSiloBuilderExtensions
     /// </summary>
     /// <remarks>
     /// The silo must also provide grain storage named <see cref="Core.Operations.GrainStorageNames.Default"/>, silo metadata
-    /// (<see cref="Core.Operations.SiloMetadataKeys"/>), a <see cref="TimeProvider"/>, <see cref="Core.Operations.IClusterUpgrade"/>,
+    /// (<see cref="Core.Operations.SiloMetadataKeys"/>), a <see cref="TimeProvider"/>,
     /// the catalogue, artifact references and the metrics store. The serve role also requires local artifacts, the artifact store and
     /// an inference engine; the train role requires a worker supervisor.
     /// </remarks>
@@ -134,11 +133,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PoolQueries>();
         services.AddSingleton<IComputeUsage, PoolQueries>();
         services.AddKeyedSingleton<IAttemptRunner, TrainingRunner>(WorkKey.RunType);
-        services.AddSingleton<IWorkCalls>(provider => new Release020Calls(
-            new WorkCalls(provider.GetRequiredService<IGrainFactory>()),
-            provider.GetRequiredService<IGrainFactory>(),
-            provider.GetRequiredService<IClusterUpgrade>()
-        ));
+        services.AddSingleton<WorkCalls>();
 
         services.AddCheckedOptions<PredictorOptions>(PredictorOptions.Section);
         services.AddCheckedOptions<WatchOptions>(WatchOptions.Section);

@@ -8,7 +8,6 @@ using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Security;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Security;
-using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Silo;
 
@@ -76,16 +75,13 @@ internal static class SiloHost
     }
 
     /// <summary>Migrates the database and, if it is a copy, removes the original's silos from its membership table.</summary>
-    public static async Task PrepareDatabaseAsync(
+    public static Task PrepareDatabaseAsync(
         WebApplication app,
         CancellationToken cancellationToken
-    )
-    {
-        await app.Services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
-        await app
+    ) =>
+        app
             .Services.GetRequiredService<DatabaseMembership>()
-            .RemoveStaleSilosAsync(cancellationToken);
-    }
+            .PrepareDatabaseAsync(cancellationToken);
 
     private static void MapEndpoints(WebApplication app, SiloConfiguration configuration)
     {

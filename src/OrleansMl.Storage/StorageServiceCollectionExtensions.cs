@@ -44,7 +44,7 @@ public static class StorageServiceCollectionExtensions
     /// <summary>
     /// Adds the database (<see cref="IDatabaseMigrator"/>, <see cref="IDatabaseHealth"/>, <see cref="IOrleansDatabase"/>),
     /// the stores of Core's ports on it, topics with their upkeep, the artifact store and grain state as JSON. Call
-    /// <see cref="IDatabaseMigrator.MigrateAsync"/> before the silo starts. A <see cref="TimeProvider"/> may be registered
+    /// <see cref="IDatabaseMigrator.MigrateAsync(CancellationToken)"/> before the silo starts. A <see cref="TimeProvider"/> may be registered
     /// before; the system's clock is the default.
     /// </summary>
     /// <exception cref="InvalidInputException">An option is invalid. The message names each invalid key.</exception>

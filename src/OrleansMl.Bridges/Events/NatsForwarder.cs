@@ -4,7 +4,6 @@ using NATS.Client.JetStream;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Bridges.Events;
 
@@ -34,21 +33,14 @@ internal sealed class NatsForwarder : IEventHandler
     private readonly TimeProvider _time;
     private readonly NatsLink _link;
     private readonly NatsOptions _options;
-    private readonly IClusterUpgrade _upgrade;
     private readonly NatsSentEvents _sent;
     private readonly Dictionary<GroupId, NatsRoute> _routes;
 
     // Per partition, the position after the last event that this process published.
     private readonly ConcurrentDictionary<(GroupId Group, int Partition), long> _next = new();
 
-    public NatsForwarder(
-        NatsLink link,
-        NatsOptions options,
-        IClusterUpgrade upgrade,
-        TimeProvider time
-    )
+    public NatsForwarder(NatsLink link, NatsOptions options, TimeProvider time)
     {
-        _upgrade = upgrade;
         _time = time;
         _link = link;
         _options = options;
@@ -79,8 +71,6 @@ internal sealed class NatsForwarder : IEventHandler
             ? new HashSet<string>()
             : await FindSentAsync(route.Subject!, events[0].PublishedAt, cancellationToken);
 
-        // A silo of release 0.2.0 would take a qualified id for a new event, and bridges in both directions would loop.
-        var qualifies = await _upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         foreach (var e in events)
         {
             var (qualified, unqualified) = (
@@ -88,12 +78,7 @@ internal sealed class NatsForwarder : IEventHandler
                 NatsEventIds.UnqualifiedMessageId(e)
             );
             if (!sent.Contains(qualified) && !sent.Contains(unqualified))
-                await PublishAsync(
-                    route,
-                    e.Message,
-                    qualifies ? qualified : null,
-                    cancellationToken
-                );
+                await PublishAsync(route, e.Message, qualified, cancellationToken);
         }
         _next[partition] = events[^1].Position + 1;
         return [];
@@ -125,19 +110,18 @@ internal sealed class NatsForwarder : IEventHandler
     private async Task PublishAsync(
         NatsRoute route,
         EventMessage message,
-        string? qualifiedId,
+        string qualifiedId,
         CancellationToken cancellationToken
     )
     {
         var (subject, eventId) = (route.Subject!, Uri.EscapeDataString(message.Id));
         var headers = new NatsHeaders
         {
-            [IdHeader] = qualifiedId ?? eventId,
+            [IdHeader] = qualifiedId,
             [BridgedEvents.EventIdHeader] = eventId,
             [EncodedHeader] = "1",
+            [BridgedEvents.TopicHeader] = route.Topic,
         };
-        if (qualifiedId is not null)
-            headers[BridgedEvents.TopicHeader] = route.Topic;
         if (message.Key is not null)
             headers[KeyHeader] = Uri.EscapeDataString(message.Key);
         if (message.Type.Length > 0)

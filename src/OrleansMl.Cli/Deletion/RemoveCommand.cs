@@ -33,7 +33,7 @@ internal static class RemoveCommand
     /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
     /// <param name="kind">The kind of resource.</param>
     /// <param name="name">The argument that names the resource.</param>
-    /// <param name="withoutOptions">Calls the kind's own route, which also works during an upgrade and keeps its output.</param>
+    /// <param name="withoutOptions">Calls the kind's own route, which keeps its output.</param>
     public static Command Deletes(
         this Command command,
         string kind,

@@ -27,7 +27,7 @@ public sealed class StorageClient : IStorageClient
         );
 
     /// <summary>Deletes unreferenced files on every silo now. The caller must be a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException">An upgrade is in progress (<c>conflict</c>), or a silo did not respond.</exception>
+    /// <exception cref="OrleansMlException">A silo did not respond.</exception>
     public Task<GarbageCollectionResult> CollectGarbageAsync(
         CancellationToken cancellationToken = default
     ) =>

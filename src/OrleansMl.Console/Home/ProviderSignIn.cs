@@ -5,10 +5,8 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Console.Home;
 
@@ -22,19 +20,8 @@ internal static class ProviderSignIn
         pages.MapGet("/sign-in/callback", CompleteAsync).IsOpen();
     }
 
-    private static async Task BeginAsync(
-        HttpContext context,
-        IdentityProvider provider,
-        IClusterUpgrade upgrade
-    )
+    private static async Task BeginAsync(HttpContext context, IdentityProvider provider)
     {
-        // A silo of the previous release could receive the callback or the session, and understands neither.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since020,
-            "Sign-ins through an identity provider",
-            context.RequestAborted
-        );
-
         var target = SignInEndpoints.Target(context.Request.Query["return"]);
         try
         {

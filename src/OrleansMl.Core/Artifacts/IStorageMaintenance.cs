@@ -16,7 +16,6 @@ public interface IStorageMaintenance
     /// <summary>Deletes unreferenced files from the store and from every silo's cache, without waiting for the grace period.</summary>
     /// <param name="only">The files to consider, or null to scan the whole store.</param>
     /// <exception cref="UnavailableException">A silo did not respond.</exception>
-    /// <exception cref="ConflictException">Silos of the previous release may still be running.</exception>
     Task<GarbageCollectionResult> CollectAsync(
         IReadOnlyCollection<ArtifactId>? only,
         CancellationToken cancellationToken

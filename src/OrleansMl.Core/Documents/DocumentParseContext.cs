@@ -22,9 +22,6 @@ internal class DocumentParseContext(
 
     public IReadOnlyDictionary<string, (int Line, int Column)> Places => _positions;
 
-    /// <summary>The names of all keys at any depth, as the document spells them.</summary>
-    public HashSet<string> Spellings { get; } = [];
-
     public void RecordPosition(string path, DocumentNode node) =>
         _positions[path] = (node.Line, node.Column);
 

@@ -125,7 +125,6 @@ internal sealed class MappingRule : ValueRule
             var standard = key?.Name ?? name.Text;
             var keyPath = path.Length == 0 ? standard : $"{path}.{standard}";
             reading.RecordPosition(keyPath, name);
-            reading.Spellings.Add(name.Text);
             if (key is null)
             {
                 reading.Report(name, path, Unknown(name.Text, keys));

@@ -15,17 +15,6 @@ public sealed record FeatureViewDocument : IUsesResources
 {
     private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
 
-    private static readonly string[] KeysSince020 =
-    [
-        "aggregation",
-        "window",
-        "ttl",
-        "available_at",
-        "gap",
-        "event_id",
-        "corrections",
-    ];
-
     /// <summary>A description of the view.</summary>
     [Key(
         "A description of the view. Searching for feature views also matches this text.",
@@ -158,10 +147,6 @@ public sealed record FeatureViewDocument : IUsesResources
     [JsonIgnore]
     public bool IsStatic => Dataset is not null && Topic is null && Time is null;
 
-    /// <summary>Whether a silo of release 0.2.0 would reject the document.</summary>
-    [JsonIgnore]
-    public bool IsNewerThan020 { get; private init; }
-
     /// <summary>The serialized settings that affect feature values. Documents with the same string produce the same values.</summary>
     [JsonIgnore]
     public string Meaning =>
@@ -187,10 +172,7 @@ public sealed record FeatureViewDocument : IUsesResources
             (FeatureViewDocument read, DocumentParseContext reading) =>
             {
                 Check(read, reading);
-                return read with
-                {
-                    IsNewerThan020 = read.IsStatic || reading.Spellings.Overlaps(KeysSince020),
-                };
+                return read;
             },
             out document,
             out errors

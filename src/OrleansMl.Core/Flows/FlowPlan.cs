@@ -38,9 +38,6 @@ public sealed partial class FlowPlan
     /// <summary>The steps in document order.</summary>
     public IReadOnlyList<PlannedStep> Steps { get; }
 
-    /// <summary>Whether the flow uses a spelling that silos of release 0.2.0 cannot read.</summary>
-    public bool HasNewSpellings { get; private init; }
-
     /// <summary>Returns a step and its transitive dependents.</summary>
     /// <exception cref="Contracts.InvalidInputException">There is no such step.</exception>
     public IReadOnlySet<string> From(string step)
@@ -84,12 +81,7 @@ public sealed partial class FlowPlan
         }
         if (reading.Failed)
             return null;
-        var plan = new FlowPlan(document, steps)
-        {
-            HasNewSpellings =
-                reading.Spellings.Overlaps([Parameters, "timeout", "cache"])
-                || steps.Exists(step => UsesNewSpelling(step, document)),
-        };
+        var plan = new FlowPlan(document, steps);
         if (plan.FindCycle() is not { } circle)
             return plan;
         reading.ReportKey(
@@ -97,23 +89,6 @@ public sealed partial class FlowPlan
             $"steps have a circular dependency: {string.Join(" → ", circle)}."
         );
         return null;
-    }
-
-    private static bool UsesNewSpelling(PlannedStep planned, FlowDocument flow)
-    {
-        var step = planned.Document;
-        var renamedKey = step.Do switch
-        {
-            "notify" => "body",
-            "search" => "warm_start",
-            _ => null,
-        };
-        if (renamedKey is not null && step.With?.HasKey(renamedKey) == true)
-            return true;
-
-        return planned
-            .References.Select(name => name.Split('.')[0])
-            .Any(first => first is Parameters or Date && !flow.Steps.ContainsKey(first));
     }
 
     private static PlannedStep Plan(

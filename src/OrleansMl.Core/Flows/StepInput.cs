@@ -22,9 +22,6 @@ public sealed partial class StepInput
 
     public bool IsMapping => _node is MappingNode;
 
-    /// <summary>Checks whether this is a mapping with the key at its top level.</summary>
-    internal bool HasKey(string key) => (_node as MappingNode)?.Find(key) is not null;
-
     /// <summary>Renders the template with its placeholders substituted.</summary>
     /// <param name="find">Resolves a name to its value.</param>
     public string Write(Func<string, JsonElement> find)

@@ -60,20 +60,18 @@ public static class SearchSubject
     /// <summary>Creates the state that stays fixed for the whole search.</summary>
     /// <param name="dataset">The resolved dataset version.</param>
     /// <param name="slots">The number of training slots.</param>
-    /// <param name="isAnytime">False plans the trials of release 0.2.0.</param>
     /// <param name="start">The version that its configuration names in <c>start_from</c>.</param>
     public static SearchState Begin(
         SearchDocument document,
         DatasetManifest dataset,
         int slots,
-        bool isAnytime = true,
         ModelStart? start = null
     )
     {
         ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(dataset);
         var model = ModelOf(document, dataset);
-        var spaces = SpacesOf(document, dataset, model, isAnytime: isAnytime);
+        var spaces = SpacesOf(document, dataset, model);
         // Report an untrainable configuration before anything is queued.
         var config = ConfigOf(spaces[0].Space) with
         {
@@ -90,7 +88,7 @@ public static class SearchSubject
         {
             Dataset = dataset.Id,
             Model = model,
-            IsAnytime = isAnytime,
+            IsAnytime = true,
             Encoders =
                 document.EncoderFiles.Count == 0
                     ? null

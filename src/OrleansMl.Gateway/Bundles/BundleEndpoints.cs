@@ -5,11 +5,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Bundles;
 
@@ -73,17 +71,11 @@ internal static class BundleEndpoints
         string model,
         ImportSlots slots,
         Spool spool,
-        IClusterUpgrade upgrade,
         HttpContext context
     )
     {
         QueryReading.Name(model, "model");
         var commandId = CommandIds.Take(QueryReading.Text(context.Request, "commandId"));
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Model bundles",
-            context.RequestAborted
-        );
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();

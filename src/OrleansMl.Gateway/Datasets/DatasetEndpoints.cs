@@ -202,11 +202,7 @@ internal static class DatasetEndpoints
         var grain = context.Grain<IDatasetGrain>(name);
         if (await grain.GetAsync(context.RequestAborted) is null)
             throw Missing(name);
-        await DeletionEndpoints.DeleteIfExistsAsync(
-            context,
-            new(DeletionKinds.Dataset, name),
-            token => grain.DeleteAsync(version: null, token)
-        );
+        await DeletionEndpoints.DeleteIfExistsAsync(context, new(DeletionKinds.Dataset, name));
         return TypedResults.NoContent();
     }
 
@@ -222,8 +218,7 @@ internal static class DatasetEndpoints
         var manifest = await DescribeAsync(name, version, context);
         await DeletionEndpoints.DeleteIfExistsAsync(
             context,
-            new(DeletionKinds.Dataset, $"{manifest.Id}"),
-            token => context.Grain<IDatasetGrain>(name).DeleteAsync(manifest.Id.Version, token)
+            new(DeletionKinds.Dataset, $"{manifest.Id}")
         );
         return TypedResults.NoContent();
     }

@@ -5,13 +5,11 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Datasets.Inbox;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -21,7 +19,6 @@ internal sealed class ImportStep(
     IGrainFactory grains,
     IArtifactStore store,
     Derivations derivations,
-    IClusterUpgrade upgrade,
     DatasetRevisions revisions,
     IProjects projects,
     IOptions<GatewayOptions> options,
@@ -118,11 +115,7 @@ internal sealed class ImportStep(
         notes.AddRange(skipped);
         if (found.Count == 0)
             return null;
-        if (found.Exists(file => file.FirstLine > 0 || file.IsRewritten))
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Imports of modified files", stop);
 
-        if (document.PersonalColumns.Count > 0)
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Options for personal data", stop);
         var appends = document.Append && dataset?.Latest is not null;
         List<ImportFile> files = [];
         foreach (var file in found)

@@ -5,18 +5,13 @@ using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Datasets;
 
 /// <summary>Returns the latest version if nothing is new, so that later steps reuse their cached results.</summary>
-internal sealed class SyncStep(
-    IGrainFactory grains,
-    ImportTasks imports,
-    IClusterUpgrade upgrade,
-    TimeProvider time
-) : DocumentStep<SyncStepDocument>
+internal sealed class SyncStep(IGrainFactory grains, ImportTasks imports, TimeProvider time)
+    : DocumentStep<SyncStepDocument>
 {
     private const int MaxNotes = 5;
 
@@ -37,7 +32,6 @@ internal sealed class SyncStep(
         CancellationToken stop
     )
     {
-        await upgrade.RequireAsync(IClusterUpgrade.Since030, "Connections", stop);
         var spec = new WorkSpec
         {
             Kind = ImportWork.Kind,

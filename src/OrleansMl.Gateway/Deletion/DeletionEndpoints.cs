@@ -7,7 +7,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -91,18 +90,9 @@ internal static class DeletionEndpoints
     /// <summary>Serves the delete route of one kind. Deleting what does not exist succeeds, so that retries are safe.</summary>
     /// <param name="context">The request, whose access has been checked.</param>
     /// <param name="resource">The resource.</param>
-    /// <param name="deletePermanently">Deletes without a trash, while silos of the previous release may be running.</param>
-    public static async Task DeleteIfExistsAsync(
-        HttpContext context,
-        ResourceRef resource,
-        Func<CancellationToken, Task> deletePermanently
-    )
+    public static async Task DeleteIfExistsAsync(HttpContext context, ResourceRef resource)
     {
-        if (!await HasTrashAsync(context, resource))
-        {
-            await deletePermanently(context.RequestAborted);
-            return;
-        }
+        RejectOptions(context, resource);
 
         try
         {
@@ -115,15 +105,14 @@ internal static class DeletionEndpoints
         }
     }
 
-    /// <summary>Checks whether the delete route of one kind can use the trash yet, and rejects the options that it would ignore.</summary>
-    public static Task<bool> HasTrashAsync(HttpContext context, ResourceRef resource) =>
-        Array.Find(["dryRun", "force", "purge"], context.Request.Query.ContainsKey) is { } key
-            ? throw RequestException.Invalid(
+    /// <summary>Rejects the options that the delete route of one kind would ignore.</summary>
+    public static void RejectOptions(HttpContext context, ResourceRef resource)
+    {
+        if (Array.Find(["dryRun", "force", "purge"], context.Request.Query.ContainsKey) is { } key)
+            throw RequestException.Invalid(
                 $"{key}: this route has no such option. Use DELETE /api/v1/resources/{resource.Key()}."
-            )
-            : context
-                .RequestServices.GetRequiredService<IClusterUpgrade>()
-                .KnowsAsync(IClusterUpgrade.Since030, context.RequestAborted);
+            );
+    }
 
     /// <summary>Rejects other query parameters and missing values, so that a misspelled dry run deletes nothing.</summary>
     public static void RequireOnlyFlags(HttpContext context, params string[] flags)

@@ -8,13 +8,11 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.OpenApi;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Deletion;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Deletion;
 
@@ -71,7 +69,6 @@ internal static class RetentionEndpoints
         string kind,
         string name,
         IProjects projects,
-        IClusterUpgrade upgrade,
         HttpContext context
     )
     {
@@ -81,11 +78,6 @@ internal static class RetentionEndpoints
         if (kind == DeletionKinds.Project && !projects.Exists(name))
             throw ProjectChanges.NotFound(name);
 
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Retention policies",
-            context.RequestAborted
-        );
         AuditTrail.AddDetail(context, JsonSerializer.Serialize(policy, ContractsJson.Options));
         return await Settings(context)
             .SetPolicyAsync(scope, policy, Caller.Name(context), context.RequestAborted);

@@ -42,12 +42,11 @@ internal static class TopicEndpoints
         topics
             .MapDelete(
                 "/{topic}",
-                async (string topic, IEventLog log, HttpContext context) =>
+                async (string topic, HttpContext context) =>
                 {
                     await DeletionEndpoints.DeleteIfExistsAsync(
                         context,
-                        new(DeletionKinds.Topic, topic),
-                        token => log.DeleteTopicAsync(topic, token)
+                        new(DeletionKinds.Topic, topic)
                     );
                     return TypedResults.NoContent();
                 }

@@ -126,8 +126,7 @@ internal static class FeatureEndpoints
     {
         await DeletionEndpoints.DeleteIfExistsAsync(
             context,
-            new(DeletionKinds.FeatureView, view),
-            Grain(view, context).DeleteAsync
+            new(DeletionKinds.FeatureView, QueryReading.Name(view, "feature view"))
         );
         return TypedResults.NoContent();
     }

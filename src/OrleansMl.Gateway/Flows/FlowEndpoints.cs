@@ -232,8 +232,7 @@ internal static class FlowEndpoints
     {
         await DeletionEndpoints.DeleteIfExistsAsync(
             context,
-            new(DeletionKinds.Flow, flow),
-            Grain(flow, context).DeleteAsync
+            new(DeletionKinds.Flow, QueryReading.Name(flow, "flow"))
         );
         return TypedResults.NoContent();
     }

@@ -105,8 +105,7 @@ internal static class LabelingEndpoints
     {
         await DeletionEndpoints.DeleteIfExistsAsync(
             context,
-            new(DeletionKinds.Labeling, labeling),
-            Grain(labeling, context).DeleteAsync
+            new(DeletionKinds.Labeling, QueryReading.Name(labeling, "labeling"))
         );
         return TypedResults.NoContent();
     }

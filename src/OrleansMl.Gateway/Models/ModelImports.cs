@@ -7,13 +7,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.ModelImport;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving.Json;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -22,7 +20,6 @@ internal sealed class ModelImports(
     IInferenceEngine engine,
     IArtifactStore artifacts,
     IGrainFactory grains,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -37,39 +34,13 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
-        var isUpgraded = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
         var (read, registration) = await Task.Factory.StartNew(
-            () => Try(model, upload, target, options, isUpgraded),
+            () => Try(model, upload, target, options),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
-        if (
-            registration.Signature.Inputs is var inputs
-            && (inputs.Count == 0 || inputs.Any(input => input.AnyRank || input.Optional))
-        )
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since010,
-                "Models with no inputs, optional inputs or inputs of any rank",
-                cancellationToken
-            );
-        if (
-            read.OriginalPath is not null
-            || options.Columns.Count > 0
-            || options.Target is not null
-        )
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Models with column names, a target or a graph that must be rewritten",
-                cancellationToken
-            );
-        if (inputs.Any(input => input.Preprocessed))
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since030,
-                "Models that take image files or tokenize text",
-                cancellationToken
-            );
 
         registration = registration with
         {
@@ -101,7 +72,6 @@ internal sealed class ModelImports(
             ?? throw RequestException.Invalid(
                 "Expected a multipart part named 'sample' with the rows to score, such as {\"instances\": […]}."
             );
-        var isUpgraded = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
 
         return await Task.Factory.StartNew(
             Score,
@@ -112,7 +82,7 @@ internal sealed class ModelImports(
 
         ReadOnlyMemory<byte> Score()
         {
-            var (read, signature) = Read(upload, target, options, isUpgraded);
+            var (read, signature) = Read(upload, target, options);
             using var session = engine.Load(read.Path, signature);
             var response = new InferenceResponse
             {
@@ -130,17 +100,13 @@ internal sealed class ModelImports(
     private (ForeignModel Model, ModelSignature Signature) Read(
         ModelUpload upload,
         string target,
-        ModelImportOptions options,
-        bool isUpgraded
+        ModelImportOptions options
     )
     {
         var configuration = upload.Configuration is { } files
             ? new ModelConfiguration(files)
             : null;
         var read = engine.Read(upload.Files, target);
-
-        // Silos of release 0.2.0 do not know rewritten graphs, and serve only the signature that the file declares.
-        read = isUpgraded ? read : read.FixedBatch ?? read;
         if (configuration is not null)
         {
             (read, var labels) = new PretrainedImport(engine, File.OpenRead, File.Create).Wrap(
@@ -163,10 +129,7 @@ internal sealed class ModelImports(
                     "The labels are those of id2label in config.json, but in another order, which would swap the classes. Omit the labels."
                 );
         }
-        return (
-            read,
-            ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options)
-        );
+        return (read, ImportedSignature.Of(read.Measured ?? read.Signature, options));
     }
 
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
@@ -179,11 +142,10 @@ internal sealed class ModelImports(
         string model,
         ModelUpload upload,
         string target,
-        ModelImportOptions options,
-        bool isUpgraded
+        ModelImportOptions options
     )
     {
-        var (read, signature) = Read(upload, target, options, isUpgraded);
+        var (read, signature) = Read(upload, target, options);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
         List<string> notes = [.. read.Notes];
@@ -195,10 +157,6 @@ internal sealed class ModelImports(
         )
             notes.Add(
                 $"{unused.Name} was not used. For a model that takes plain text or image files, import its folder instead of a list of files. Over HTTP, name the part '{unused.Name}'."
-            );
-        if (!isUpgraded && read.Measured is { RowByRow: true } or { ClassLabels.Count: > 0 })
-            notes.Add(
-                "A cluster upgrade is in progress, so the model was imported without its class labels. If the model has a fixed batch size, requests must use that size. Import the model again after 'oml upgrade finish'."
             );
         if (sample is null && read.Refusal is { } rejection)
             notes.Add(

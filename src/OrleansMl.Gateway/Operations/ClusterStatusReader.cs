@@ -134,7 +134,7 @@ internal sealed class ClusterStatusReader(
             .Metadata.GetValueOrDefault(SiloMetadataKeys.Version);
         if (silos.FirstOrDefault(silo => !IsGone(silo) && silo.Version != release) is { } other)
             throw new ConflictException(
-                $"The upgrade cannot be finished until all silos run the same release: silo {other.Name} runs {other.Version ?? "0.1.0"} and {here.Name} runs {release}. Upgrade or stop {other.Name}, then try again."
+                $"The upgrade cannot be finished until all silos run the same release: silo {other.Name} runs {other.Version ?? "an unknown release"} and {here.Name} runs {release}. Upgrade or stop {other.Name}, then try again."
             );
         await upgrade.FinishAsync(cancellationToken);
     }

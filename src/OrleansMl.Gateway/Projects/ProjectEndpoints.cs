@@ -6,13 +6,11 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Projects;
 
@@ -181,10 +179,10 @@ internal static class ProjectEndpoints
     {
         ProjectChanges.CheckName(project);
         var change = Change(ProjectChangeKind.Delete, project, context);
-        if (await DeletionEndpoints.HasTrashAsync(context, new(DeletionKinds.Project, project)))
-            await DeletionEndpoints
-                .Service(context)
-                .ClearProjectAsync(project, Caller.Name(context), context.RequestAborted);
+        DeletionEndpoints.RejectOptions(context, new(DeletionKinds.Project, project));
+        await DeletionEndpoints
+            .Service(context)
+            .ClearProjectAsync(project, Caller.Name(context), context.RequestAborted);
 
         if (
             (await ReadAsync(context)).Exists(project)
@@ -258,16 +256,10 @@ internal static class ProjectEndpoints
         return await ApplyAsync(Change(kind, owner, context) with { Share = share }, context);
     }
 
-    private static async Task<ProjectChangeResult> ApplyAsync(
+    private static Task<ProjectChangeResult> ApplyAsync(
         ProjectChange change,
         HttpContext context
-    )
-    {
-        await context
-            .RequestServices.GetRequiredService<IClusterUpgrade>()
-            .RequireAsync(IClusterUpgrade.Since020, "Projects", context.RequestAborted);
-        return await KeyEndpoints.Ring(context).ChangeProjectAsync(change, context.RequestAborted);
-    }
+    ) => KeyEndpoints.Ring(context).ChangeProjectAsync(change, context.RequestAborted);
 
     private static ProjectChange Change(
         ProjectChangeKind kind,

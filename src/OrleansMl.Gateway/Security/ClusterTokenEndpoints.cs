@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Security;
@@ -40,7 +39,6 @@ internal static class ClusterTokenEndpoints
         ClusterKeyRing keys,
         ClusterKeyRotation rotation,
         IProjects projects,
-        IClusterUpgrade upgrade,
         IOptions<ClusterTokenOptions> options,
         IOptions<ClusterOptions> cluster,
         HttpContext context
@@ -63,10 +61,6 @@ internal static class ClusterTokenEndpoints
             );
         var grant = TokenGrants.Narrow(caller.Grant, request, projects);
 
-        // Silos of release 0.2.0 would reject a token that names a permission which they do not know.
-        var known = await upgrade.KnowsAsync(IClusterUpgrade.Since020, context.RequestAborted)
-            ? RolePermissions.All
-            : RolePermissions.All & ~Permission.RunCode;
         if (!keys.IsLoaded)
             await rotation.RefreshAsync(context.RequestAborted);
         var (token, claims) = tokens.Issue(
@@ -78,14 +72,8 @@ internal static class ClusterTokenEndpoints
                 OtherIdentities = caller.Grant.OtherIdentities,
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
-                Permissions = grant.Unqualified & known,
-                Projects =
-                    grant.Projects.Count > 0
-                        ? grant.Projects.ToDictionary(
-                            project => project.Key,
-                            project => project.Value & known
-                        )
-                        : null,
+                Permissions = grant.Unqualified,
+                Projects = grant.Projects.Count > 0 ? grant.Projects.ToDictionary() : null,
                 Models = Models(request.Models, caller),
                 IssuedMs = 0,
                 ExpiresMs = 0,

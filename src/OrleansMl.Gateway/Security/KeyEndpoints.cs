@@ -5,10 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Security;
 
@@ -98,19 +96,6 @@ internal static class KeyEndpoints
     )
     {
         RequireMayCreate(request, context);
-        var upgrade = context.RequestServices.GetRequiredService<IClusterUpgrade>();
-        if (request.ProjectRoles is { Count: > 0 })
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Roles in projects",
-                context.RequestAborted
-            );
-        if (request.Roles?.Contains(AccessRole.Developer) is true)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Keys with the role developer",
-                context.RequestAborted
-            );
 
         var id = ApiKeyText.NewId();
         var secret = ApiKeyText.NewKey(id);

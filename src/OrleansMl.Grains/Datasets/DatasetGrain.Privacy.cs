@@ -2,11 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
@@ -75,8 +73,6 @@ internal sealed partial class DatasetGrain
     {
         var state = _state.Current;
         PrivacyPolicies.Check(policy, (await ReadVersionAsync(null, cancellationToken))?.Schema);
-        // Silos of release 0.2.0 would serve the rows, and drop the ledger from the state.
-        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Private datasets", cancellationToken);
 
         var privacy = await Protection.ApplyAsync(state, policy, cancellationToken);
         await privateDatasets.AddAsync(Name, time.GetUtcNow(), cancellationToken);

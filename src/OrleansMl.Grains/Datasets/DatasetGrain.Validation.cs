@@ -4,7 +4,6 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Validation;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -36,11 +35,6 @@ internal sealed partial class DatasetGrain
         var state = _state.Current;
         if (!HasVersion(verdict.Version))
             throw VersionNotFound(verdict.Version);
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since010,
-            "Blocked dataset versions",
-            cancellationToken
-        );
 
         await _state.CommitAsync(
             state with
@@ -65,8 +59,6 @@ internal sealed partial class DatasetGrain
             RowCheck.RequireApplicable(expected, latest.Schema);
             ConditionCheck.Require(expected, latest.Schema, sql);
         }
-
-        await ExpectationsUpgrade.RequireAsync(upgrade, document, expected, cancellationToken);
     }
 
     /// <summary>Rejects a revision that was planned on a version that is no longer the newest.</summary>
@@ -78,12 +70,5 @@ internal sealed partial class DatasetGrain
             );
 
         DatasetChecks.CheckNotRewritten(await ReadVersionAsync(null, cancellationToken), commit);
-
-        // Silos of release 0.2.0 would lose the verdicts of a pending commit, and the import version of shards.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since020,
-            "Versions that add or remove blocked rows",
-            cancellationToken
-        );
     }
 }

@@ -28,7 +28,6 @@ internal sealed partial class DatasetGrain(
     PrivateDatasets privateDatasets,
     Derivations derivations,
     IOptions<DatasetOptions> options,
-    IClusterUpgrade upgrade,
     IFlowNotifier notices,
     IRowExpressions sql,
     TimeProvider time,

@@ -9,12 +9,10 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
@@ -27,7 +25,6 @@ internal sealed class DatasetImportGrain(
     ImportTasks imports,
     IArtifactStore store,
     ProjectStorage storage,
-    IClusterUpgrade upgrade,
     IOptions<DatasetOptions> limits,
     IConnections connections,
     IProjects projects,
@@ -45,7 +42,7 @@ internal sealed class DatasetImportGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireImportableAsync(cancellationToken);
+        RequireValidName();
         if (chunk.Length is 0 or > IDatasetImportGrain.MaxChunkBytes)
             throw new InvalidInputException(
                 $"chunk: expected 1 to {IDatasetImportGrain.MaxChunkBytes} bytes, got {chunk.Length}. Split larger files into several chunks."
@@ -62,7 +59,7 @@ internal sealed class DatasetImportGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireImportableAsync(cancellationToken);
+        RequireValidName();
         Check(files);
         Check(options);
 
@@ -140,7 +137,7 @@ internal sealed class DatasetImportGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireImportableAsync(cancellationToken);
+        RequireValidName();
         Check(import.Options);
         await storage.RequireFreeSpaceAsync(Dataset, cancellationToken);
 
@@ -168,19 +165,12 @@ internal sealed class DatasetImportGrain(
         };
     }
 
-    private async Task RequireImportableAsync(CancellationToken cancellationToken)
+    private void RequireValidName()
     {
         if (!ResourceName.IsValid(Dataset))
             throw new InvalidInputException(
                 $"'{Dataset}' is not a valid dataset name: expected 1 to {ResourceName.MaxLength} characters (lower-case letters, digits, '.', '_' and '-'), beginning with a letter or digit."
             );
-
-        // A 0.2.0 silo that took the task could not join the chunks.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since020,
-            "Imports by grain call",
-            cancellationToken
-        );
     }
 
     private void Check(IReadOnlyList<UploadedFile>? files)

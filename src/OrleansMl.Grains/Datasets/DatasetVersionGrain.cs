@@ -13,7 +13,6 @@ internal sealed class DatasetVersionGrain(
     [PersistentState("dataset-version", GrainStorageNames.Default)]
         IPersistentState<DatasetVersionState> storage,
     Derivations derivations,
-    IClusterUpgrade upgrade,
     IGrainContext context,
     ILogger<DatasetVersionGrain> logger
 ) : Grain, IDatasetVersionGrain
@@ -71,7 +70,7 @@ internal sealed class DatasetVersionGrain(
         _complete = null;
         if (
             _state.Current.Manifest is { } stored
-            && (_state.Current.SharesFiles || await MayShareAsync(stored, cancellationToken))
+            && (_state.Current.SharesFiles || MayShare(stored))
         )
             await FilesOf(stored).RemoveAsync(stored.Id.Version, cancellationToken);
         if (_state.Exists)
@@ -92,7 +91,7 @@ internal sealed class DatasetVersionGrain(
         }
 
         if (
-            await MayShareAsync(manifest, cancellationToken)
+            MayShare(manifest)
             && await FilesOf(manifest)
                 .TryPutAsync(
                     manifest.Id.Version,
@@ -113,13 +112,8 @@ internal sealed class DatasetVersionGrain(
         await _state.CommitAsync(next);
     }
 
-    // Release 0.3.0 would read a version that shares its files as empty.
-    private async Task<bool> MayShareAsync(
-        DatasetManifest manifest,
-        CancellationToken cancellationToken
-    ) =>
-        manifest is { Parent: not null, Shards.Count: > MaxInlineShards }
-        && await upgrade.KnowsAsync(IClusterUpgrade.Since030, cancellationToken);
+    private static bool MayShare(DatasetManifest manifest) =>
+        manifest is { Parent: not null, Shards.Count: > MaxInlineShards };
 
     private IDatasetFilesGrain FilesOf(DatasetManifest manifest) =>
         GrainFactory.GetGrain<IDatasetFilesGrain>(manifest.Id.Name);

@@ -2,9 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Deletion;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Deletion;
 
@@ -16,7 +14,6 @@ internal sealed class DeletionGrain(
     DeletionCommands commands,
     DeletionSweep sweep,
     TrashBin trash,
-    IClusterUpgrade upgrade,
     IHostApplicationLifetime lifetime
 ) : Grain, IDeletions
 {
@@ -29,7 +26,7 @@ internal sealed class DeletionGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireAsync(resource, cancellationToken);
+        ResourceRefs.Parse(resource.Kind, resource.Name);
         return options.DryRun
             ? await commands.DeleteAsync(resource, options, by, cancellationToken)
             : await turns.RunAsync(
@@ -44,7 +41,7 @@ internal sealed class DeletionGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireAsync(resource, cancellationToken);
+        ResourceRefs.Parse(resource.Kind, resource.Name);
         return await turns.RunAsync(
             token => commands.RestoreAsync(resource, by, token),
             cancellationToken
@@ -56,7 +53,7 @@ internal sealed class DeletionGrain(
         CancellationToken cancellationToken
     )
     {
-        await RequireAsync(resource, cancellationToken);
+        ResourceRefs.Parse(resource.Kind, resource.Name);
         return await turns.RunAsync(
             token => commands.PurgeAsync(resource, token),
             cancellationToken
@@ -65,7 +62,7 @@ internal sealed class DeletionGrain(
 
     public async Task PinAsync(ResourceRef resource, string by, CancellationToken cancellationToken)
     {
-        await RequireAsync(resource, cancellationToken);
+        ResourceRefs.Parse(resource.Kind, resource.Name);
         await turns.RunAsync(token => commands.PinAsync(resource, by, token), cancellationToken);
     }
 
@@ -101,17 +98,6 @@ internal sealed class DeletionGrain(
             lifetime.ApplicationStopping
         );
 
-    // No policy or trash exists before the upgrade has finished.
     public Task<DeletionResult> SweepAsync(CancellationToken cancellationToken) =>
         sweep.SweepAsync(lifetime.ApplicationStopping);
-
-    private Task RequireAsync(ResourceRef resource, CancellationToken cancellationToken)
-    {
-        ResourceRefs.Parse(resource.Kind, resource.Name);
-        return upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Deletion with a trash",
-            cancellationToken
-        );
-    }
 }

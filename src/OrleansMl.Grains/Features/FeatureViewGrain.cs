@@ -27,7 +27,6 @@ internal sealed partial class FeatureViewGrain(
     Derivations derivations,
     ModelScopeGuard scope,
     ICatalog catalog,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     IGrainContext context,
     ILogger<FeatureViewGrain> logger
@@ -67,12 +66,6 @@ internal sealed partial class FeatureViewGrain(
         if (!FeatureViewDocument.TryParse(document, out var view, out var errors))
             throw DocumentError.ToException("feature view", errors);
         await scope.RequireAsync(ChangeNotes.Grant, view.GetUses(), cancellationToken);
-        if (view.IsNewerThan020)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Feature views without a time column, or with the keys aggregation, window, ttl, available_at, gap, event_id or corrections,",
-                cancellationToken
-            );
 
         var state = _state.Current;
         var newest = state.Versions is [.., var last] ? last : null;

@@ -31,7 +31,6 @@ internal sealed partial class FlowGrain(
     FlowTriggerSources causes,
     IProjects projects,
     IFlowNotifier notices,
-    IClusterUpgrade upgrade,
     FiringServices services
 ) : FlowGrainBase(storage, services, "flow", CatalogKinds.Flow), IFlowGrain
 {
@@ -70,7 +69,7 @@ internal sealed partial class FlowGrain(
     )
     {
         var plan = ParsePlan(document);
-        var codeOwner = await AuthorizeCodeAsync(plan, cancellationToken);
+        var codeOwner = AuthorizeCode(plan);
         if (Exists && State.Document == document)
         {
             // Setting the same document with another key transfers the flow, for example after the first key was revoked.
@@ -87,13 +86,6 @@ internal sealed partial class FlowGrain(
         steps.Require(plan);
         steps.RequireProject(Name, plan);
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
-        await upgrade.RequireAsync(IClusterUpgrade.Since010, "Flows", cancellationToken);
-        if (plan.HasNewSpellings)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "The flow keys 'parameters', 'timeout', 'body', 'warm_start', 'cache' and ${date}",
-                cancellationToken
-            );
 
         await PurgeAsync(version: null, cancellationToken);
 
@@ -138,7 +130,7 @@ internal sealed partial class FlowGrain(
             return Snapshot();
 
         if (!paused)
-            await AuthorizeCodeAsync(Plan, cancellationToken);
+            AuthorizeCode(Plan);
         await CommitDefinitionAsync(
             (paused ? State : WithCaller()) with
             {
@@ -158,7 +150,7 @@ internal sealed partial class FlowGrain(
     )
     {
         RequireExisting();
-        await AuthorizeCodeAsync(Plan, cancellationToken);
+        AuthorizeCode(Plan);
         if (ask is null)
             return await FireAsync(commandId, cancellationToken, ask, Initiators.Current);
 
@@ -194,7 +186,7 @@ internal sealed partial class FlowGrain(
     )
     {
         RequireExisting();
-        await AuthorizeCodeAsync(Plan, cancellationToken);
+        AuthorizeCode(Plan);
         if (backfill.Parallel is < 1 or > MaxParallel)
             throw new InvalidInputException(
                 $"The backfill option 'parallel' must be 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
@@ -396,14 +388,9 @@ internal sealed partial class FlowGrain(
         };
 
     /// <summary>If the flow runs code, requires that the caller may do so and returns the caller; a run's parameters can change what the code does.</summary>
-    private async Task<string?> AuthorizeCodeAsync(
-        FlowPlan plan,
-        CancellationToken cancellationToken
-    ) =>
+    private string? AuthorizeCode(FlowPlan plan) =>
         steps.RunsCode(plan)
-            ? await ServiceProvider
-                .GetRequiredService<CodeAccess>()
-                .RequireAsync(Name, cancellationToken)
+            ? ServiceProvider.GetRequiredService<CodeAccess>().Require(Name)
             : null;
 
     private FlowState WithCaller() =>

@@ -7,7 +7,6 @@ using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Labeling;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Labeling;
@@ -22,7 +21,6 @@ internal sealed class LabelingGrain(
     IManualLabels manualLabels,
     ModelScopeGuard scope,
     ICatalog catalog,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     IGrainContext context,
     ILogger<LabelingGrain> logger
@@ -58,7 +56,6 @@ internal sealed class LabelingGrain(
             LabelingDocument.Parse(document).GetUses(Name),
             cancellationToken
         );
-        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Labelings", cancellationToken);
         await CompleteDeletionAsync(cancellationToken);
 
         var labeling = await compiler.CompileAsync(Name, document, Latest, cancellationToken);

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Grains.Models;
@@ -120,12 +119,9 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
                     .ReleaseAsync(owner, cancellationToken);
             await references.ReleaseAsync(owner, cancellationToken);
             await VersionGrain(number).DeleteAsync(cancellationToken);
-
-            // No reports are stored while silos of release 0.2.0 may run.
-            if (await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken))
-                await GrainFactory
-                    .GetGrain<IModelReportGrain>($"{Name}@{number}")
-                    .DeleteAsync(cancellationToken);
+            await GrainFactory
+                .GetGrain<IModelReportGrain>($"{Name}@{number}")
+                .DeleteAsync(cancellationToken);
         }
         await _state.CommitAsync(PurgedHistory.Trim(_state.Current) with { Releasing = null });
     }

@@ -29,7 +29,6 @@ internal sealed partial class ModelGrain(
     RuleAudit audit,
     IProjects projects,
     NewVersions newVersions,
-    IClusterUpgrade upgrade,
     IOptions<ModelOptions> options,
     TimeProvider time,
     IGrainContext context,

@@ -66,7 +66,7 @@ internal sealed class InferenceJobGrain(
             RequireUnusedId();
             ScoringSpecs.Check(Id, spec, options.Value.MaxChunks);
             projects.Require(Id, ResourceUses.Of(spec));
-            await delivery.RequireAsync(Id, spec.WriteTo, cancellationToken);
+            delivery.Require(Id, spec.WriteTo);
             await quota.RequireFreeSpaceAsync(Id, cancellationToken);
 
             if (spec.Request is { } request)
@@ -82,7 +82,7 @@ internal sealed class InferenceJobGrain(
         return Snapshot();
     }
 
-    // Silos of release 0.1.0 call the next four methods during an upgrade. Each ends the old attempt, so that the job is requeued.
+    // No silo calls the next four methods, but the public interface has them. Each ends an attempt of release 0.1.0, so that the job is requeued.
     public async Task<InferenceJobSnapshot?> BeginAttemptAsync(
         string silo,
         CancellationToken cancellationToken

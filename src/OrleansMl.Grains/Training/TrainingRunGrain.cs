@@ -15,7 +15,6 @@ using OrleansMl.Grains.Work;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Grains.Training;
 
@@ -38,8 +37,7 @@ internal sealed partial class TrainingRunGrain(
         new("Run", "run", CatalogKinds.TrainingRun)
     ),
         ITrainingRunGrain,
-        IWaitableRun,
-        ITrainingRunRepair
+        IWaitableRun
 {
     // Larger than the number of events between two state writes. A new activation skips ahead by this much, so that the
     // sequence numbers of events never decrease.
@@ -115,9 +113,6 @@ internal sealed partial class TrainingRunGrain(
             await Inputs.TryHoldAsync(cancellationToken);
         return await base.RepairAsync(cancellationToken);
     }
-
-    async Task<RunStanding?> ITrainingRunRepair.RepairAsync(CancellationToken cancellationToken) =>
-        await RepairAsync(cancellationToken) is { } status ? RunStanding.From(status) : null;
 
     protected override TimeSpan? KeepFor(TrainingRunState state) => null;
 

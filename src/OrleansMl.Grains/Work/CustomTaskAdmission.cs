@@ -1,13 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work.Custom;
 
 namespace OrleansMl.Grains.Work;
 
 /// <summary>The checks at submission that apply only to hosts' task types.</summary>
-internal sealed class CustomTaskAdmission(IGrainFactory grains, IClusterUpgrade upgrade)
+internal sealed class CustomTaskAdmission(IGrainFactory grains)
 {
     public async Task CheckAsync(
         CustomWorkKind kind,
@@ -21,11 +19,6 @@ internal sealed class CustomTaskAdmission(IGrainFactory grains, IClusterUpgrade 
                 $"accelerator: expected none, because '{kind.Name}' tasks run in their own slots; got {accelerator}."
             );
 
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Custom task types",
-            cancellationToken
-        );
         if (kind is RemoteWorkKind remote)
             await CheckRemotelyAsync(remote, spec.Document, cancellationToken);
     }

@@ -8,7 +8,7 @@ internal interface IWorkPool : IGrainWithStringKey
 {
     /// <summary>Enqueues a task durably. Has no effect if the task is already queued or leased.</summary>
     /// <param name="work">The task and its resource requirements.</param>
-    /// <param name="limit">Maximum queued tasks of this type. Only silos of release 0.2.0 pass null.</param>
+    /// <param name="limit">Maximum queued tasks of this type, or null for no limit.</param>
     /// <exception cref="Contracts.OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]
     Task EnqueueAsync(PooledWork work, int? limit, CancellationToken cancellationToken);

@@ -45,10 +45,12 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
         return Task.FromResult<string?>(owner.ToJson());
     }
 
-    protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
-        State.CodeOwner is null
-            ? Task.CompletedTask
-            : CodeAccess.RequireAsync(Id, cancellationToken);
+    protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken)
+    {
+        if (State.CodeOwner is not null)
+            CodeAccess.Require(Id);
+        return Task.CompletedTask;
+    }
 
     protected override async Task CommitAsync(WorkState next, WorkStateMachine stateMachine)
     {
@@ -68,13 +70,10 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
     }
 
     /// <summary>Returns the owner of a new task that runs code itself or through its children; null for any other task.</summary>
-    private async Task<string?> FindCodeOwnerAsync(
-        WorkKind kind,
-        CancellationToken cancellationToken
-    )
+    private string? FindCodeOwner(WorkKind kind)
     {
         if (kind.Options.RunsCode)
-            return await CodeAccess.RequireAsync(Id, cancellationToken);
+            return CodeAccess.Require(Id);
         return kind.Options.InheritsOwner && CurrentOwner.Json is { Length: > 0 } owner
             ? owner
             : null;

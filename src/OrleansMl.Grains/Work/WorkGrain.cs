@@ -303,16 +303,8 @@ internal sealed partial class WorkGrain(
             await provider
                 .GetRequiredService<CustomTaskAdmission>()
                 .CheckAsync(custom, spec, cancellationToken);
-        if (spec.Needs.Accelerator == Accelerators.Auto)
-            await provider
-                .GetRequiredService<IClusterUpgrade>()
-                .RequireAsync(
-                    IClusterUpgrade.Since020,
-                    "Tasks with the accelerator 'auto'",
-                    cancellationToken
-                );
 
-        var codeOwner = await FindCodeOwnerAsync(kind, cancellationToken);
+        var codeOwner = FindCodeOwner(kind);
         var codeNeeds = kind.ReadCode(spec.Document)?.GetNeeds(spec.Needs);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
 

@@ -23,22 +23,6 @@ internal sealed partial class WorkPoolGrain
     public Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken) =>
         RemoveAsync(WorkKey.Of(run), cancellationToken);
 
-    public Task EndLeaseAsync(
-        TrainingRunId run,
-        int attempt,
-        bool requeue,
-        string accelerator,
-        IReadOnlyDictionary<string, string> requiredLabels,
-        CancellationToken cancellationToken
-    ) =>
-        EndLeaseAsync(
-            ToPooledWork(run, accelerator, requiredLabels),
-            attempt,
-            "",
-            requeue,
-            cancellationToken
-        );
-
     public Task<int?> GetPositionAsync(TrainingRunId run, CancellationToken cancellationToken)
     {
         ChangeNotes.Require(ResourceKind.Task, run.Value);

@@ -9,8 +9,6 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Grains.Work;
 
@@ -29,16 +27,15 @@ internal sealed partial class WorkPoolGrain(
         IPersistentState<WorkPoolState> storage,
     [PersistentState("training-pool-backlog", GrainStorageNames.Default)]
         IPersistentState<QueueBacklog> backlog,
-    IClusterUpgrade upgrade,
     ICatalog catalog,
     IProjects projects,
     KeyRing keys,
-    IWorkCalls calls,
+    WorkCalls calls,
     IOptions<TrainingPoolOptions> options,
     TimeProvider time,
     IGrainContext context,
     ILogger<WorkPoolGrain> logger
-) : Grain, ITrainingPoolGrain, ITrainingPoolLeases, IWorkPool, IDisposable
+) : Grain, ITrainingPoolGrain, IWorkPool, IDisposable
 {
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
     private readonly DurableState<QueueBacklog> _backlog = new(backlog, context, logger);
@@ -104,7 +101,6 @@ internal sealed partial class WorkPoolGrain(
 
     public async Task EnqueueAsync(PooledWork work, int? limit, CancellationToken cancellationToken)
     {
-        limit ??= Release020.GetImpliedQueueLimit(work.Work, _options.QueueLimit);
         if (!_leasing.Enqueue(work, limit ?? int.MaxValue))
             throw new OverloadedException(_leasing.FindRejection(work, limit!.Value)!);
 
@@ -382,11 +378,7 @@ internal sealed partial class WorkPoolGrain(
         _savedRevision = revision;
         PoolGauges.RecordSize(_leasing.Queue.Count, _leasing.Leases.Count);
 
-        // A pool of release 0.2.0 would not read the copy.
-        if (
-            copy is not null
-            && await upgrade.KnowsAsync(IClusterUpgrade.Since020, CancellationToken.None)
-        )
+        if (copy is not null)
         {
             await _backlog.CommitAsync(copy);
             _entriesWritten = 0;

@@ -12,12 +12,12 @@ internal sealed record WorkPoolState
     /// <summary>The queued tasks, except those in <see cref="Backlog"/>.</summary>
     public IReadOnlyList<QueuedWork> Queue { get; init; } = [];
 
-    /// <summary>The queued tasks whose entries are in <see cref="QueueBacklog"/>. Empty until silos of release 0.2.0 can no longer run.</summary>
+    /// <summary>The queued tasks whose entries are in <see cref="QueueBacklog"/>.</summary>
     public IReadOnlyList<TicketRange> Backlog { get; init; } = [];
 
     public IReadOnlyList<SlotLease> Leases { get; init; } = [];
 
-    /// <summary>The part of the queue that release 0.2.0 stored separately. Merged on read and written empty, which 0.2.0 can also read.</summary>
+    /// <summary>The part of the queue that release 0.2.0 stored separately. Merged on read and written empty.</summary>
     public IReadOnlyList<QueuedWork> WorkQueue { get; init; } = [];
 
     /// <summary>The leases that release 0.2.0 stored separately; see <see cref="WorkQueue"/>.</summary>

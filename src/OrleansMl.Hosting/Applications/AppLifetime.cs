@@ -61,9 +61,10 @@ internal sealed partial class AppLifetime(
             NativeEnvironment.OrderCudaDevices();
         LogStarting(configuration.Silo.Name, configuration.Storage.Database.Provider, data.Path);
 
-        await services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
         if (services.GetService<DatabaseMembership>() is { } membership)
-            await membership.RemoveStaleSilosAsync(cancellationToken);
+            await membership.PrepareDatabaseAsync(cancellationToken);
+        else
+            await services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
 
         _services = [.. services.GetKeyedServices<IHostedService>(typeof(AppLifetime))];
         await StartEachAsync<IHostedLifecycleService>(service =>

@@ -4,11 +4,10 @@ using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Hosting.Lineage;
 
-/// <summary>Backfills lineage for versions created by release 0.1.0, once no silo of that release can create more.</summary>
+/// <summary>Backfills lineage for versions created by release 0.1.0.</summary>
 internal sealed partial class OldVersions(
     IGrainFactory grains,
     ICatalog catalog,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<OldVersions> logger
 ) : BackgroundService
@@ -25,8 +24,6 @@ internal sealed partial class OldVersions(
     {
         try
         {
-            if (!await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken))
-                return false;
             var versions = await catalog.CountAsync(CatalogKinds.Dataset, cancellationToken);
             var known = await catalog.CountAsync(CatalogKinds.Derivation, cancellationToken);
             if (versions.Count > 0 && known.Count == 0)

@@ -6,6 +6,7 @@ namespace OrleansMl.Hosting.Operations;
 
 /// <summary>Keeps the cluster's membership table in OrleansMl's database.</summary>
 internal sealed class DatabaseMembership(
+    IDatabaseMigrator migrator,
     IFormerMembers formerMembers,
     SiloConfiguration configuration,
     IOptions<ClusterOptions> cluster
@@ -15,13 +16,17 @@ internal sealed class DatabaseMembership(
     private const int MissedMarks = 3;
     private const double MinWaitSeconds = 15;
 
-    /// <summary>Removes silos that the table lists only because the database is a copy. Call it before the silo joins.</summary>
-    public Task RemoveStaleSilosAsync(CancellationToken cancellationToken) =>
-        formerMembers.ForgetAsync(
+    /// <summary>Migrates the database, and removes silos that the table lists only because the database is a copy. Call it before the silo joins.</summary>
+    public async Task PrepareDatabaseAsync(CancellationToken cancellationToken)
+    {
+        var heartbeatTimeout = TimeSpan.FromSeconds(
+            Math.Max(MinWaitSeconds, configuration.Membership.AliveMarkSeconds * MissedMarks)
+        );
+        await migrator.MigrateAsync(heartbeatTimeout, cancellationToken);
+        await formerMembers.ForgetAsync(
             cluster.Value.ClusterId,
-            TimeSpan.FromSeconds(
-                Math.Max(MinWaitSeconds, configuration.Membership.AliveMarkSeconds * MissedMarks)
-            ),
+            heartbeatTimeout,
             cancellationToken
         );
+    }
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Operations;
@@ -10,7 +9,6 @@ namespace OrleansMl.Hosting.Security;
 /// <summary>Deletes expired audit entries at startup and every hour. Several silos may do so at once.</summary>
 internal sealed partial class AuditRetention(
     IAuditLog log,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     IOptions<AuditOptions> options,
     ILogger<AuditRetention> logger
@@ -38,13 +36,6 @@ internal sealed partial class AuditRetention(
         var expired = await log.ListAsync(new AuditQuery(To: cutoff, Limit: 1), cancellationToken);
         if (expired.Count == 0)
             return;
-
-        // The migration that allows deleting is applied when the upgrade is finished.
-        if (await upgrade.IsOpenAsync(cancellationToken))
-        {
-            LogWaiting();
-            return;
-        }
 
         var entry = new AuditEntry(
             "rule retention",
@@ -87,12 +78,6 @@ internal sealed partial class AuditRetention(
 
     [LoggerMessage(LogLevel.Information, "Deleted {Count} audit entries from before {Cutoff}.")]
     private partial void LogDeleted(long count, DateTimeOffset cutoff);
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Expired audit entries are kept until the upgrade is finished with 'oml upgrade finish'."
-    )]
-    private partial void LogWaiting();
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -14,7 +14,6 @@ public sealed class CodeAccess(
     CodeSilo silo,
     IProjects projects,
     KeyRing keys,
-    IClusterUpgrade upgrade,
     ISiloStatusOracle silos,
     ISiloMetadataCache metadata,
     TimeProvider time
@@ -22,7 +21,7 @@ public sealed class CodeAccess(
 {
     /// <summary>Requires that the <see cref="CurrentOwner"/> may run code in the project of a task or flow, and returns that owner.</summary>
     /// <exception cref="AccessRefusedException">The cluster runs no code, or the caller lacks the permission.</exception>
-    public async Task<string> RequireAsync(string name, CancellationToken cancellationToken)
+    public string Require(string name)
     {
         if (!silo.IsEnabled && FindMetadata(SiloMetadataKeys.RunsCode) is null)
             throw new AccessRefusedException(
@@ -39,11 +38,6 @@ public sealed class CodeAccess(
             );
 
         owner.RequireValidKey(keys, time.GetUtcNow());
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since020,
-            "Scripts and notebooks",
-            cancellationToken
-        );
         return json!;
     }
 

@@ -6,9 +6,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Work;
@@ -27,7 +25,6 @@ public sealed class PromoteWork(
     CanaryRollout rollout,
     PromotionReports reports,
     RuleAudit audit,
-    IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
@@ -37,19 +34,13 @@ public sealed class PromoteWork(
     private const int MaxNewerVersions = 3;
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> FindInputsAsync(
+    public Task<IReadOnlyList<string>> FindInputsAsync(
         PromoteDocument document,
         CancellationToken cancellationToken
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        if (document.When is not null || document.ForwardOnly)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Promotions with 'when'",
-                cancellationToken
-            );
-        return await versions.FindAsync(document, document.Alias, cancellationToken);
+        return versions.FindAsync(document, document.Alias, cancellationToken);
     }
 
     /// <inheritdoc/>

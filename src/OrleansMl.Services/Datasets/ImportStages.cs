@@ -11,7 +11,6 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
@@ -22,7 +21,6 @@ namespace OrleansMl.Services.Datasets;
 internal sealed class ImportStages(
     IGrainFactory grains,
     IDatasetImporter importer,
-    IClusterUpgrade upgrade,
     DataValidation validation,
     ImportSuppression? suppression,
     TimeProvider time
@@ -77,17 +75,7 @@ internal sealed class ImportStages(
             await ((Task)import).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        var result = await import;
-        if (result.Schema.FirstOrDefault(column => column.Kind is ColumnKind.Date) is { } dates)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since010,
-                $"Date columns such as '{dates.Name}'",
-                stop
-            );
-        if (result.ImagePacks is not null)
-            await upgrade.RequireAsync(IClusterUpgrade.Since030, "Datasets of image files", stop);
-
-        return result;
+        return await import;
     }
 
     /// <summary>Returns null if the rows must be read again, because an erasure that was requested in the meantime cannot see them.</summary>

@@ -6,10 +6,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
@@ -19,7 +17,6 @@ namespace OrleansMl.Services.Datasets;
 public sealed class ImportTasks(
     IGrainFactory grains,
     IProjects projects,
-    IClusterUpgrade upgrade,
     ILocalSiloDetails here,
     TimeProvider time
 )
@@ -85,17 +82,6 @@ public sealed class ImportTasks(
     )
     {
         var work = GetTask(import);
-
-        // A 0.2.0 silo that took the task would ignore these options and store the original values.
-        if (import.Options is not { PersonalData: null, PersonalColumns: null })
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Options for personal data",
-                cancellationToken
-            );
-
-        if (import.ReadsSource())
-            await upgrade.RequireAsync(IClusterUpgrade.Since030, "Connections", cancellationToken);
 
         var silo = SiloOf(import);
         var spec = new WorkSpec

@@ -7,12 +7,10 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets.Sources;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
@@ -26,7 +24,6 @@ public sealed class ImportWork(
     ILocalArtifacts artifacts,
     IArtifactStore store,
     Derivations derivations,
-    IClusterUpgrade upgrade,
     DataValidation validation,
     ImportProtection protection,
     IProjects projects,
@@ -41,14 +38,7 @@ public sealed class ImportWork(
     /// <summary>The progress counter reported in addition to bytes.</summary>
     public const string Rows = "rows";
 
-    private readonly ImportStages _stages = new(
-        grains,
-        importer,
-        upgrade,
-        validation,
-        suppression,
-        time
-    );
+    private readonly ImportStages _stages = new(grains, importer, validation, suppression, time);
 
     /// <inheritdoc/>
     public async Task<ImportedDataset> RunAsync(
@@ -115,8 +105,6 @@ public sealed class ImportWork(
     )
     {
         var options = work.Document.Options;
-        if ((options.Splits?.Time ?? options.Splits?.Group) is not null)
-            await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var personalData = await protection.PlanAsync(import, parent, stop);
         var origin = OriginOf(import, personalData);
         var erased = await _stages.FindErasedAsync(import, stop);

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Labeling;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Operations;
@@ -13,7 +12,7 @@ namespace OrleansMl.Services.Deletion;
 
 /// <summary>
 /// Sends the deletions that Orleans clients request from a resource's grain through <see cref="IDeletions"/>. The grains' own methods
-/// delete permanently; they remain for upgrades and for datasets that prune themselves.
+/// delete permanently; they remain for datasets that prune themselves.
 /// </summary>
 internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomingGrainCallFilter
 {
@@ -40,16 +39,6 @@ internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomin
 
     private async Task DeleteAsync(IIncomingGrainCallContext context)
     {
-        if (
-            !await services
-                .GetRequiredService<IClusterUpgrade>()
-                .KnowsAsync(IClusterUpgrade.Since030, CancellationToken.None)
-        )
-        {
-            await context.Invoke();
-            return;
-        }
-
         var name = $"{context.TargetId.Key}";
         ResourceRef resource = context.Grain switch
         {

@@ -65,7 +65,7 @@ public interface IDeletions : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Finishes interrupted changes, purges the expired trash and applies all retention policies. Does nothing during an upgrade.</summary>
+    /// <summary>Finishes interrupted changes, purges the expired trash and applies all retention policies.</summary>
     [Alias("Sweep")]
     [ResponseTimeout(Timeout)]
     Task<DeletionResult> SweepAsync(CancellationToken cancellationToken);

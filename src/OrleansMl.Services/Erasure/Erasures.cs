@@ -6,10 +6,8 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure;
@@ -20,7 +18,6 @@ public sealed class Erasures(
     IDatabaseSearch database,
     IGrainFactory grains,
     IProjects projects,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -32,7 +29,6 @@ public sealed class Erasures(
     )
     {
         ErasureChecks.Check(request);
-        await upgrade.RequireAsync(IClusterUpgrade.Since030, "Erasure", cancellationToken);
 
         var project = request.Record?.Project ?? request.Project;
         var id = ChooseId(request.Id, project);

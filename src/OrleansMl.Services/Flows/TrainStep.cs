@@ -2,7 +2,6 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Training;
@@ -11,12 +10,8 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Trains a model, reusing an earlier result for the same configuration and data.</summary>
-public sealed class TrainStep(
-    IGrainFactory grains,
-    RunSubmission submission,
-    IClusterUpgrade upgrade,
-    TimeProvider time
-) : StepKind
+public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, TimeProvider time)
+    : StepKind
 {
     public const string Kind = "train";
 
@@ -56,7 +51,7 @@ public sealed class TrainStep(
             time,
             stop
         );
-        var run = await AwaitedWork.FinishAsync(grains, submitted, upgrade, time, stop);
+        var run = await AwaitedWork.FinishAsync(grains, submitted, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
         var evaluation =

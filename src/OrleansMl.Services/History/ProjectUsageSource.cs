@@ -2,7 +2,6 @@ using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 
@@ -13,7 +12,6 @@ internal sealed class ProjectUsageSource(
     IProjects projects,
     IComputeUsage compute,
     IStorageUsage storage,
-    IClusterUpgrade upgrade,
     IClusterMembershipService membership,
     ILocalSiloDetails here,
     IHostApplicationLifetime lifetime,
@@ -37,11 +35,7 @@ internal sealed class ProjectUsageSource(
         CancellationToken cancellationToken
     )
     {
-        // During an upgrade from release 0.2.0 the usage is unknown rather than zero.
-        if (
-            !IsOldestSilo()
-            || !await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
-        )
+        if (!IsOldestSilo())
         {
             _previous = [];
             return [];

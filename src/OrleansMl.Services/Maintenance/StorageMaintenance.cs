@@ -1,8 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Maintenance;
@@ -11,7 +9,6 @@ namespace OrleansMl.Services.Maintenance;
 public sealed class StorageMaintenance(
     IArtifactReferences references,
     ArtifactSizes sizes,
-    IClusterUpgrade upgrade,
     IServiceProvider services
 ) : IStorageMaintenance
 {
@@ -82,13 +79,6 @@ public sealed class StorageMaintenance(
         // A host that supplies its own artifact store also deletes from it.
         if (services.GetService<IImmediateCollector>() is not { } collector)
             return new();
-
-        // Silos of release 0.3.0 do not track the files that they are writing.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Immediate garbage collections",
-            cancellationToken
-        );
 
         var silos = services.GetRequiredService<SiloStorages>();
         var shared = collector.IsStoreShared

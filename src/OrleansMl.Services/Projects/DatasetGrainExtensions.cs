@@ -14,7 +14,6 @@ public static class DatasetGrainExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
-        // The older method comes first, because the grain may live on a silo of release 0.2.0.
         try
         {
             return await dataset.GetVersionAsync(version, cancellationToken);

@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Comparisons;
@@ -25,7 +24,6 @@ public sealed class QuantizeWork(
     IArtifactStore store,
     ComparedVersions versions,
     QuantizationBench bench,
-    IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<QuantizeDocument, QuantizationResult>, IDerivedWork<QuantizeDocument, QuantizationResult>
 {
@@ -36,11 +34,6 @@ public sealed class QuantizeWork(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Quantized versions",
-            cancellationToken
-        );
 
         var parts = document.Model.Split('@');
         var model =

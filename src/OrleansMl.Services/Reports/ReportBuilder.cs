@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Explanations.Perturbation;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
@@ -25,7 +24,6 @@ internal sealed partial class ReportBuilder(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
     ITrainingMetricsStore curves,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<ReportBuilder> logger,
     IInferenceEngine? engine = null
@@ -222,9 +220,6 @@ internal sealed partial class ReportBuilder(
     /// <summary>A cluster that only serves imported models has no worker, and its reports must not wait for one.</summary>
     private async Task<string?> FindImportObstacleAsync(CancellationToken stop)
     {
-        if (!await upgrade.KnowsAsync(IClusterUpgrade.Since030, stop))
-            return "gradients of imported models are available once the cluster's upgrade is finished";
-
         var pool = await grains.GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key).GetAsync(stop);
         return pool.Slots.Count == 0
             ? "no silo in the cluster has a training slot to compute gradients on"

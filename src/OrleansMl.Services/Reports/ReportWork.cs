@@ -1,13 +1,11 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Reports;
@@ -19,7 +17,6 @@ internal sealed class ReportWork(
     ModelReports reports,
     IArtifactStore store,
     IProjects projects,
-    IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<ReportDocument, ReportSummary>, IDerivedWork<ReportDocument, ReportSummary>
 {
@@ -28,7 +25,6 @@ internal sealed class ReportWork(
         CancellationToken cancellationToken
     )
     {
-        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Model reports", cancellationToken);
         var subject = await ReportSubject.FindAsync(grains, document, cancellationToken);
         var datasets = new[] { subject.Dataset, subject.Training }.OfType<DatasetManifest>();
         return

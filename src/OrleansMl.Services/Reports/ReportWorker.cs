@@ -85,7 +85,7 @@ internal sealed class ReportWorker(
         if (config is null)
             return new WorkNeeds { Accelerator = Accelerators.Cpu };
 
-        var usesCpu = config.ChooseAccelerator(isAutoSupported: true) == Accelerators.Cpu;
+        var usesCpu = config.ChooseAccelerator() == Accelerators.Cpu;
         return new WorkNeeds
         {
             Accelerator = usesCpu ? Accelerators.Cpu : Accelerators.Auto,

@@ -2,9 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Connections;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -12,7 +10,6 @@ namespace OrleansMl.Services.Scoring;
 public sealed class ScoreDelivery(
     IConnections connections,
     IEnumerable<IScoreWriter> writers,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -20,11 +17,7 @@ public sealed class ScoreDelivery(
     private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(5);
 
     /// <summary>Checks that a job or schedule may be stored with a destination, without contacting the server.</summary>
-    public async Task RequireAsync(
-        string owner,
-        ScoringDestination? destination,
-        CancellationToken cancellationToken
-    )
+    public void Require(string owner, ScoringDestination? destination)
     {
         if (destination is null)
             return;
@@ -32,13 +25,6 @@ public sealed class ScoreDelivery(
         ScoringDestinations.Check(
             destination,
             connections.Require(owner, destination.Connection, forWriting: true).Type
-        );
-
-        // An older silo would finish the job without writing anything.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Scoring jobs with 'write_to'",
-            cancellationToken
         );
     }
 

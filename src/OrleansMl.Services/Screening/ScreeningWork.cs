@@ -7,13 +7,11 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Screening;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
@@ -26,7 +24,6 @@ public sealed class ScreeningWork(
     CleanedDatasets cleaned,
     TrainingEncoders encoders,
     IProjects projects,
-    IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<ScreeningDocument, ScreeningResult>, IDerivedWork<ScreeningDocument, ScreeningResult>
 {
@@ -37,7 +34,6 @@ public sealed class ScreeningWork(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        await upgrade.RequireAsync(IClusterUpgrade.Since020, "Screening tasks", cancellationToken);
         var reference = DatasetReference.Parse(document.Dataset);
         if (document.SaveAs is { } name)
             await RequireReplaceableAsync(name, reference.Name, cancellationToken);

@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
@@ -14,7 +13,6 @@ public sealed class SearchFinalizer(
     IGrainFactory grains,
     RunSubmission submission,
     ILocalArtifacts artifacts,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -101,13 +99,7 @@ public sealed class SearchFinalizer(
             time,
             cancellationToken
         );
-        var run = await AwaitedWork.FinishAsync(
-            grains,
-            submitted,
-            upgrade,
-            time,
-            cancellationToken
-        );
+        var run = await AwaitedWork.FinishAsync(grains, submitted, time, cancellationToken);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(
                 $"The search's final model could not be trained: {run?.Error ?? "its run was cancelled"}"

@@ -3,13 +3,11 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
@@ -21,8 +19,7 @@ public sealed class SearchSetup(
     DataResolver resolver,
     TimeDetection detection,
     TrainingStarts starts,
-    TrainingEncoders encoders,
-    IClusterUpgrade upgrade
+    TrainingEncoders encoders
 )
 {
     /// <summary>The minimum row count for pruning trials.</summary>
@@ -61,7 +58,6 @@ public sealed class SearchSetup(
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
         var time = await detection.FindAsync(document, dataset, cancellationToken);
-        var isAnytime = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
         var begun = await encoders.UseAsync(
             pinned,
             files =>
@@ -98,7 +94,6 @@ public sealed class SearchSetup(
                 },
                 dataset,
                 slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
-                isAnytime,
                 from
             );
     }
@@ -142,22 +137,6 @@ public sealed class SearchSetup(
             cancellationToken
         );
         return state with { StartVersion = start.Version };
-    }
-
-    /// <summary>Returns whether trials may request a GPU. Silos of release 0.2.0 run every trial on a CPU.</summary>
-    /// <exception cref="ConflictException">A trial could have a setting that those silos cannot read.</exception>
-    internal async Task<bool> MayUseGpusAsync(
-        IReadOnlyList<NamedSpace> spaces,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken))
-            return true;
-
-        foreach (var config in SearchSubject.ConfigsOf(spaces[0].Space))
-            await ModelUpgradeGate.RequireAsync(upgrade, config, cancellationToken);
-
-        return false;
     }
 
     /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables, its encoders, and its start version (last).</summary>

@@ -16,14 +16,12 @@ internal sealed class SearchTrials(
     SearchDocument document,
     SearchState state,
     IReadOnlyList<NamedSpace> spaces,
-    bool mayUseGpus,
-    bool isUpgradeOpen,
     TimeProvider time
 )
 {
     private const int FoldsVersion = 1;
 
-    private readonly TrialTasks _tasks = new(grains, search, isUpgradeOpen, time);
+    private readonly TrialTasks _tasks = new(grains, search, time);
     private readonly SearchConstraints _constraints = SearchConstraints.Of(document.Constraints);
     private readonly bool _halves =
         document.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
@@ -53,11 +51,10 @@ internal sealed class SearchTrials(
             Document = JsonSerializer.Serialize(
                 new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
                 {
-                    // A silo of release 0.2.0 may run the trial with its own folds, so that score must not be reused later.
-                    FoldsVersion = isUpgradeOpen ? 0 : FoldsVersion,
+                    FoldsVersion = FoldsVersion,
                     Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
-                    Rival = document.Halving is null && !_halves && !isUpgradeOpen ? rival : null,
+                    Rival = document.Halving is null && !_halves ? rival : null,
                     Measures = _constraints.Any && until == state.Folds,
                 },
                 ContractsJson.Options
@@ -159,9 +156,7 @@ internal sealed class SearchTrials(
 
         return new WorkNeeds
         {
-            Accelerator = mayUseGpus
-                ? parsed.ChooseAccelerator(isAutoSupported: true)
-                : Accelerators.Cpu,
+            Accelerator = parsed.ChooseAccelerator(),
             Labels = parsed.Compute.Labels,
         };
     }

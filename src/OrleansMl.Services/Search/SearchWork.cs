@@ -10,7 +10,6 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Services.Search;
 
@@ -23,7 +22,6 @@ public sealed partial class SearchWork(
     SearchSetup beginning,
     SearchFinalizer end,
     PastSearches past,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<SearchWork> logger
 ) : IWork<SearchDocument, SearchState>, IDerivedWork<SearchDocument, SearchState>
@@ -74,7 +72,7 @@ public sealed partial class SearchWork(
         var startedAt = time.GetTimestamp();
         var document = work.Document;
         var state = work.Checkpoint ?? await beginning.FindAsync(document, work.MadeOf, stop);
-        state = Release020.RetryCancelledTrials(state);
+        state = RetryCancelledTrials(state);
         var earlierSeconds = state.Seconds;
 
         var spaces = await beginning.ListSpacesAsync(document, state, stop);
@@ -85,18 +83,7 @@ public sealed partial class SearchWork(
             document.Seed,
             state.Parallel
         );
-        var mayUseGpus = await beginning.MayUseGpusAsync(spaces, stop);
-        var isUpgradeOpen = await Release020.MayRunAsync(upgrade, stop);
-        var trials = new SearchTrials(
-            grains,
-            work.Id,
-            document,
-            state,
-            spaces,
-            mayUseGpus,
-            isUpgradeOpen,
-            time
-        );
+        var trials = new SearchTrials(grains, work.Id, document, state, spaces, time);
         var selection = end.CreateSelection(document, spaces, trials);
         var reserved = await selection.ReserveAsync(state, stop);
         var trialsLength = state.Trials.Sum(LengthOf);
@@ -278,4 +265,16 @@ public sealed partial class SearchWork(
 
     [LoggerMessage(LogLevel.Debug, "Search {Search}: trial {Trial} is {Space} {Values}")]
     private partial void LogTrial(string search, int trial, string space, string values);
+
+    /// <summary>Reopens the trials that a stopping silo of release 0.2.0 cancelled, and stored as failed.</summary>
+    private static SearchState RetryCancelledTrials(SearchState state) =>
+        state with
+        {
+            Trials =
+            [
+                .. state.Trials.Select(trial =>
+                    trial.Error == "it was cancelled" ? trial with { Error = null } : trial
+                ),
+            ],
+        };
 }

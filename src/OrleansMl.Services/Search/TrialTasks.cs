@@ -6,18 +6,12 @@ namespace OrleansMl.Services.Search;
 
 /// <summary>Runs and cancels the tasks of a search's trials, such as <c>SEARCH.t7.5</c> for trial 7 up to fold 5.</summary>
 /// <remarks>
-/// A search can move between releases, which write different documents for the same trial. Submitting them under one id would be a
-/// conflict, so the letter in the id differs while silos of release 0.2.0 may run, and when one has already used the regular id.
+/// A search that an earlier release started may have stored another document for the same trial. Submitting under that id would be a
+/// conflict, so the trial then gets an id with another letter.
 /// </remarks>
-internal sealed class TrialTasks(
-    IGrainFactory grains,
-    string search,
-    bool isUpgradeOpen,
-    TimeProvider time
-)
+internal sealed class TrialTasks(IGrainFactory grains, string search, TimeProvider time)
 {
     private const char Regular = 't';
-    private const char DuringUpgrade = 'u';
     private const char Replacement = 'r';
 
     /// <summary>Submits a trial's task and returns it once it has ended. A repeated call finds the same task.</summary>
@@ -30,9 +24,9 @@ internal sealed class TrialTasks(
     {
         try
         {
-            return await SubmitAsync(isUpgradeOpen ? DuringUpgrade : Regular);
+            return await SubmitAsync(Regular);
         }
-        catch (ConflictException) when (!isUpgradeOpen)
+        catch (ConflictException)
         {
             return await SubmitAsync(Replacement);
         }
@@ -44,7 +38,7 @@ internal sealed class TrialTasks(
     /// <summary>Cancels a trial's task, whichever id it has.</summary>
     public Task CancelAsync(int trial, int until) =>
         Task.WhenAll(
-            new[] { Regular, DuringUpgrade, Replacement }.Select(letter =>
+            new[] { Regular, Replacement }.Select(letter =>
                 AwaitedWork.CancelAsync(TaskOf(letter, trial, until), time)
             )
         );
@@ -56,7 +50,7 @@ internal sealed class TrialTasks(
         CancellationToken cancellationToken
     )
     {
-        foreach (var letter in isUpgradeOpen ? [DuringUpgrade] : new[] { Replacement, Regular })
+        foreach (var letter in new[] { Replacement, Regular })
         {
             var task = TaskOf(letter, trial, until);
             if (

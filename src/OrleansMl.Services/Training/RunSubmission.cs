@@ -7,7 +7,6 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Architectures;
@@ -17,7 +16,6 @@ using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
@@ -31,7 +29,6 @@ namespace OrleansMl.Services.Training;
 /// <param name="derivations">Finds earlier runs with the same configuration and inputs.</param>
 /// <param name="starts">Resolves the model version named in <c>start_from</c>.</param>
 /// <param name="encoders">Resolves the pretrained encoders.</param>
-/// <param name="upgrade">Rejects features that the previous release cannot read while a cluster upgrade is in progress.</param>
 /// <param name="time">The clock, used in generated run ids.</param>
 /// <param name="resolver">Resolves the training data.</param>
 /// <param name="projects">Determines which resources a run may use.</param>
@@ -43,7 +40,6 @@ public sealed class RunSubmission(
     Derivations derivations,
     TrainingStarts starts,
     TrainingEncoders encoders,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     DataResolver resolver,
     IProjects projects,
@@ -60,7 +56,7 @@ public sealed class RunSubmission(
     /// <param name="requireModel">Throws if the caller may not access the named model.</param>
     /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset. Each error includes its location.</exception>
     /// <exception cref="NotFoundException">The dataset was not found.</exception>
-    /// <exception cref="ConflictException">The id belongs to another run, or the configuration cannot be used until the cluster upgrade is finished.</exception>
+    /// <exception cref="ConflictException">The id belongs to another run.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         string? runId,
@@ -107,8 +103,10 @@ public sealed class RunSubmission(
 
         config = await ResolveOptionalStartAsync(config, requireModel, cancellationToken);
         var (spec, notes) = await CreateSpecAsync(config, cancellationToken);
-        if (options.Sanity)
-            await RequireSanityCheckAsync(spec, cancellationToken);
+        if (options.Sanity && spec is not { Topic: null, Privacy: null })
+            throw new InvalidInputException(
+                "The sanity check is not available for online or differentially private training. Submit the run without it."
+            );
 
         var blocked = await GetBlockNotesAsync(
             spec.Data?.Source ?? spec.Dataset,
@@ -158,16 +156,6 @@ public sealed class RunSubmission(
         await BlockedRows.FindWarningAsync(grains, source, cancellationToken) is { } warning
             ? [warning]
             : [];
-
-    private Task RequireSanityCheckAsync(
-        TrainingRunSpec spec,
-        CancellationToken cancellationToken
-    ) =>
-        spec is { Topic: null, Privacy: null }
-            ? upgrade.RequireAsync(IClusterUpgrade.Since020, "Sanity checks", cancellationToken)
-            : throw new InvalidInputException(
-                "The sanity check is not available for online or differentially private training. Submit the run without it."
-            );
 
     private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
         TrainingRunSpec spec,
@@ -264,7 +252,7 @@ public sealed class RunSubmission(
             requireModel,
             cancellationToken
         );
-        var (data, plan, _, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
+        var (data, plan, _, _) = await PlanAsync(config, cancellationToken);
         if (data.Rows.Policy is not null)
         {
             var dataset = await grains
@@ -330,27 +318,12 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var dataDecides = await ModelUpgradeGate.RequireForRunAsync(
-            upgrade,
-            config,
-            cancellationToken
-        );
-        config = config with
-        {
-            UsesRevisedDefaults = await upgrade.KnowsAsync(
-                IClusterUpgrade.Since030,
-                cancellationToken
-            ),
-        };
-        var (data, plan, start, pinned) = await PlanAsync(config, dataDecides, cancellationToken);
+        var (data, plan, start, pinned) = await PlanAsync(config, cancellationToken);
         return (
             config.ToSpec(data.Rows.Id) with
             {
                 Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
-                Accelerator = config.ChooseAccelerator(
-                    await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
-                ),
-                DataDecides = dataDecides,
+                DataDecides = true,
                 Start = start,
                 Encoders = pinned.Length == 0 ? null : pinned,
                 Privacy = plan.Privacy?.Guarantee,
@@ -365,7 +338,7 @@ public sealed class RunSubmission(
         TrainingPlan Plan,
         TrainingStart? Start,
         PinnedEncoder[] Encoders
-    )> PlanAsync(TrainingConfig config, bool dataDecides, CancellationToken cancellationToken)
+    )> PlanAsync(TrainingConfig config, CancellationToken cancellationToken)
     {
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         // Called only to validate: it throws if the topic or the position does not exist.
@@ -400,7 +373,7 @@ public sealed class RunSubmission(
                 data.AsSource(),
                 out var plan,
                 out var errors,
-                dataDecides: dataDecides,
+                dataDecides: true,
                 start: from
             )
                 ? plan!

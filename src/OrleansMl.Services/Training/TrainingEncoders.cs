@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
@@ -14,12 +13,7 @@ namespace OrleansMl.Services.Training;
 /// <summary>Resolves the pretrained encoders that runs and searches name.</summary>
 /// <param name="grains">The grain factory.</param>
 /// <param name="local">Model files on this machine.</param>
-/// <param name="upgrade">Knows which releases may still run in the cluster.</param>
-public sealed class TrainingEncoders(
-    IGrainFactory grains,
-    ILocalArtifacts local,
-    IClusterUpgrade upgrade
-)
+public sealed class TrainingEncoders(IGrainFactory grains, ILocalArtifacts local)
 {
     /// <summary>Resolves references to the versions that they mean now.</summary>
     /// <exception cref="NotFoundException">A version does not exist.</exception>
@@ -32,11 +26,6 @@ public sealed class TrainingEncoders(
         List<PinnedEncoder> pinned = [];
         foreach (var reference in references)
         {
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since030,
-                "Pretrained encoders",
-                cancellationToken
-            );
             var version =
                 await FindAsync(reference, cancellationToken)
                 ?? throw new NotFoundException(

@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -21,13 +20,11 @@ namespace OrleansMl.Services.Training;
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Stores the rewritten file of a version that has no embedded plan.</param>
 /// <param name="resolver">Knows the source dataset of a version.</param>
-/// <param name="upgrade">Knows which releases may still run in the cluster.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
     IArtifactStore store,
-    DataResolver resolver,
-    IClusterUpgrade upgrade
+    DataResolver resolver
 )
 {
     /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
@@ -139,13 +136,6 @@ public sealed class TrainingStarts(
             onnx = await StoreAsync(lease.Path, stored, cancellationToken);
         }
 
-        if (isGraph)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since030,
-                "Runs that fine-tune an imported model",
-                cancellationToken
-            );
-
         var start = new TrainingStart
         {
             Version = id,
@@ -157,8 +147,7 @@ public sealed class TrainingStarts(
                 await TrainedPeriod.FindAsync(grains, version, cancellationToken)
             )?.Until,
             IsCrossValidated = await HasCrossValidatedWeightsAsync(version, cancellationToken),
-            // A silo of release 0.2.0 would infer the types again, and so reach another plan.
-            KeepsInputTypes = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken),
+            KeepsInputTypes = true,
         };
         return (start, stored);
     }

@@ -1,8 +1,6 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
-using OrleansMl.Services.Work.PreviousRelease;
 
 namespace OrleansMl.Services.Work;
 
@@ -83,7 +81,6 @@ public static class AwaitedWork
     public static async Task<TrainingRunSnapshot?> FinishAsync(
         IGrainFactory grains,
         TrainingRunSnapshot submitted,
-        IClusterUpgrade upgrade,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -92,7 +89,7 @@ public static class AwaitedWork
         ArgumentNullException.ThrowIfNull(submitted);
         var wasCancelled =
             submitted.CancelRequested || submitted.Phase is TrainingRunPhase.Cancelled;
-        var ended = await WaitForEndAsync(grains, submitted, upgrade, time, cancellationToken);
+        var ended = await WaitForEndAsync(grains, submitted, time, cancellationToken);
         if (!wasCancelled || ended is not { Phase: TrainingRunPhase.Cancelled })
             return ended;
 
@@ -100,7 +97,7 @@ public static class AwaitedWork
             grains.GetGrain<ITrainingRunGrain>(submitted.Id.Value).ResumeAsync,
             cancellationToken
         );
-        return await WaitForEndAsync(grains, resumed, upgrade, time, cancellationToken);
+        return await WaitForEndAsync(grains, resumed, time, cancellationToken);
     }
 
     /// <summary>Returns a scoring job once it has ended, or null if it no longer exists.</summary>
@@ -125,7 +122,6 @@ public static class AwaitedWork
     public static async Task<TrainingRunSnapshot?> WaitForEndAsync(
         IGrainFactory grains,
         TrainingRunSnapshot run,
-        IClusterUpgrade upgrade,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -133,25 +129,14 @@ public static class AwaitedWork
         var last = await WaitForEndAsync(
             new TrainingEvent { Sequence = 0, Run = run },
             seen => seen.Run.Phase >= TrainingRunPhase.Succeeded,
-            WaitForChangeAsync,
+            seen =>
+                grains
+                    .GetGrain<IWaitableRun>(seen.Run.Id.Value)
+                    .WaitForChangeAsync(seen.Sequence, cancellationToken),
             time,
             cancellationToken
         );
         return last?.Run;
-
-        async Task<TrainingEvent?> WaitForChangeAsync(TrainingEvent seen)
-        {
-            var id = seen.Run.Id.Value;
-            return await Release020.MayRunAsync(upgrade, cancellationToken)
-                ? await Release020.WatchAsync(
-                    grains.GetGrain<ITrainingRunGrain>(id),
-                    time,
-                    cancellationToken
-                )
-                : await grains
-                    .GetGrain<IWaitableRun>(id)
-                    .WaitForChangeAsync(seen.Sequence, cancellationToken);
-        }
     }
 
     /// <summary>Returns whether an attempt stopped because its task was cancelled. Otherwise the task is moving to another silo, and its children must keep running.</summary>

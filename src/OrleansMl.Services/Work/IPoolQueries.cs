@@ -3,7 +3,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
 
-/// <summary>Queries that the pool grain of release 0.2.0 does not support. Call them through <see cref="PoolQueries"/>.</summary>
+/// <summary>Queries about waiting tasks and slot usage. Call them through <see cref="PoolQueries"/>.</summary>
 [Alias("oml.IPoolQueries")]
 internal interface IPoolQueries : IGrainWithStringKey
 {

@@ -5,10 +5,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work;
 
@@ -111,20 +109,7 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         if (services.GetRequiredService<TWork>() is not IDerivedWork<TDocument, TResult> derived)
             return null;
 
-        var usesWarmStart = false;
-        var read = Read(
-            document,
-            reading => usesWarmStart = reading.Spellings.Contains("warm_start")
-        );
-        if (usesWarmStart)
-            await services
-                .GetRequiredService<IClusterUpgrade>()
-                .RequireAsync(
-                    IClusterUpgrade.Since020,
-                    "Searches with 'warm_start'",
-                    cancellationToken
-                );
-        return await derived.FindInputsAsync(read, cancellationToken);
+        return await derived.FindInputsAsync(Read(document), cancellationToken);
     }
 
     public override async Task<bool> IsThereAsync(
@@ -159,18 +144,14 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         return JsonSerializer.Serialize(result, ContractsJson.Options);
     }
 
-    private TDocument Read(string text, Action<DocumentParseContext>? inspect = null)
+    private TDocument Read(string text)
     {
         if (!IsOpen)
             return JsonSerializer.Deserialize<TDocument>(text, ContractsJson.Options)!;
         return Document.TryRead(
             text,
             Limits,
-            (TDocument read, DocumentParseContext reading) =>
-            {
-                inspect?.Invoke(reading);
-                return read;
-            },
+            (TDocument read, DocumentParseContext _) => read,
             out var document,
             out var errors
         )

@@ -2,17 +2,13 @@ using System.Data.Common;
 using System.Text.Json;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Artifacts;
 
 /// <inheritdoc/>
-internal sealed class SqlArtifactReferences(
-    Database database,
-    IClusterUpgrade upgrade,
-    PendingArtifacts pending
-) : IArtifactReferences
+internal sealed class SqlArtifactReferences(Database database, PendingArtifacts pending)
+    : IArtifactReferences
 {
     /// <summary>Artifacts per statement. Larger sets use several statements in one transaction.</summary>
     private const int BatchSize = 1000;
@@ -28,11 +24,7 @@ internal sealed class SqlArtifactReferences(
         CancellationToken cancellationToken
     )
     {
-        // Release 0.3.0 would delete a whole range together with its first version.
-        if (
-            ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version)
-            && await upgrade.KnowsAsync(IClusterUpgrade.Since030, cancellationToken)
-        )
+        if (ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version))
             await _ranges.AddAsync(prefix, version, ToJson(artifacts), cancellationToken);
         else
             await ForEachBatchAsync(

@@ -19,48 +19,55 @@ internal sealed partial class DatabaseMigrator(
     /// <summary>The timeout per migration. Indexing a large table is slow.</summary>
     private const int MigrationTimeoutSeconds = 600;
 
+    /// <summary>The oldest release whose silos work next to this build's.</summary>
+    private const string PreviousRelease = "0.4.0";
+
+    /// <summary>A migration that came with <see cref="PreviousRelease"/>. Once its number is positive, no older silo can start.</summary>
+    private const int PreviousReleaseMigration = 66;
+
+    private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
+
     private readonly IReadOnlyList<SqlMigration> _migrations =
         migrations ?? SqlResources.Migrations(database.SqlFolder);
 
-    // Cached once the upgrade is finished, which is permanent. Null until then.
-    private volatile HashSet<int>? _finished;
+    // Cached, because a finished upgrade is permanent.
+    private volatile bool _isFinished;
 
     /// <summary>The last migration that this build knows.</summary>
     private int Schema => _migrations[^1].Version;
 
     public Task<int> MigrateAsync(CancellationToken cancellationToken) =>
-        MigrateAsync(finish: false, cancellationToken);
+        MigrateAsync(DefaultHeartbeatTimeout, cancellationToken);
 
-    public async Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
-        !IsFinished(await ReadAsync(cancellationToken));
+    public Task<int> MigrateAsync(TimeSpan heartbeatTimeout, CancellationToken cancellationToken) =>
+        MigrateAsync(finish: false, heartbeatTimeout, cancellationToken);
 
-    public async Task<bool> KnowsAsync(int migration, CancellationToken cancellationToken) =>
-        !(await ReadAsync(cancellationToken)).Contains(-migration);
-
-    /// <summary>Reads the recorded migration numbers. They are negative while older silos may still run.</summary>
-    private async Task<HashSet<int>> ReadAsync(CancellationToken cancellationToken)
+    public async Task<bool> IsOpenAsync(CancellationToken cancellationToken)
     {
-        if (_finished is { } finished)
-            return finished;
-        var noted = await database.QueryAsync(
+        if (_isFinished)
+            return false;
+
+        var recorded = await database.QueryAsync(
             "read the schema version",
             "SELECT version FROM oml_migration",
             row => row.GetInt32(0),
             cancellationToken
         );
-        HashSet<int> numbers = [.. noted];
-        if (IsFinished(numbers))
-            _finished = numbers;
-        return numbers;
+        if (_migrations.Any(migration => !recorded.Contains(migration.Version)))
+            return true;
+
+        _isFinished = true;
+        return false;
     }
 
-    private bool IsFinished(HashSet<int> noted) =>
-        _migrations.All(migration => noted.Contains(migration.Version));
-
     public Task FinishAsync(CancellationToken cancellationToken) =>
-        MigrateAsync(finish: true, cancellationToken);
+        MigrateAsync(finish: true, DefaultHeartbeatTimeout, cancellationToken);
 
-    private Task<int> MigrateAsync(bool finish, CancellationToken cancellationToken) =>
+    private Task<int> MigrateAsync(
+        bool finish,
+        TimeSpan heartbeatTimeout,
+        CancellationToken cancellationToken
+    ) =>
         database.ExecuteAsync(
             "migrate",
             async (connection, token) =>
@@ -68,7 +75,7 @@ internal sealed partial class DatabaseMigrator(
                 await database.PrepareAsync(connection, token);
                 await using var transaction = await database.BeginAsync(connection, token);
                 await database.LockMigrationsAsync(connection, token);
-                var applied = await ApplyAsync(connection, finish, token);
+                var applied = await ApplyAsync(connection, finish, heartbeatTimeout, token);
                 await WriteOrleansQueriesAsync(connection, token);
                 await transaction.CommitAsync(token);
                 return applied;
@@ -79,6 +86,7 @@ internal sealed partial class DatabaseMigrator(
     private async Task<int> ApplyAsync(
         DbConnection connection,
         bool finish,
+        TimeSpan heartbeatTimeout,
         CancellationToken token
     )
     {
@@ -97,7 +105,15 @@ internal sealed partial class DatabaseMigrator(
             );
 
         // New and embedded databases have no silos of another release.
-        finish |= before.Count == 0 || database.SelectPlace is null;
+        var isUnshared = before.Count == 0 || database.SelectPlace is null;
+        var skipsRelease =
+            !isUnshared && !before.Exists(row => row.Version == PreviousReleaseMigration);
+        if (skipsRelease)
+            await RequireFullStopAsync(connection, heartbeatTimeout, token);
+
+        // Finishing under the same lock keeps the stopped silos from returning.
+        finish |= isUnshared || skipsRelease;
+
         var applied = 0;
         foreach (var migration in _migrations)
         {
@@ -133,6 +149,27 @@ internal sealed partial class DatabaseMigrator(
             applied++;
         }
         return applied;
+    }
+
+    /// <summary>
+    /// Rejects a database that silos still use. That includes silos of the previous release whose own upgrade is open, because they
+    /// still call each other as the release before them did.
+    /// </summary>
+    private async Task RequireFullStopAsync(
+        DbConnection connection,
+        TimeSpan heartbeatTimeout,
+        CancellationToken token
+    )
+    {
+        // All clusters in a database share its schema.
+        var heartbeats = new SiloHeartbeats(connection, time);
+        if (
+            await heartbeats.WatchAsync(cluster: null, heartbeatTimeout, token) is
+            { AnyRunning: true }
+        )
+            throw new ConflictException(
+                $"This silo cannot join the silos that are running on the database {database.Location}: they are older than release {PreviousRelease}, or their upgrade to it is not finished. The database was not changed. Either stop all silos and then start this release, or first upgrade them to {PreviousRelease}, one release at a time, and run 'oml upgrade finish' after each."
+            );
     }
 
     /// <summary>Overwrites the Orleans queries, which are code and so follow the build. Silos read them at startup.</summary>

@@ -1,32 +1,22 @@
 using System.Data;
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
-using Orleans.Runtime;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Operations;
 
 /// <inheritdoc/>
 internal sealed partial class FormerMembers(
     Database database,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<FormerMembers> logger
 ) : IFormerMembers
 {
-    /// <summary>After a long database outage, silos of release 0.1.0 write heartbeats up to two minutes late.</summary>
-    private const int TimeoutFactorFor010 = 10;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
-
     public async Task<int> ForgetAsync(
         string cluster,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        if (!await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken))
-            timeout *= TimeoutFactorFor010;
         return await database.ExecuteAsync(
             "look for the cluster's silos",
             async (connection, token) =>
@@ -65,7 +55,11 @@ internal sealed partial class FormerMembers(
         if (place.Equals(known))
             return 0;
         var forgotten = 0;
-        if (!await AnyLivesAsync(connection, cluster, timeout, token))
+        var heartbeats = new SiloHeartbeats(connection, time);
+        if (
+            await heartbeats.WatchAsync(cluster, timeout, token) is
+            { AnyListed: true, AnyRunning: false }
+        )
         {
             forgotten = await DeleteAsync(connection, cluster, token);
             LogForgotten(database.Location, cluster, forgotten);
@@ -78,39 +72,6 @@ internal sealed partial class FormerMembers(
         );
         return forgotten;
     }
-
-    private async Task<bool> AnyLivesAsync(
-        DbConnection connection,
-        string cluster,
-        TimeSpan timeout,
-        CancellationToken token
-    )
-    {
-        var began = time.GetTimestamp();
-        var before = await ReadMarksAsync(connection, cluster, token);
-        while (before.Count > 0 && time.GetElapsedTime(began) < timeout)
-        {
-            await Task.Delay(Pause, time, token);
-            if (!before.SequenceEqual(await ReadMarksAsync(connection, cluster, token)))
-                return true;
-        }
-        // An empty membership table needs no cleanup.
-        return before.Count == 0;
-    }
-
-    /// <summary>Reads the last heartbeat of each silo not marked dead.</summary>
-    private static Task<List<(string, DateTime)>> ReadMarksAsync(
-        DbConnection connection,
-        string cluster,
-        CancellationToken token
-    ) =>
-        connection.QueryAsync(
-            "SELECT Address || ':' || Port || '@' || Generation, IAmAliveTime FROM OrleansMembershipTable WHERE DeploymentId = @cluster AND Status <> @dead ORDER BY 1",
-            row => (row.GetString(0), row.GetDateTime(1)),
-            token,
-            ("cluster", cluster),
-            ("dead", (int)SiloStatus.Dead)
-        );
 
     private static Task<int> DeleteAsync(
         DbConnection connection,

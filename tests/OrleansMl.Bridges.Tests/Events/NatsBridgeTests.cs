@@ -7,7 +7,6 @@ using OrleansMl.Bridges.Events;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Operations;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -385,8 +384,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
             StringComparison.Ordinal
         );
 
-    private NatsForwarder Forwarder() =>
-        new(_link, _options, _storage.GetRequiredService<IClusterUpgrade>(), TimeProvider.System);
+    private NatsForwarder Forwarder() => new(_link, _options, TimeProvider.System);
 
     private Task<ConsumerGroupSnapshot> OutgoingAsync(
         string topic = "events",

@@ -12,6 +12,7 @@ namespace OrleansMl.Cluster.Tests.Operations;
 [Trait("category", "cluster")]
 public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelper output)
 {
+    private const string PreviousVersion = "0.4.0";
     private const string SearchId = "search";
     private const string SearchModel = "moons-found";
 
@@ -104,6 +105,13 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         // Rolling back the run's silo interrupts an attempt that the new release started.
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
         await ReplaceAsync(rolledBack, previous, cancellationToken);
+        var mixed = await client.StatusAsync(cancellationToken);
+        Assert.Contains(
+            mixed.Silos,
+            silo =>
+                silo.Status == "Active"
+                && silo.Version?.StartsWith(PreviousVersion, StringComparison.Ordinal) is true
+        );
         var lateRun = await cluster.SubmitAsync("after-rollback");
         await ReplaceAsync(rolledBack, ClusterScript.Root, cancellationToken);
 

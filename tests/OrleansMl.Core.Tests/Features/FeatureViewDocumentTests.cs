@@ -22,8 +22,6 @@ public sealed class FeatureViewDocumentTests
 
         Assert.Equal(("a", TimeSpan.FromDays(7)), (standard.Known, standard.Features[0].Over));
         Assert.Equal(earlier.Meaning, standard.Meaning);
-        Assert.False(earlier.IsNewerThan020);
-        Assert.True(standard.IsNewerThan020);
     }
 
     [Theory]

@@ -19,19 +19,6 @@ public sealed class FlowSpellingTests
         Assert.Equal(3, StepValues.Of(plan).Find("values.n").GetInt32());
     }
 
-    [Theory]
-    [InlineData("{ do: x, timeout: 1m }", true)]
-    [InlineData("{ do: x, with: { n: '${parameters.n}' } }", true)]
-    [InlineData("{ do: x, if: parameters.n > 1 }", true)]
-    [InlineData("{ do: notify, with: { body: 1 } }", true)]
-    [InlineData("{ do: search, with: { warm_start: false } }", true)]
-    [InlineData("{ do: notify, within: 1m, with: { tell: { body: '${values.n}' } } }", false)]
-    public void A_spelling_that_the_last_release_cannot_read_is_detected(string step, bool isNew) =>
-        Assert.Equal(
-            isNew,
-            Parse($"{{ values: {{ n: 3 }}, steps: {{ a: {step} }} }}").HasNewSpellings
-        );
-
     [Fact]
     public void A_step_may_still_be_named_parameters()
     {
@@ -40,7 +27,6 @@ public sealed class FlowSpellingTests
         );
 
         Assert.Equal(["parameters"], plan.Steps[1].Needs);
-        Assert.False(plan.HasNewSpellings);
         Assert.False(StepValues.Of(plan).Has("parameters.n"));
     }
 

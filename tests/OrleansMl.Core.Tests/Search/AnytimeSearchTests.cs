@@ -124,7 +124,7 @@ public sealed class AnytimeSearchTests
     }
 
     [Fact]
-    public void The_upgrade_check_sees_a_kernel_that_is_only_one_of_the_choices()
+    public void A_space_has_a_configuration_for_each_choice()
     {
         var space = SearchSpace.Read(
             "{ model: m, dataset: vowels, input_features: all, output_features: [{ name: vowel, type: category }], combiner: { choices: [{ type: kernel }, { hidden: [8] }] } }"

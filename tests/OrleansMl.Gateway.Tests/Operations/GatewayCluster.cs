@@ -77,7 +77,6 @@ public sealed class GatewayCluster : IAsyncLifetime
                 silo.Services.AddSingleton(new DataValidation(World.Artifacts, null!, null!));
                 silo.Services.AddSingleton<ILocalArtifacts>(World.Artifacts);
                 silo.Services.AddSingleton<IArtifactStore>(World.Artifacts);
-                silo.Services.AddSingleton(_ => Storage.GetRequiredService<IClusterUpgrade>());
                 silo.UseSiloMetadata(
                     new Dictionary<string, string>
                     {

@@ -1,11 +1,7 @@
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Tests.Operations;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Gateway.Tests.Training;
 
@@ -110,45 +106,7 @@ public sealed class RunTests(GatewayCluster cluster)
         );
 
         Assert.Equal(1, again.Spec.Dataset.Version);
-    }
-
-    [Fact]
-    public async Task Until_an_upgrade_is_finished_the_last_release_can_continue_with_every_run()
-    {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            adjust: services =>
-                services.AddSingleton<IClusterUpgrade>(new MemoryUpgrade(isOpen: true))
-        );
-        cluster.World.AddDataset("rn-open");
-        var everything = Body(
-            "{ model: spending, dataset: rn-open, input_features: all, output_features: [{ name: spent, type: number }] }"
-        );
-
-        var open = await gateway.SendAsync<TrainingRunSnapshot>(
-            HttpMethod.Post,
-            "/api/v1/runs",
-            Body(Yaml("rn-open")),
-            202
-        );
-        await gateway.RejectedAsync(HttpMethod.Post, "/api/v1/runs", everything, 409, "conflict");
-        await gateway.SendAsync<ClusterStatus>(
-            HttpMethod.Post,
-            "/api/v1/upgrade/finish",
-            null,
-            200
-        );
-        var finished = await gateway.SendAsync<TrainingRunSnapshot>(
-            HttpMethod.Post,
-            "/api/v1/runs",
-            Body(Yaml("rn-open")),
-            202
-        );
-
-        Assert.False(open.Spec.DataDecides);
-        Assert.True(finished.Spec.DataDecides);
-        Assert.False(open.Spec.UsesRevisedDefaults);
-        Assert.True(finished.Spec.UsesRevisedDefaults);
+        Assert.True(again.Spec is { DataDecides: true, UsesRevisedDefaults: true });
     }
 
     [Fact]

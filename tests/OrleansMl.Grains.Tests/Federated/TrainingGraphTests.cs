@@ -3,10 +3,8 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Federated.Devices;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
@@ -17,27 +15,22 @@ public sealed class TrainingGraphTests
 
     private readonly ScriptedPackages _packages = new();
 
-    [Theory]
-    [InlineData(false, "No gradient for Hardmax")]
-    [InlineData(true, "oml upgrade finish")]
-    public async Task A_configured_network_starts_without_a_graph_and_says_why(
-        bool isUpgrading,
-        string reason
-    )
+    [Fact]
+    public async Task A_configured_network_starts_without_a_graph_and_says_why()
     {
-        await using var world = await StartAsync(isUpgrading);
+        await using var world = await StartAsync();
 
         await world.SubmitAsync(JobWorld.Spec(Job));
 
         var running = await world.WaitAsync(Job, FederatedJobPhase.Running);
         Assert.Null(running.Graph);
-        Assert.Contains(reason, Assert.Single(running.Notes!));
+        Assert.Contains("No gradient for Hardmax", Assert.Single(running.Notes!));
     }
 
     [Fact]
     public async Task A_job_keeps_its_graph_when_resumed_and_only_the_devices_files_once_it_has_succeeded()
     {
-        await using var world = await StartAsync(isUpgrading: false);
+        await using var world = await StartAsync();
         var package = _packages.Package = await CreatePackageAsync(world);
         var references = world
             .Cluster.Inner.Silos[0]
@@ -87,12 +80,9 @@ public sealed class TrainingGraphTests
         };
     }
 
-    private Task<JobWorld> StartAsync(bool isUpgrading) =>
+    private Task<JobWorld> StartAsync() =>
         JobWorld.StartAsync(
             realWork: true,
-            configure: services =>
-                services
-                    .AddSingleton<IDevicePackages>(_packages)
-                    .AddSingleton<IClusterUpgrade>(new MemoryUpgrade(isUpgrading))
+            configure: services => services.AddSingleton<IDevicePackages>(_packages)
         );
 }

@@ -87,7 +87,6 @@ internal sealed class GrainCluster : IAsyncDisposable
                 silo.Services.AddSingleton<TimeProvider>(Time);
                 silo.Services.UseTimeProviderForBackgroundAreas(TimeProvider.System);
                 silo.Services.AddKeyedSingleton<IGrainStorage>(GrainStorageNames.Default, Storage);
-                silo.Services.AddSingleton<IClusterUpgrade>(new MemoryUpgrade(isOpen: false));
                 silo.Services.AddSingleton<ICatalog>(Catalog);
                 silo.Services.AddSingleton<IRowExpressions, NoExpressions>();
                 silo.Services.AddSingleton<IArtifactReferences>(References);

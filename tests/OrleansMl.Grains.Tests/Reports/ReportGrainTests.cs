@@ -7,7 +7,6 @@ using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Reports;
 using OrleansMl.Services.Reports.Automatic;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Reports;
 
@@ -101,7 +100,6 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
             _cluster.Grains,
             _cluster.Engine,
             _cluster.Metrics,
-            new MemoryUpgrade(isOpen: false),
             _cluster.Time,
             NullLogger<ReportBuilder>.Instance
         );

@@ -1,16 +1,11 @@
-using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Operations;
-using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.PreviousRelease;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Training;
 
@@ -18,33 +13,17 @@ public sealed class RunLifecycleTests
 {
     private static CancellationToken Cancel => GrainCluster.Cancel;
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_run_is_started_awaited_and_stopped_through_the_common_interfaces_only_after_the_upgrade(
-        bool isUpgradeOpen
-    )
+    [Fact]
+    public async Task A_run_is_started_awaited_and_stopped_like_any_task()
     {
-        var upgrade = new MemoryUpgrade(isUpgradeOpen);
-        var called = new CalledInterfaces();
-        await using var cluster = await GrainCluster.StartAsync(services =>
-            services
-                .AddSingleton<IClusterUpgrade>(upgrade)
-                .AddSingleton<IIncomingGrainCallFilter>(called)
-        );
+        await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
         var run = cluster.Run("r1");
         var submitted = await run.SubmitAsync(TestRuns.Spec(), Cancel);
 
         // This clock never advances, so a wait that polls would not end.
         var frozen = new FakeTimeProvider();
-        var ending = AwaitedWork.WaitForEndAsync(
-            cluster.Grains,
-            submitted,
-            upgrade,
-            frozen,
-            Cancel
-        );
+        var ending = AwaitedWork.WaitForEndAsync(cluster.Grains, submitted, frozen, Cancel);
         await cluster.DriveAsync(cluster.Supervisor().NextAsync());
         cluster.Supervisor().Restart();
         var second = await cluster.DriveAsync(cluster.Supervisor().NextAsync());
@@ -56,35 +35,27 @@ public sealed class RunLifecycleTests
         await run.EndAttemptAsync(TestRuns.End(2, AttemptOutcome.Cancelled), Cancel);
 
         Assert.Equal(TrainingRunPhase.Cancelled, (await ending)!.Phase);
-        // A run or a silo of release 0.2.0 would fail each of these calls.
-        Type[] common = [typeof(IWorkItem), typeof(ISiloWorkGrain), typeof(IWaitableRun)];
-        Assert.Equal(isUpgradeOpen ? [] : common, common.Where(called.Types.Contains));
     }
 
     [Fact]
-    public async Task A_run_serves_the_calls_of_a_pool_of_the_previous_release()
+    public async Task A_repeated_lease_begins_one_attempt_and_a_new_lease_supersedes_it()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
         var run = cluster.Run("r1");
-        await run.SubmitAsync(TestRuns.Spec() with { Priority = 7, SubmittedBy = "ada" }, Cancel);
+        await run.SubmitAsync(TestRuns.Spec(), Cancel);
 
-        var first = await run.BeginAttemptAsync("old/cpu:0", "lease-1", Cancel);
-        var repeated = await run.BeginAttemptAsync("old/cpu:0", "lease-1", Cancel);
-        var next = await run.BeginAttemptAsync("old/cpu:1", "lease-2", Cancel);
-        var status = await cluster.Grains.GetGrain<ITrainingRunRepair>("r1").RepairAsync(Cancel);
+        var first = await run.BeginAttemptAsync("silo/cpu:0", "lease-1", Cancel);
+        var repeated = await run.BeginAttemptAsync("silo/cpu:0", "lease-1", Cancel);
+        var next = await run.BeginAttemptAsync("silo/cpu:1", "lease-2", Cancel);
 
         Assert.Equal((1, 1, 2), (first!.Attempt, repeated!.Attempt, next!.Attempt));
-        Assert.Equal(
-            (TrainingRunPhase.Running, 2, 7, "ada"),
-            (status!.Phase, status.Attempt, status.Priority, status.Owner)
-        );
+
         Assert.Equal(AttemptDirective.Stale, await run.ReportAsync(TestRuns.Report(1, 10), Cancel));
-        Assert.Null(await cluster.Grains.GetGrain<ITrainingRunRepair>("none").RepairAsync(Cancel));
     }
 
     [Fact]
-    public async Task The_two_queues_and_lease_lists_of_the_previous_release_become_one()
+    public async Task The_two_queues_and_lease_lists_of_an_earlier_release_become_one()
     {
         const string Stored = """
             {"lastTicket":4,"lastLease":2,
@@ -124,7 +95,7 @@ public sealed class RunLifecycleTests
     }
 
     [Fact]
-    public async Task A_full_queue_rejects_a_resumed_run_and_a_run_of_the_previous_release()
+    public async Task A_full_queue_rejects_a_resumed_run()
     {
         await using var cluster = await GrainCluster.StartAsync(services =>
             services.Configure<TrainingPoolOptions>(options => options.QueueLimit = 1)
@@ -133,32 +104,11 @@ public sealed class RunLifecycleTests
         await cluster.Run("r1").SubmitAsync(TestRuns.Spec(), Cancel);
         await cluster.Run("r1").CancelAsync(Cancel);
         await cluster.Run("r2").SubmitAsync(TestRuns.Spec(), Cancel);
-        var old = new PooledWork
-        {
-            Work = WorkKey.Of(new TrainingRunId("old")),
-            Accelerator = "cpu",
-        };
 
         await Assert.ThrowsAsync<OverloadedException>(() => cluster.Run("r1").ResumeAsync(Cancel));
-        await Assert.ThrowsAsync<OverloadedException>(() =>
-            cluster
-                .Grains.GetGrain<IWorkPool>(ITrainingPoolGrain.Key)
-                .EnqueueAsync(old, null, Cancel)
-        );
 
         Assert.Equal(TrainingRunPhase.Cancelled, (await cluster.Run("r1").GetAsync(Cancel))!.Phase);
         var holds = (await cluster.Dataset("fashion").GetAsync(Cancel))!.Holds;
         Assert.Equal("run/r2", Assert.Single(holds).Holder);
-    }
-
-    private sealed class CalledInterfaces : IIncomingGrainCallFilter
-    {
-        public ConcurrentBag<Type> Types { get; } = [];
-
-        public Task Invoke(IIncomingGrainCallContext context)
-        {
-            Types.Add(context.Request.GetInterfaceType());
-            return context.Invoke();
-        }
     }
 }

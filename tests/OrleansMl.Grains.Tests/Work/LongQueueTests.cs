@@ -1,11 +1,8 @@
 using System.Text.Json.Nodes;
-using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Work;
-using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Work;
 
@@ -14,18 +11,11 @@ public sealed class LongQueueTests
     private const int Length = 150;
 
     [Fact]
-    public async Task A_long_queue_is_stored_whole_during_an_upgrade_and_by_reference_afterwards_and_survives_any_failed_write()
+    public async Task A_long_queue_is_stored_by_reference_and_survives_any_failed_write()
     {
-        var upgrade = new MemoryUpgrade(isOpen: true);
-        await using var cluster = await GrainCluster.StartAsync(services =>
-            services.AddSingleton<IClusterUpgrade>(upgrade)
-        );
+        await using var cluster = await GrainCluster.StartAsync();
         var pool = cluster.Grains.GetGrain<IWorkPool>(ITrainingPoolGrain.Key);
         List<string> queued = [];
-
-        await EnqueueAsync("old");
-        Assert.Equal(Length, CountStoredEntries(cluster));
-        await upgrade.FinishAsync(GrainCluster.Cancel);
 
         foreach (var isWritten in (bool[])[false, true])
         {
@@ -62,7 +52,7 @@ public sealed class LongQueueTests
 
     private static WorkKey Run(string id) => WorkKey.Of(new TrainingRunId(id));
 
-    /// <summary>Counts the entries that release 0.2.0 would find in the pool's state.</summary>
+    /// <summary>Counts the entries that are stored in full in the pool's state.</summary>
     private static int CountStoredEntries(GrainCluster cluster) =>
         cluster
             .Storage.States.Select(state => JsonNode.Parse(state)!)

@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Hosting.Security;
-using OrleansMl.Testing.Operations;
 using OrleansMl.Testing.Security;
 
 namespace OrleansMl.Silo.Tests.Security;
@@ -46,7 +45,6 @@ public sealed class AuditRetentionTests
 
         using var retention = new AuditRetention(
             log,
-            new MemoryUpgrade(isOpen: false),
             TimeProvider.System,
             Options.Create(options),
             NullLogger<AuditRetention>.Instance

@@ -12,6 +12,12 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     /// <summary>The last migration of release 0.1.0.</summary>
     private const int Released = 35;
 
+    /// <summary>The last migration of release 0.4.0.</summary>
+    private const int PreviousRelease = 75;
+
+    private const string Join =
+        "INSERT INTO OrleansMembershipVersionTable (DeploymentId) VALUES ('old'); INSERT INTO OrleansMembershipTable (DeploymentId, Address, Port, Generation, SiloName, HostName, Status, ProxyPort, StartTime, IAmAliveTime) VALUES ('old', '127.0.0.1', 1, 1, 'silo-1', 'here', 3, 0, '2026-01-01', '2026-01-01')";
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -48,6 +54,65 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
         Assert.Equal(0, await next.MigrateAsync(Token));
         var rejected = await Assert.ThrowsAsync<ConflictException>(() => last.MigrateAsync(Token));
         Assert.Contains("schema version 90", rejected.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(40, null)]
+    [InlineData(59, null)]
+    [InlineData(40, 59)]
+    [InlineData(59, 75)]
+    public async Task Older_silos_and_unfinished_upgrades_need_a_full_stop(int finished, int? open)
+    {
+        await using var db = await TestDatabase.CreateAsync(
+            DatabaseProvider.PostgreSql,
+            postgres,
+            migrate: false
+        );
+        await CreateOldSchemaAsync(db, finished, open);
+        var current = db.Get<DatabaseMigrator>();
+        var before = await ReadVersionsAsync(db);
+        await RunAsync(db, Join);
+
+        var migration = current.MigrateAsync(TimeSpan.FromMinutes(1), Token);
+        while (!migration.IsCompleted)
+            await RunAsync(
+                db,
+                "UPDATE OrleansMembershipTable SET IAmAliveTime = clock_timestamp()"
+            );
+
+        var refused = await Assert.ThrowsAsync<ConflictException>(() => migration);
+        Assert.Contains("stop all silos", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(before, await ReadVersionsAsync(db));
+
+        // The silo was killed, so it is still listed as active.
+        await current.MigrateAsync(TimeSpan.FromSeconds(1), Token);
+
+        Assert.False(await current.IsOpenAsync(Token));
+        Assert.Equal(
+            SqlResources.Migrations("PostgreSql").Select(applied => applied.Version),
+            await ReadVersionsAsync(db)
+        );
+    }
+
+    [Fact]
+    public async Task A_silo_joins_the_previous_release_without_waiting_for_its_silos_to_stop()
+    {
+        await using var db = await TestDatabase.CreateAsync(
+            DatabaseProvider.PostgreSql,
+            postgres,
+            migrate: false
+        );
+        var previous = Migrator(db, UpTo(PreviousRelease));
+        await previous.MigrateAsync(Token);
+        await RunAsync(db, Join);
+        var current = db.Get<DatabaseMigrator>();
+
+        await current.MigrateAsync(Token);
+
+        Assert.True(await current.IsOpenAsync(Token));
+        Assert.Equal(0, await previous.MigrateAsync(Token));
+        await current.FinishAsync(Token);
+        await Assert.ThrowsAsync<ConflictException>(() => previous.MigrateAsync(Token));
     }
 
     [Fact]
@@ -122,6 +187,34 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
 
         Assert.Equal(isAllowed, Statements(RemoveHarmlessTriggers(sql)).All(Adding().IsMatch));
     }
+
+    /// <summary>Writes what one release, and optionally an unfinished upgrade to the next, left in the database.</summary>
+    private static async Task CreateOldSchemaAsync(TestDatabase db, int finished, int? open)
+    {
+        var applied = UpTo(open ?? finished)
+            .FindAll(migration => migration.Version <= finished || !migration.Finishing);
+        await Migrator(db, applied).MigrateAsync(Token);
+        await RunAsync(
+            db,
+            $"UPDATE oml_migration SET version = -version WHERE version > {finished}"
+        );
+    }
+
+    private static List<SqlMigration> UpTo(int version) =>
+        [.. SqlResources.Migrations("PostgreSql").Where(migration => migration.Version <= version)];
+
+    private static Task<List<int>> ReadVersionsAsync(TestDatabase db) =>
+        db.Get<Database>()
+            .QueryAsync(
+                "test",
+                "SELECT version FROM oml_migration ORDER BY 1",
+                row => row.GetInt32(0),
+                Token
+            );
+
+    private static Task<int> RunAsync(TestDatabase db, string sql) =>
+        db.Get<Database>()
+            .ExecuteAsync("test", (connection, token) => connection.RunAsync(sql, token), Token);
 
     private static DatabaseMigrator Migrator(
         TestDatabase db,

@@ -186,50 +186,18 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
-    /// <summary>Whether release 0.1.0 would reject this configuration.</summary>
-    public bool IsSince010 =>
-        InputsExcept is not null
-        || Features.Count > 0
-        || StartFrom is not null
-        || Workers is not null
-        || Online is not null
-        || Trainer.Optimizer.Keep
-        || Trainer.Optimizer.Kind is OptimizerKind.Newton
-        || Inputs.Any(input =>
-            input.Type is FeatureType.Date or FeatureType.Text or FeatureType.Tags
-        )
-        || Outputs.Any(output => output.Type is FeatureType.Ordinal or FeatureType.Tags)
-        || LearnsRepresentation
-        || ModelType is not ModelKind.Network
-        || CrossValidation is not null;
-
-    /// <summary>Whether it spells a key in a way that release 0.2.0 would reject.</summary>
-    public bool HasNewSpellings { get; init; }
-
     /// <summary>
     /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
     /// False for a run that an earlier release submitted.
     /// </summary>
     public bool UsesRevisedDefaults { get; init; } = true;
 
-    /// <summary>Whether it spells out <c>accelerator: auto</c>, which release 0.2.0 would reject.</summary>
-    public bool HasExplicitAuto =>
-        Compute.Accelerator == Accelerators.Auto && HasKey("compute.accelerator");
-
-    /// <summary>Whether it has the key <c>extra_trees</c>, which release 0.2.0 would reject.</summary>
-    public bool HasExtraTreesKey =>
-        Places.Keys.Any(key => key.EndsWith("trees.extra_trees", StringComparison.Ordinal));
-
-    /// <summary>Whether it, or a member of its ensemble, is a kernel model, which release 0.2.0 cannot read.</summary>
+    /// <summary>Whether it, or a member of its ensemble, is a kernel model.</summary>
     public bool HasKernel =>
         Combiner.Kind is CombinerKind.Kernel
         || Members.Any(member => member.Combiner.Kind is CombinerKind.Kernel);
 
-    /// <summary>Whether it, or a member of its ensemble, uses adversarial training, which release 0.2.0 cannot read.</summary>
-    public bool HasAdversarialKey =>
-        Places.Keys.Any(key => key.EndsWith("trainer.adversarial", StringComparison.Ordinal));
-
-    /// <summary>The keys in it that apply only to an imported graph. Release 0.3.0 cannot read them.</summary>
+    /// <summary>The keys in it that apply only to an imported graph.</summary>
     public IEnumerable<string> GraphKeys =>
         Places.Keys.Where(key =>
             key is "lora" or "start_from.cut" or "start_from.pooling"
@@ -268,8 +236,7 @@ public sealed record TrainingConfig : IUsesResources
         );
 
     /// <summary>Returns the accelerator to request from the pool. <c>auto</c> becomes <c>cpu</c> if no part of the model can use a GPU.</summary>
-    /// <param name="isAutoSupported">False while the pool may run release 0.2.0, whose default was <c>cpu</c>.</param>
-    public string ChooseAccelerator(bool isAutoSupported)
+    public string ChooseAccelerator()
     {
         if (Compute.Accelerator != Accelerators.Auto)
             return Compute.Accelerator;
@@ -277,7 +244,7 @@ public sealed record TrainingConfig : IUsesResources
         var hasNetwork =
             ModelType is ModelKind.Network
             || Members.Any(member => member.ModelType is ModelKind.Network);
-        return hasNetwork && isAutoSupported ? Accelerators.Auto : Accelerators.Cpu;
+        return hasNetwork ? Accelerators.Auto : Accelerators.Cpu;
     }
 
     /// <summary>Creates the immutable run spec for an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
@@ -300,7 +267,7 @@ public sealed record TrainingConfig : IUsesResources
             Name = Name,
             Model = Model,
             Dataset = dataset,
-            Accelerator = ChooseAccelerator(isAutoSupported: true),
+            Accelerator = ChooseAccelerator(),
             MaxAttempts = Compute.MaxAttempts,
             PromotionRules = Promotion?.When ?? [],
             PromotionAlias = Promotion?.Alias ?? "champion",

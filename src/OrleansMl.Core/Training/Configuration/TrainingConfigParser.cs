@@ -26,17 +26,7 @@ public static class TrainingConfigParser
             (TrainingConfig read, DocumentParseContext reading) =>
             {
                 TrainingConfigRules.Check(read, reading);
-                return read with
-                {
-                    Source = yaml,
-                    Places = reading.Places,
-                    HasNewSpellings = reading.Spellings.Overlaps([
-                        "optional",
-                        "unfreeze_after",
-                        "hash_buckets",
-                        "quantile",
-                    ]),
-                };
+                return read with { Source = yaml, Places = reading.Places };
             },
             out config,
             out errors

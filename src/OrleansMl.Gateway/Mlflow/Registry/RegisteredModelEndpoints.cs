@@ -89,7 +89,6 @@ internal static class RegisteredModelEndpoints
         };
         var project = call.Scope.ProjectOf(name);
         call.Scope.Require(project);
-        await call.RequireUpgradeAsync();
 
         var prefix = call.Service<IProjects>().Qualify(project, "");
         foreach (var id in RegistryNames.Candidates(prefix, record.Name[prefix.Length..]))

@@ -1,8 +1,6 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Mlflow.Registry;
 
@@ -30,15 +28,6 @@ internal static class RegistryWriter
                 "OrleansMl does not support MLflow's prompts. Log the text as an artifact of a run instead."
             )
             : tags;
-
-    /// <summary>Release 0.2.0 would reuse the numbers of stored and deleted versions.</summary>
-    public static Task RequireUpgradeAsync(this MlflowCall call) =>
-        call.Service<IClusterUpgrade>()
-            .RequireAsync(
-                IClusterUpgrade.Since020,
-                "Registrations and deletions through MLflow's API",
-                call.Aborted
-            );
 
     /// <summary>Changes a model's metadata, first creating its row if the model came from OrleansMl.</summary>
     public static async Task<RegistryModel> UpdateAsync(

@@ -43,7 +43,6 @@ internal sealed class VersionRegistration(MlflowCall call)
             record.LoggedModelId
         );
         var project = Projects.OwnerOf(model.Id);
-        await call.RequireUpgradeAsync();
 
         // The source already references the files, and the version's number is not known yet.
         await call.Service<ProjectStorage>()

@@ -216,11 +216,7 @@ internal static class ScheduleEndpoints
         var grain = Grain(schedule, context);
         if (await grain.GetAsync(context.RequestAborted) is { } known)
             Caller.RequireModel(context, known.Spec.Batch.Model);
-        await DeletionEndpoints.DeleteIfExistsAsync(
-            context,
-            new(DeletionKinds.Schedule, schedule),
-            grain.DeleteAsync
-        );
+        await DeletionEndpoints.DeleteIfExistsAsync(context, new(DeletionKinds.Schedule, schedule));
         return TypedResults.NoContent();
     }
 

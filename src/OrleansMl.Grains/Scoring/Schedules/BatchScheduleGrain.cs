@@ -47,7 +47,7 @@ internal sealed class BatchScheduleGrain(
                 $"Schedule '{Name}': expected at most {MaxAuthorLength} characters in the author's name, got {spec.SetBy.Length}."
             );
 
-        await delivery.RequireAsync(Name, spec.Batch.WriteTo, cancellationToken);
+        delivery.Require(Name, spec.Batch.WriteTo);
         await RequireSettableAsync(
             ScheduleChecks.MaxName,
             expected,

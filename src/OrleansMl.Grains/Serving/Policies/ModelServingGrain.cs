@@ -12,7 +12,6 @@ using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
@@ -28,7 +27,6 @@ internal sealed partial class ModelServingGrain(
     RoutePush push,
     IProjects projects,
     ModelScopeGuard scope,
-    IClusterUpgrade upgrade,
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger
@@ -63,20 +61,6 @@ internal sealed partial class ModelServingGrain(
         var problems = ServingPolicyChecks.Problems(change.Policy);
         if (problems.Count > 0)
             throw new InvalidInputException(string.Join(' ', problems));
-
-        if (change.Policy.Watch?.OutOfDistribution is not null)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Serving policies with 'watch.outOfDistribution'",
-                cancellationToken
-            );
-
-        if (change.Policy.Watch?.DefaultAlerts is not null)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Serving policies with 'watch.defaultAlerts'",
-                cancellationToken
-            );
 
         // Unchanged references are not checked again, so that a revoked share does not block other changes.
         var added = ResourceUses

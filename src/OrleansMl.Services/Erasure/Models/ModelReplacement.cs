@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Comparisons;
@@ -25,7 +24,6 @@ internal sealed class ModelReplacement(
     LineageStubs lineages,
     IDeletions deletions,
     IProjects projects,
-    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -208,13 +206,7 @@ internal sealed class ModelReplacement(
             _ => { },
             cancellationToken
         );
-        var run = await AwaitedWork.FinishAsync(
-            grains,
-            submitted,
-            upgrade,
-            time,
-            cancellationToken
-        );
+        var run = await AwaitedWork.FinishAsync(grains, submitted, time, cancellationToken);
         return run?.Version
             ?? throw new InvalidInputException(
                 $"Run {submitted.Id} failed: {run?.Error ?? "it was cancelled"}"

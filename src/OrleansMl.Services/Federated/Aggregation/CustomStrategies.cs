@@ -3,33 +3,19 @@ using OrleansMl.Contracts.Extensibility;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Rounds.Strategies;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Aggregation;
 
 /// <summary>Resolves <c>strategy.type: custom</c> against the strategies that the host registered.</summary>
-public sealed class CustomStrategies(
-    IEnumerable<NamedStrategy> registered,
-    SiloExtensions silos,
-    IClusterUpgrade upgrade
-)
+public sealed class CustomStrategies(IEnumerable<NamedStrategy> registered, SiloExtensions silos)
 {
     /// <summary>Validates a job's strategy and fills in its defaults, so that a later deployment cannot change them.</summary>
-    internal async Task<StrategySpec> ResolveAsync(
-        StrategySpec spec,
-        CancellationToken cancellationToken
-    )
+    internal StrategySpec Resolve(StrategySpec spec)
     {
         if (spec.Name is not { } name)
             return spec;
-
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Custom strategies",
-            cancellationToken
-        );
 
         // Any silo may come to coordinate the job.
         var lacking = silos.ListSilosWithoutStrategy(name).ToList();

@@ -106,10 +106,7 @@ public sealed class FederatedSubmission(
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by);
         if (strategies is not null)
-            spec = spec with
-            {
-                Strategy = await strategies.ResolveAsync(spec.Strategy, cancellationToken),
-            };
+            spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
         foreach (var model in ClusterNames.Of(spec.Model))
             require(model);
 

@@ -8,6 +8,5 @@ public interface IStartCheck
 {
     /// <summary>Checks the start version, if it exists already, and the keys that say what is trained.</summary>
     /// <exception cref="InvalidInputException">Devices cannot train the model. The message names the key or the operator.</exception>
-    /// <exception cref="ConflictException">The job needs a cluster upgrade to be finished.</exception>
     Task CheckAsync(FederatedSpec spec, CancellationToken cancellationToken);
 }

@@ -29,8 +29,6 @@ internal sealed class StartCheck(
 
         if (requiresGraph || spec.Model.Graph is true)
             await graphs.CheckAsync(spec, cancellationToken);
-        else if (spec.Model.Graph is false)
-            await graphs.RequireUpgradeAsync(cancellationToken);
     }
 
     /// <summary>Returns the version's plan, if it has one, and whether only a training graph can train it.</summary>

@@ -5,16 +5,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Submission;
 
 /// <summary>Gets a job's training graph from a compute slot, and decides when the job starts without one.</summary>
 internal sealed class TrainingGraphs(
     IGrainFactory grains,
-    IClusterUpgrade upgrade,
     IOptions<FederatedOptions> options,
     TimeProvider time,
     IDevicePackages? packages = null
@@ -38,18 +35,9 @@ internal sealed class TrainingGraphs(
                 "model.graph: expected true, got false. Imported models, pretrained encoders, image files and the keys that select what is trained all need a training graph."
             );
 
-        await RequireUpgradeAsync(cancellationToken);
         if (spec.Model.Start is { } start)
             await Packages.CheckAsync(start, TuningOf(spec), cancellationToken);
     }
-
-    /// <summary>Throws while silos of release 0.3.0 may run, because they would drop the graph from the job's state.</summary>
-    public Task RequireUpgradeAsync(CancellationToken cancellationToken) =>
-        upgrade.RequireAsync(
-            IClusterUpgrade.Since030,
-            "Training graphs for devices",
-            cancellationToken
-        );
 
     /// <summary>Builds the graph. If the job can do without it, a failure becomes a note.</summary>
     public async Task<(DevicePackage? Package, IReadOnlyList<string> Notes)> BuildAsync(

@@ -7,7 +7,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
@@ -24,7 +23,6 @@ internal sealed partial class AutomaticReports(
     ModelReports reports,
     IArtifactStore store,
     IProjects projects,
-    IClusterUpgrade upgrade,
     IOptions<ReportOptions> options,
     TimeProvider time,
     ILogger<AutomaticReports> logger
@@ -72,9 +70,7 @@ internal sealed partial class AutomaticReports(
 
             try
             {
-                // Silos of release 0.2.0 would not delete a version's reports with it.
-                if (await upgrade.KnowsAsync(IClusterUpgrade.Since020, stop))
-                    await step(items, stop);
+                await step(items, stop);
                 items.Clear();
             }
             catch (Exception error) when (!stop.IsCancellationRequested)

@@ -37,12 +37,8 @@ public sealed class TrainingConfigParserTests
         Assert.Equal(new DatasetReference("points", null), config.Dataset);
         Assert.Equal(new TrainerConfig(), config.Trainer);
         Assert.Equal(2, config.Checkpoints.Keep);
-        Assert.Equal("auto", config.ChooseAccelerator(isAutoSupported: true));
-        Assert.Equal("cpu", config.ChooseAccelerator(isAutoSupported: false));
-        Assert.Equal(
-            "cpu",
-            (config with { ModelType = ModelKind.Trees }).ChooseAccelerator(isAutoSupported: true)
-        );
+        Assert.Equal("auto", config.ChooseAccelerator());
+        Assert.Equal("cpu", (config with { ModelType = ModelKind.Trees }).ChooseAccelerator());
         Assert.Null(config.Promotion);
         Assert.Equal("x", config.Inputs[0].Column);
         Assert.Equal(ScalingKind.Standardize, config.Inputs[0].Preprocessing.Scaling);
