@@ -59,6 +59,21 @@ public interface IConsumerGroups
         CancellationToken cancellationToken
     );
 
+    /// <summary>Renews a member's leases in all of the given groups that it has joined. The number of statements does not depend on the groups.</summary>
+    /// <returns>The live members of each group.</returns>
+    Task<ILookup<GroupId, string>> RenewAsync(
+        IEnumerable<GroupId> groups,
+        string member,
+        TimeSpan expiry,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lists a member's leases whose partitions have unconsumed events or dead letters to retry, in one statement.</summary>
+    Task<IReadOnlyList<PartitionLease>> ListPendingAsync(
+        string member,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Releases all of a member's leases.</summary>
     Task LeaveAsync(GroupId group, string member, CancellationToken cancellationToken);
 

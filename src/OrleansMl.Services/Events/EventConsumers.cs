@@ -1,26 +1,28 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Runtime;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Events;
 
 /// <summary>
 /// Runs the cluster's built-in consumer groups on this silo: renews leases, balances partitions with other silos, and keeps one
-/// <see cref="PartitionConsumer"/> per lease.
+/// <see cref="PartitionConsumer"/> per lease. While nothing changes, the number of its statements does not depend on the number of groups.
 /// </summary>
 internal sealed partial class EventConsumers : BackgroundService
 {
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<PartitionLease, Running> _running = [];
+    private readonly ConcurrentDictionary<PartitionLease, Running> _running = new();
     private readonly IEventHandler[] _handlers;
     private readonly EventConsumerServices _services;
+    private readonly GroupLeases _leases;
     private readonly SemaphoreSlim _gate;
     private readonly string _member;
     private readonly ILogger _logger;
@@ -41,6 +43,7 @@ internal sealed partial class EventConsumers : BackgroundService
         _services = new EventConsumerServices(groups, signals, _gate, options.Value, time, logger);
         // The generation distinguishes a silo from its predecessor with the same name.
         _member = $"{silo.Name}/{silo.SiloAddress.Generation}";
+        _leases = new GroupLeases(groups, _member, options.Value, time);
         _logger = logger;
     }
 
@@ -52,43 +55,58 @@ internal sealed partial class EventConsumers : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        await Task.WhenAll(
+            KeepLeasesAsync(stoppingToken),
+            _services.Time.RepeatAsync(_services.Options.PollPeriod, PollAsync, stoppingToken)
+        );
+        await LeaveAsync();
+    }
+
+    private async Task KeepLeasesAsync(CancellationToken stoppingToken)
+    {
         try
         {
             while (!stoppingToken.IsCancellationRequested)
             {
                 var signal = _services.Signals.NextAsync(EventSignals.Groups);
-                await RefreshAsync(stoppingToken);
-                await TimedWait.ForAsync(
-                    signal,
-                    _services.Options.RenewPeriod,
-                    _services.Time,
-                    stoppingToken
-                );
+                if (await RefreshAsync(stoppingToken))
+                    await TimedWait.ForAsync(
+                        signal,
+                        _services.Options.RenewPeriod,
+                        _services.Time,
+                        stoppingToken
+                    );
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
             LogStopping();
         }
-        await LeaveAsync();
     }
 
-    private async Task RefreshAsync(CancellationToken cancellationToken)
+    /// <summary>Returns false if it must run again at once, because some groups are still to be rebalanced.</summary>
+    private async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var groups = await _services.Groups.ListAsync(null, cancellationToken);
-            var wanted = new Dictionary<PartitionLease, (ConsumerGroupSnapshot, IEventHandler)>();
-            foreach (var group in groups)
+            var handled =
+                new Dictionary<GroupId, (ConsumerGroupSnapshot Group, IEventHandler Handler)>();
+            foreach (var group in await _services.Groups.ListAsync(null, cancellationToken))
             {
-                var handler = Array.Find(_handlers, candidate => candidate.Handles(group));
-                if (handler is null)
-                    continue;
-                foreach (var lease in await AcquireAsync(group, cancellationToken))
-                    wanted.Add(lease, (group, handler));
+                if (Array.Find(_handlers, candidate => candidate.Handles(group)) is { } handler)
+                    handled.Add(GroupLeases.IdOf(group), (group, handler));
             }
-            Reconcile(wanted, cancellationToken);
+
+            var (leases, isComplete) = await _leases.RefreshAsync(
+                [.. handled.Values.Select(each => each.Group)],
+                cancellationToken
+            );
+            Reconcile(
+                leases.ToDictionary(lease => lease, lease => handled[lease.Group]),
+                cancellationToken
+            );
             _failing = false;
+            return isComplete;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -96,27 +114,26 @@ internal sealed partial class EventConsumers : BackgroundService
             if (!_failing)
                 LogFailed(e);
             _failing = true;
+            return true;
         }
     }
 
-    private async Task<IReadOnlyList<PartitionLease>> AcquireAsync(
-        ConsumerGroupSnapshot group,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Wakes the consumers that have missed a notification.</summary>
+    private async Task PollAsync(CancellationToken cancellationToken)
     {
+        if (_running.IsEmpty)
+            return;
+
         try
         {
-            return await _services.Groups.AcquireAsync(
-                new GroupId(group.Topic, group.Group),
-                _member,
-                _services.Options.LeaseExpiry,
-                cancellationToken
-            );
+            foreach (
+                var lease in await _services.Groups.ListPendingAsync(_member, cancellationToken)
+            )
+                _running.GetValueOrDefault(lease)?.Consumer.Wake();
         }
-        catch (NotFoundException)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // Deleted since it was listed.
-            return [];
+            LogPollFailed(e);
         }
     }
 
@@ -125,7 +142,7 @@ internal sealed partial class EventConsumers : BackgroundService
         CancellationToken cancellationToken
     )
     {
-        foreach (var (lease, running) in _running.ToList())
+        foreach (var (lease, running) in _running)
         {
             var isCurrent =
                 wanted.TryGetValue(lease, out var now) && now.Group.Revision == running.Revision;
@@ -133,7 +150,7 @@ internal sealed partial class EventConsumers : BackgroundService
                 continue;
             // Not awaited: a hung call would let the other leases expire. Late commits are rejected.
             _ = StopAsync(running);
-            _running.Remove(lease);
+            _running.TryRemove(lease, out _);
         }
         foreach (var (lease, (group, handler)) in wanted)
         {
@@ -142,7 +159,7 @@ internal sealed partial class EventConsumers : BackgroundService
             var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var consumer = new PartitionConsumer(lease, group, handler, _services);
             var work = Task.Run(() => consumer.RunAsync(stop.Token), CancellationToken.None);
-            _running.Add(lease, new Running(group.Revision, stop, work));
+            _running[lease] = new Running(group.Revision, consumer, stop, work);
         }
     }
 
@@ -170,7 +187,12 @@ internal sealed partial class EventConsumers : BackgroundService
         running.Stop.Dispose();
     }
 
-    private sealed record Running(long Revision, CancellationTokenSource Stop, Task Work);
+    private sealed record Running(
+        long Revision,
+        PartitionConsumer Consumer,
+        CancellationTokenSource Stop,
+        Task Work
+    );
 
     [LoggerMessage(LogLevel.Warning, "Consumer group leases could not be renewed; will retry.")]
     private partial void LogFailed(Exception error);
@@ -180,6 +202,9 @@ internal sealed partial class EventConsumers : BackgroundService
         "Consumer group leases could not be released and will expire: {Error}"
     )]
     private partial void LogLeaveFailed(string error);
+
+    [LoggerMessage(LogLevel.Warning, "Polling for new events failed; will retry.")]
+    private partial void LogPollFailed(Exception error);
 
     [LoggerMessage(LogLevel.Debug, "Event consumption is stopping.")]
     private partial void LogStopping();

@@ -5,7 +5,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Events;
@@ -22,22 +21,22 @@ internal sealed partial class PartitionConsumer(
 )
 {
     private readonly ILogger _logger = services.Logger;
+    private readonly EventSignals _wakeUps = new();
     private TimeSpan _pause = services.Options.RetryDelay;
+
+    /// <summary>Makes an idle consumer fetch. It does not poll: it waits for this call or for its topic's signal. Thread-safe.</summary>
+    public void Wake() => _wakeUps.Raise(lease.Group.Topic);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             var signal = services.Signals.NextAsync(lease.Group.Topic);
+            var wakeUp = _wakeUps.NextAsync(lease.Group.Topic);
             try
             {
                 if (!await StepAsync(cancellationToken))
-                    await TimedWait.ForAsync(
-                        signal,
-                        services.Options.PollPeriod,
-                        services.Time,
-                        cancellationToken
-                    );
+                    await Task.WhenAny(signal, wakeUp).WaitAsync(cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

@@ -14,26 +14,71 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
     {
         var topics = await database.QueryAsync(
             "read topics",
-            "SELECT topic, spec FROM oml_topic WHERE topic NOT LIKE '~%' ORDER BY topic",
+            "SELECT topic, spec FROM oml_topic WHERE topic NOT LIKE '~%'",
             row => (Name: row.GetString(0), Spec: DatabaseText.Parse<TopicSpec>(row.GetString(1))),
             cancellationToken
         );
+        if (topics.Count == 0)
+            return 0;
+
+        var specs = topics.ToDictionary();
         var total = 0L;
-        foreach (var (name, spec) in topics)
+        foreach (var (topic, partition) in await FindDueAsync(specs, cancellationToken))
         {
-            for (var partition = 0; partition < spec.Partitions; partition++)
+            long trimmed;
+            do
             {
-                long trimmed;
-                do
-                {
-                    trimmed = await TrimAsync(name, spec, partition, cancellationToken);
-                    total += trimmed;
-                } while (trimmed == MaxDeletions);
-            }
-            if (spec.DedupeHours > 0)
-                await ForgetAsync(name, spec, cancellationToken);
+                trimmed = await TrimAsync(topic, specs[topic], partition, cancellationToken);
+                total += trimmed;
+            } while (trimmed == MaxDeletions);
+        }
+
+        foreach (var alike in topics.ToLookup(topic => topic.Spec.DedupeHours, topic => topic.Name))
+        {
+            if (alike.Key > 0)
+                await ForgetAsync(alike, alike.Key, cancellationToken);
         }
         return total;
+    }
+
+    /// <summary>Finds the partitions that have something to trim, in one statement and without locks.</summary>
+    private async Task<IEnumerable<(string Topic, int Partition)>> FindDueAsync(
+        Dictionary<string, TopicSpec> specs,
+        CancellationToken cancellationToken
+    )
+    {
+        var consumed = await database.QueryAsync(
+            "find events to trim",
+            """
+            SELECT p.topic, p.part, p.bytes, (
+                SELECT e.published_ticks FROM oml_event e
+                WHERE e.topic = p.topic AND e.part = p.part AND e.position >= p.first_position AND e.position < p.first_position + @max
+                ORDER BY e.position LIMIT 1
+            )
+            FROM oml_event_partition p
+            WHERE p.first_position < coalesce((SELECT min(c.position) FROM oml_event_cursor c WHERE c.topic = p.topic AND c.part = p.part), p.next_position)
+            ORDER BY p.topic, p.part
+            """,
+            row =>
+                (
+                    Topic: row.GetString(0),
+                    Partition: row.GetInt32(1),
+                    Bytes: row.GetInt64(2),
+                    // Erased events leave a gap, which is trimmed whatever its age.
+                    OldestTicks: row.IsDBNull(3) ? 0 : row.GetInt64(3)
+                ),
+            cancellationToken,
+            ("max", (long)MaxDeletions)
+        );
+        return consumed
+            .Where(each =>
+                specs.TryGetValue(each.Topic, out var spec)
+                && (
+                    each.OldestTicks < TicksBefore(spec.RetentionHours)
+                    || ExcessOf(each.Bytes, spec) > 0
+                )
+            )
+            .Select(each => (each.Topic, each.Partition));
     }
 
     private Task<long> TrimAsync(
@@ -94,8 +139,8 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
         CancellationToken token
     )
     {
-        var before = (time.GetUtcNow() - TimeSpan.FromHours(spec.RetentionHours)).UtcTicks;
-        var excess = range.Bytes - spec.RetentionBytes / spec.Partitions;
+        var before = TicksBefore(spec.RetentionHours);
+        var excess = ExcessOf(range.Bytes, spec);
         var kept = range.First;
         var events = await connection.QueryAsync(
             "SELECT position, published_ticks, length(payload) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @most ORDER BY position",
@@ -156,15 +201,21 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
 
     // An id is remembered at least as long as its event is kept.
     private Task<int> ForgetAsync(
-        string topic,
-        TopicSpec spec,
+        IEnumerable<string> topics,
+        double dedupeHours,
         CancellationToken cancellationToken
     ) =>
         database.RunAsync(
             "delete expired event IDs",
-            "DELETE FROM oml_event_id WHERE topic = @topic AND published_ticks < @before AND position < (SELECT first_position FROM oml_event_partition p WHERE p.topic = oml_event_id.topic AND p.part = oml_event_id.part)",
+            $"DELETE FROM oml_event_id WHERE {database.InJsonArray("topic", "@topics")} AND published_ticks < @before AND position < (SELECT first_position FROM oml_event_partition p WHERE p.topic = oml_event_id.topic AND p.part = oml_event_id.part)",
             cancellationToken,
-            ("topic", topic),
-            ("before", (time.GetUtcNow() - TimeSpan.FromHours(spec.DedupeHours)).UtcTicks)
+            ("topics", DatabaseText.Json(topics.ToList())),
+            ("before", TicksBefore(dedupeHours))
         );
+
+    private long TicksBefore(double hours) =>
+        (time.GetUtcNow() - TimeSpan.FromHours(hours)).UtcTicks;
+
+    private static long ExcessOf(long partitionBytes, TopicSpec spec) =>
+        partitionBytes - spec.RetentionBytes / spec.Partitions;
 }

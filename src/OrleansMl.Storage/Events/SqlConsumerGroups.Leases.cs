@@ -63,6 +63,69 @@ internal sealed partial class SqlConsumerGroups
         );
     }
 
+    public Task<ILookup<GroupId, string>> RenewAsync(
+        IEnumerable<GroupId> groups,
+        string member,
+        TimeSpan expiry,
+        CancellationToken cancellationToken
+    )
+    {
+        var keys = DatabaseText.Json(groups.Select(group => $"{group.Topic}/{group.Name}"));
+        return database.ExecuteAsync(
+            "renew leases",
+            async (connection, token) =>
+            {
+                // No group lock is needed: a member that takes over deletes the expired row first, and a deleted row is not renewed.
+                var now = time.GetUtcNow();
+                await connection.RunAsync(
+                    $"UPDATE oml_event_member SET expires_ticks = @expires WHERE member = @member AND {database.InJsonArray("topic || '/' || grp", "@groups")}",
+                    token,
+                    ("expires", (now + expiry).UtcTicks),
+                    ("member", member),
+                    ("groups", keys)
+                );
+
+                var members = await connection.QueryAsync(
+                    "SELECT topic, grp, member FROM oml_event_member WHERE expires_ticks >= @now",
+                    row =>
+                        (
+                            Group: new GroupId(row.GetString(0), row.GetString(1)),
+                            Member: row.GetString(2)
+                        ),
+                    token,
+                    ("now", now.UtcTicks)
+                );
+                return members.ToLookup(row => row.Group, row => row.Member);
+            },
+            cancellationToken
+        );
+    }
+
+    public async Task<IReadOnlyList<PartitionLease>> ListPendingAsync(
+        string member,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "find pending events",
+            """
+            SELECT c.topic, c.grp, c.part, c.fence
+            FROM oml_event_cursor c JOIN oml_event_partition p ON p.topic = c.topic AND p.part = c.part
+            WHERE c.owner = @member AND (
+                p.next_position > c.position
+                OR EXISTS (SELECT 1 FROM oml_event_dead d WHERE d.topic = c.topic AND d.grp = c.grp AND d.part = c.part AND d.retrying = @yes)
+            )
+            """,
+            row => new PartitionLease(
+                new GroupId(row.GetString(0), row.GetString(1)),
+                row.GetInt32(2),
+                member,
+                row.GetInt64(3)
+            ),
+            cancellationToken,
+            ("member", member),
+            ("yes", true)
+        );
+
     public async Task LeaveAsync(GroupId group, string member, CancellationToken cancellationToken)
     {
         await database.TransactAsync(

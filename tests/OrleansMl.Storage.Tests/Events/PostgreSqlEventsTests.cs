@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts;
@@ -61,6 +62,31 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
         );
 
         await Assert.ThrowsAsync<NotFoundException>(() => publishing);
+    }
+
+    [Fact]
+    public async Task Trimming_nothing_takes_three_statements_however_many_topics_there_are()
+    {
+        var log = Db.Get<IEventLog>();
+        for (var i = 0; i < 5; i++)
+        {
+            await log.PutTopicAsync($"t{i}", TopicSpec.Default, Token);
+            await log.PublishAsync($"t{i}", [Message("1")], Token);
+        }
+
+        using var test = new Activity("trim").Start();
+        var statements = 0;
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "Npgsql",
+            Sample = (ref _) => ActivitySamplingResult.AllData,
+            ActivityStopped = statement =>
+                Interlocked.Add(ref statements, statement.Parent == test ? 1 : 0),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        Assert.Equal(0, await log.TrimAsync(Token));
+        Assert.Equal(3, statements);
     }
 
     // Begins the second within the first's transaction, which ends when the second waits for its locks.
