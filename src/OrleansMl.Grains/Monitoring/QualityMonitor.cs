@@ -53,6 +53,11 @@ internal sealed class QualityMonitor(IQualityStore store)
             state.QualityThrough < 0 ? last : state.QualityThrough + quality.WindowSeconds,
             last - ((quality.KeptWindows - 1L) * quality.WindowSeconds)
         );
+
+        // This runs every few seconds for each monitored model, so it must not query before another window has closed.
+        if (first > last)
+            return (state, true);
+
         var windows = await store.ReadAsync(
             model,
             first - (longest * (long)quality.WindowSeconds),

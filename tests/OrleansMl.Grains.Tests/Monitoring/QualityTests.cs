@@ -1,14 +1,19 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Grains.Monitoring;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Testing.Operations;
+using OrleansMl.Testing.Serving;
 
 namespace OrleansMl.Grains.Tests.Monitoring;
 
@@ -107,6 +112,30 @@ public sealed class QualityTests
 
         Assert.Equal((1, 1), (result.Late, result.Counted));
         Assert.Equal((1, 2), (result.Quality!.Joined, result.Quality.Unknown));
+    }
+
+    [Fact]
+    public async Task Outcomes_are_read_once_for_each_window_that_closes()
+    {
+        ConcurrentQueue<string> reads = new();
+        var monitor = new QualityMonitor(
+            CallCounter.Wrap<IQualityStore>(new MemoryQualityStore(new FaultPlan()), reads)
+        );
+        var start = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var state = new ModelWatchState();
+
+        for (var seconds = 0; seconds < 180; seconds += 5)
+            (state, _) = await monitor.CloseAsync(
+                "churn",
+                state,
+                Policy,
+                new Dictionary<string, int>(),
+                start.AddSeconds(seconds),
+                new WatchOptions(),
+                GrainCluster.Cancel
+            );
+
+        Assert.Equal(3, reads.Count);
     }
 
     [Fact]
