@@ -144,7 +144,7 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         await using var database = Connect();
         try
         {
-            var store = new PostgreSqlArtifactStore(database, time);
+            using var store = new PostgreSqlArtifactStore(database, time);
             await store.FindAsync(ArtifactId.Parse(new string('0', 64)), cancellationToken);
             return $"the tables in {database.Location} are readable";
         }

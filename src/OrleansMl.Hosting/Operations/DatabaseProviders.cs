@@ -21,7 +21,7 @@ internal static class DatabaseProviders
                 (options, database) =>
                     (options.Invariant, options.DataSource) = (
                         database.Invariant,
-                        database.DataSource
+                        database.MembershipDataSource
                     )
             )
         );

@@ -14,30 +14,26 @@ namespace OrleansMl.Storage.Artifacts;
 /// </summary>
 internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider time)
     : IArtifactStore,
-        IArtifactExpiry
+        IArtifactExpiry,
+        IDisposable
 {
     private const int ChunkBytes = 1 << 20;
     private const int PageRows = 1000;
 
-    public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
+    // An upload holds its connection until its last chunk is written, so uploads get only half of the pool.
+    private readonly SemaphoreSlim _uploads = new(Math.Max(1, database.PoolSize / 2));
+
+    public async Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
     {
-        const string What = "store an artifact";
-        if (!content.CanSeek)
-            return database.TransactOnceAsync(
-                What,
-                (connection, token) => WriteAsync(connection, content, token),
-                cancellationToken
-            );
-        var start = content.Position;
-        return database.TransactAsync(
-            What,
-            (connection, token) =>
-            {
-                content.Position = start;
-                return WriteAsync(connection, content, token);
-            },
-            cancellationToken
-        );
+        await _uploads.WaitAsync(cancellationToken);
+        try
+        {
+            return await UploadAsync(content, cancellationToken);
+        }
+        finally
+        {
+            _uploads.Release();
+        }
     }
 
     public async Task<ArtifactInfo?> FindAsync(
@@ -119,6 +115,29 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
             },
             cancellationToken
         );
+
+    public void Dispose() => _uploads.Dispose();
+
+    private Task<ArtifactInfo> UploadAsync(Stream content, CancellationToken cancellationToken)
+    {
+        const string What = "store an artifact";
+        if (!content.CanSeek)
+            return database.TransactOnceAsync(
+                What,
+                (connection, token) => WriteAsync(connection, content, token),
+                cancellationToken
+            );
+        var start = content.Position;
+        return database.TransactAsync(
+            What,
+            (connection, token) =>
+            {
+                content.Position = start;
+                return WriteAsync(connection, content, token);
+            },
+            cancellationToken
+        );
+    }
 
     private async Task<ArtifactInfo> WriteAsync(
         DbConnection connection,

@@ -28,6 +28,12 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Opens pooled connections.</summary>
     public abstract DbDataSource DataSource { get; }
 
+    /// <summary>The most connections that <see cref="DataSource"/> opens. Further callers wait.</summary>
+    public virtual int PoolSize => int.MaxValue;
+
+    /// <summary>The same database through a small pool of its own, for membership and health checks, which must not wait behind requests.</summary>
+    public virtual Database Reserved => this;
+
     /// <summary>The database's location for messages, without secrets.</summary>
     public abstract string Location { get; }
 

@@ -47,7 +47,7 @@ internal sealed class DatabaseHealth(
 
         async Task RunAsync(CancellationToken token)
         {
-            await using var connection = await database.OpenAsync(token);
+            await using var connection = await database.Reserved.OpenAsync(token);
             await connection.ScalarAsync("SELECT 1", token);
         }
 

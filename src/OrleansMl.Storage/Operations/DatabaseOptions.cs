@@ -10,7 +10,8 @@ public sealed class DatabaseOptions
 
     /// <summary>
     /// The driver's connection string, for example <c>Data Source=artifacts/oml/oml.db</c> or <c>Host=…;Database=…;Username=…</c>.
-    /// PostgreSQL requires a connection string. With SQLite, the default is the embedded database in the silo's data folder.
+    /// PostgreSQL requires a connection string. With SQLite, the default is the embedded database in the silo's data folder. With
+    /// PostgreSQL, <c>Maximum Pool Size</c> defaults to 10.
     /// </summary>
     public string ConnectionString { get; set; } = "";
 

@@ -12,6 +12,9 @@ public interface IOrleansDatabase
     /// <summary>Opens connections, retrying through brief outages. Owned by the container.</summary>
     DbDataSource DataSource { get; }
 
+    /// <summary>Like <see cref="DataSource"/>, but with connections that are reserved, so that a busy silo can still mark itself alive and vote.</summary>
+    DbDataSource MembershipDataSource { get; }
+
     /// <summary>Wraps Orleans' ADO.NET grain storage so that the writes of concurrent grains are committed together. The rows stay the same.</summary>
     IGrainStorage GroupWrites(
         IGrainStorage provider,

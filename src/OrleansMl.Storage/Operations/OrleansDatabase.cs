@@ -12,6 +12,9 @@ internal sealed class OrleansDatabase(Database database, DatabaseRetry retry)
 
     public DbDataSource DataSource { get; } = new RetryingDataSource(database, retry);
 
+    public DbDataSource MembershipDataSource { get; } =
+        new RetryingDataSource(database.Reserved, retry);
+
     public IGrainStorage GroupWrites(
         IGrainStorage provider,
         IGrainStorageSerializer serializer,
@@ -39,5 +42,9 @@ internal sealed class OrleansDatabase(Database database, DatabaseRetry retry)
         return added == 1 ? "0" : null;
     }
 
-    public void Dispose() => DataSource.Dispose();
+    public void Dispose()
+    {
+        DataSource.Dispose();
+        MembershipDataSource.Dispose();
+    }
 }

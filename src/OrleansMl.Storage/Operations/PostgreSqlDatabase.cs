@@ -23,7 +23,12 @@ internal sealed class PostgreSqlDatabase : Database
     // Detecting a pooler takes several attempts, because another client may take the session between two statements.
     private const int SharingTries = 5;
 
+    // Npgsql's default is 100, which is also PostgreSQL's default limit for all clients together.
+    private const int DefaultPoolSize = 10;
+    private const int ReservedPoolSize = 2;
+
     private readonly NpgsqlDataSource _dataSource;
+    private readonly Lazy<PostgreSqlDatabase> _reserved;
     private readonly string? _limitIdle;
     private readonly string? _password;
     private readonly string? _quotedSchema;
@@ -40,6 +45,22 @@ internal sealed class PostgreSqlDatabase : Database
         if (schema.Length > 0)
             builder.SearchPath = _quotedSchema =
                 $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+        // Only the base class distinguishes a keyword that is set from one that has its default.
+        if (
+            !new DbConnectionStringBuilder
+            {
+                ConnectionString = builder.ConnectionString,
+            }.ContainsKey("Maximum Pool Size")
+        )
+            builder.MaxPoolSize = Math.Max(DefaultPoolSize, builder.MinPoolSize);
+        PoolSize = builder.MaxPoolSize;
+        var reserved = new NpgsqlConnectionStringBuilder(connectionString)
+        {
+            MinPoolSize = 0,
+            MaxPoolSize = ReservedPoolSize,
+        };
+        _reserved = new(() => new(reserved.ConnectionString, idleTransaction, retry, schema));
 
         // Preserve session settings. Nothing else needs resetting.
         builder.NoResetOnClose = true;
@@ -76,6 +97,10 @@ internal sealed class PostgreSqlDatabase : Database
         "SELECT oid || ' ' || extract(epoch FROM pg_postmaster_start_time()) FROM pg_database WHERE datname = current_database()";
 
     public override DbDataSource DataSource => _dataSource;
+
+    public override int PoolSize { get; }
+
+    public override Database Reserved => _reserved.Value;
 
     public override string Location { get; }
 
@@ -208,6 +233,13 @@ internal sealed class PostgreSqlDatabase : Database
         );
         command.CommandTimeout = 0;
         await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        if (_reserved.IsValueCreated)
+            await _reserved.Value.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     /// <summary>Detects session sharing. A dedicated session has a stable backend process that no other connection uses.</summary>
