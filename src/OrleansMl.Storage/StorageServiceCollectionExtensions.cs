@@ -122,6 +122,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<EventTrimming>();
         services.AddSingleton<IErasureStore, SqlErasureStore>();
         services.AddSingleton<IDatabaseSearch, SqlDatabaseSearch>();
+        services.AddSingleton<IStoredStates, SqlDatabaseSearch>();
         services.AddSingleton<IEventLog, SqlEventLog>();
         services.AddAlias<IEventPublisher, IEventLog>();
         services.AddSingleton<IConsumerGroups, SqlConsumerGroups>();

@@ -27,6 +27,8 @@ internal sealed partial class DeletionSweep(
     // A silo routes to the former champion until it has loaded the new one, and a task's caller has yet to read its result.
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
+    private readonly KeptResources _kept = new();
+
     public async Task<DeletionResult> SweepAsync(CancellationToken cancellationToken)
     {
         var total = new DeletionResult();
@@ -49,16 +51,32 @@ internal sealed partial class DeletionSweep(
                 _ => true,
                 dryRun: false,
                 time.GetUtcNow() - Grace,
+                _kept,
                 cancellationToken
             )
         );
     }
 
     /// <summary>Deletes the expired resources of some projects that have not been in use since a time.</summary>
-    public async Task<DeletionResult> ApplyRetentionAsync(
+    public Task<DeletionResult> ApplyRetentionAsync(
         Func<string, bool> includesProject,
         bool dryRun,
         DateTimeOffset unusedSince,
+        CancellationToken cancellationToken
+    ) =>
+        ApplyRetentionAsync(
+            includesProject,
+            dryRun,
+            unusedSince,
+            new KeptResources(),
+            cancellationToken
+        );
+
+    private async Task<DeletionResult> ApplyRetentionAsync(
+        Func<string, bool> includesProject,
+        bool dryRun,
+        DateTimeOffset unusedSince,
+        KeptResources kept,
         CancellationToken cancellationToken
     )
     {
@@ -67,13 +85,27 @@ internal sealed partial class DeletionSweep(
         foreach (var kind in RetentionPlanner.Kinds)
         {
             var scan = planner.BeginScan(cancellationToken);
-            foreach (var (resource, setting) in await retention.FindExpiredAsync(kind, scan))
+            var expired = await retention.FindExpiredAsync(kind, scan);
+            var deferred = kept.SelectDeferred(
+                kind,
+                expired.Select(each => each.Resource).ToHashSet()
+            );
+            foreach (var (resource, setting) in expired)
             {
                 if (
                     covered.Contains(resource)
+                    || deferred.Contains(resource)
                     || !includesProject(resource.ProjectIn(projects))
-                    || await PlanAsync(resource, unusedSince, scan) is not { } plan
                 )
+                    continue;
+
+                if (await PlanAsync(resource, scan) is not { } plan)
+                {
+                    kept.Add(resource);
+                    continue;
+                }
+
+                if (plan.Description.UsedUntil > unusedSince)
                     continue;
 
                 covered.UnionWith(plan.Items.Keys);
@@ -109,13 +141,9 @@ internal sealed partial class DeletionSweep(
             : total;
     }
 
-    private async Task<DeletionPlan?> PlanAsync(
-        ResourceRef resource,
-        DateTimeOffset unusedSince,
-        ClusterScan scan
-    ) =>
+    /// <summary>Returns null if the resource is in use or does not exist.</summary>
+    private async Task<DeletionPlan?> PlanAsync(ResourceRef resource, ClusterScan scan) =>
         await planner.PlanAsync(resource, scan) is { IsRetained: false } plan
-        && !(plan.Description.UsedUntil > unusedSince)
         && plan.FindRejection(force: false, projects) is null
             ? plan
             : null;
@@ -131,7 +159,8 @@ internal sealed partial class DeletionSweep(
         var scan = planner.BeginScan(cancellationToken);
         if (
             !(await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)).Contains(setting)
-            || await PlanAsync(resource, unusedSince, scan) is not { } plan
+            || await PlanAsync(resource, scan) is not { } plan
+            || plan.Description.UsedUntil > unusedSince
         )
             return new();
 

@@ -2,13 +2,16 @@ using System.Data.Common;
 using System.Text;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;
 
 /// <summary>Reads grain states and artifact references directly, which also finds those that no catalogue lists.</summary>
-internal sealed class SqlDatabaseSearch(Database database, EventRows events) : IDatabaseSearch
+internal sealed class SqlDatabaseSearch(Database database, EventRows events)
+    : IDatabaseSearch,
+        IStoredStates
 {
     private const string Identity = "GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString";
 
@@ -24,6 +27,25 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events) : I
             row => KeyOf(row, spellings),
             cancellationToken,
             ("type", type)
+        );
+    }
+
+    public async Task<IReadOnlyList<(string Key, T State)>> ListAsync<T>(
+        string stateName,
+        CancellationToken cancellationToken
+    )
+    {
+        var spellings = await ReadSpellingsAsync(cancellationToken);
+        return await database.QueryAsync(
+            "read grain states",
+            $"SELECT {Identity}, PayloadBinary FROM OrleansStorage WHERE GrainTypeString = @type AND PayloadBinary IS NOT NULL",
+            row =>
+                (
+                    KeyOf(row, spellings),
+                    DatabaseText.Parse<T>(Encoding.UTF8.GetString(row.GetFieldValue<byte[]>(4)))
+                ),
+            cancellationToken,
+            ("type", stateName)
         );
     }
 

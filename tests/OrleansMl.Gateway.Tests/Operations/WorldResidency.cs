@@ -44,10 +44,9 @@ public sealed class WorldResidency : IModelResidency, IServingStatistics
         return Task.CompletedTask;
     }
 
-    public ValueTask<bool> IsAllowedAsync(
-        ModelVersionId version,
+    public Task<IReadOnlySet<ModelVersionId>> ListUnloadedAsync(
         CancellationToken cancellationToken
-    ) => new(!Unloaded.ContainsKey(version));
+    ) => Task.FromResult<IReadOnlySet<ModelVersionId>>(Unloaded.Keys.ToHashSet());
 
     public Task<IReadOnlyList<ModelResidence>> IndexAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<ModelResidence>>([.. Resident.Values]);

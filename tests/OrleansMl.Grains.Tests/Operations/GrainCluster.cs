@@ -87,6 +87,7 @@ internal sealed class GrainCluster : IAsyncDisposable
                 silo.Services.AddSingleton<TimeProvider>(Time);
                 silo.Services.UseTimeProviderForBackgroundAreas(TimeProvider.System);
                 silo.Services.AddKeyedSingleton<IGrainStorage>(GrainStorageNames.Default, Storage);
+                silo.Services.AddSingleton<IStoredStates>(Storage);
                 silo.Services.AddSingleton<ICatalog>(Catalog);
                 silo.Services.AddSingleton<IRowExpressions, NoExpressions>();
                 silo.Services.AddSingleton<IArtifactReferences>(References);

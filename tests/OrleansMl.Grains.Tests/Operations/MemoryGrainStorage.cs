@@ -5,12 +5,13 @@ using System.Text.Json;
 using Orleans.Runtime;
 using Orleans.Storage;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Grains.Tests.Operations;
 
 /// <summary>In-memory grain storage with contract JSON and ETag checks, like the real providers. Shared by a test's silos, with planned fault injection.</summary>
-internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
+internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage, IStoredStates
 {
     private readonly ConcurrentDictionary<string, (byte[] Json, int Version)> _rows = new();
 
@@ -39,6 +40,19 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage
             (_, row) =>
                 (Encoding.UTF8.GetBytes(change(Encoding.UTF8.GetString(row.Json))), row.Version)
         );
+
+    public Task<IReadOnlyList<(string Key, T State)>> ListAsync<T>(
+        string stateName,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<IReadOnlyList<(string, T)>>([
+            .. from row in _rows
+            where row.Key.StartsWith($"{stateName}/", StringComparison.Ordinal)
+            select (
+                row.Key[(stateName.Length + 1)..],
+                JsonSerializer.Deserialize<T>(row.Value.Json, ContractsJson.Options)!
+            ),
+        ]);
 
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {

@@ -25,8 +25,8 @@ public interface IModelResidency
     /// <exception cref="Contracts.UnavailableException">A silo, named in the message, did not respond and may still hold the version. Retry the call.</exception>
     Task UnloadAsync(ModelVersionId version, CancellationToken cancellationToken);
 
-    /// <summary>Checks whether a version accepts requests: false between <see cref="UnloadAsync"/> and <see cref="LoadAsync"/>.</summary>
-    ValueTask<bool> IsAllowedAsync(ModelVersionId version, CancellationToken cancellationToken);
+    /// <summary>Lists the versions that reject requests, which they do between <see cref="UnloadAsync"/> and <see cref="LoadAsync"/>.</summary>
+    Task<IReadOnlySet<ModelVersionId>> ListUnloadedAsync(CancellationToken cancellationToken);
 
     /// <summary>Lists the loaded, loading and failed versions on serving silos, sorted by version and silo. Omits unresponsive silos.</summary>
     Task<IReadOnlyList<ModelResidence>> IndexAsync(CancellationToken cancellationToken);

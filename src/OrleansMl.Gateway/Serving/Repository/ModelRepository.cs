@@ -37,10 +37,11 @@ internal sealed class ModelRepository(
         var resident = (await residency.IndexAsync(cancellationToken)).ToLookup(there =>
             there.Version
         );
+        var unloaded = await residency.ListUnloadedAsync(cancellationToken);
         var entries = new List<RepositoryEntry>(versions.Count);
         foreach (var version in versions)
         {
-            var entry = await DescribeAsync(version, [.. resident[version]], cancellationToken);
+            var entry = Describe(version, [.. resident[version]], unloaded.Contains(version));
             if (!readyOnly || entry.State == RepositoryEntry.Ready)
                 entries.Add(entry);
         }
@@ -128,10 +129,10 @@ internal sealed class ModelRepository(
         return versions;
     }
 
-    private async ValueTask<RepositoryEntry> DescribeAsync(
+    private static RepositoryEntry Describe(
         ModelVersionId version,
         ModelResidence[] resident,
-        CancellationToken cancellationToken
+        bool isUnloaded
     )
     {
         if (resident.Any(there => there.State == ModelResidenceState.Ready))
@@ -140,8 +141,8 @@ internal sealed class ModelRepository(
             return new(version, RepositoryEntry.Loading, "");
         if (resident.FirstOrDefault() is { } failed)
             return new(version, RepositoryEntry.Unavailable, failed.Reason);
-        return await residency.IsAllowedAsync(version, cancellationToken)
-            ? new(version, RepositoryEntry.Ready, "")
-            : new(version, RepositoryEntry.Unavailable, "unloaded");
+        return isUnloaded
+            ? new(version, RepositoryEntry.Unavailable, "unloaded")
+            : new(version, RepositoryEntry.Ready, "");
     }
 }

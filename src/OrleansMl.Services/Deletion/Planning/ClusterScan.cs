@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
@@ -8,6 +9,9 @@ namespace OrleansMl.Services.Deletion.Planning;
 /// <summary>Caches what one operation reads about the cluster, so that planning many resources reads each list once. Not thread-safe.</summary>
 internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellationToken)
 {
+    // For more models than this, reading all versions in pages takes fewer statements than a query for each model.
+    private const int MaxSeparateReads = 10;
+
     private readonly Dictionary<(Type, string), object?> _cached = [];
 
     public CancellationToken Token => cancellationToken;
@@ -23,6 +27,25 @@ internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellati
     /// <summary>Returns the summaries of a catalogue kind, newest first.</summary>
     public Task<IReadOnlyList<T>> ReadAsync<T>(string kind, string prefix = "") =>
         OnceAsync($"{kind} {prefix}", () => catalog.ReadAllAsync<T>(new(kind, [], prefix), Token));
+
+    /// <summary>Returns the summaries of the versions of some models.</summary>
+    public async Task<IEnumerable<ModelVersionSummary>> ReadVersionsAsync(
+        IReadOnlySet<string> models
+    )
+    {
+        if (models.Count > MaxSeparateReads)
+            return (await ReadAsync<ModelVersionSummary>(CatalogKinds.ModelVersion)).Where(
+                version => models.Contains(version.Id.Name)
+            );
+
+        List<ModelVersionSummary> versions = [];
+        foreach (var model in models)
+            versions.AddRange(
+                await ReadAsync<ModelVersionSummary>(CatalogKinds.ModelVersion, $"{model}@")
+            );
+
+        return versions;
+    }
 
     /// <summary>Returns the summaries of the runs, jobs or tasks that have not ended.</summary>
     public Task<IReadOnlyList<T>> ReadActiveAsync<T>(string kind) =>

@@ -11,11 +11,17 @@ internal abstract class DeletionRule(string kind)
     /// <summary>Lists the resources in all projects, without their versions.</summary>
     public abstract Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan);
 
-    /// <summary>Lists the versions of a resource.</summary>
+    /// <summary>Lists the versions of resources. Retention calls it every minute, so it must not query for each of many resources.</summary>
     public virtual Task<IEnumerable<ListedResource>> ListVersionsAsync(
-        ResourceRef resource,
+        IReadOnlySet<string> names,
         ClusterScan scan
     ) => Task.FromResult<IEnumerable<ListedResource>>([]);
+
+    /// <summary>Lists resources that the catalogue already shows to be in use, which spares retention a plan for each. It may omit any.</summary>
+    public virtual Task<IEnumerable<ResourceRef>> ListInUseAsync(
+        IReadOnlyList<ListedResource> expired,
+        ClusterScan scan
+    ) => Task.FromResult<IEnumerable<ResourceRef>>([]);
 
     /// <summary>Describes a resource; returns null if it does not exist or is in the trash.</summary>
     public abstract Task<ResourceDescription?> DescribeAsync(

@@ -30,6 +30,7 @@ namespace OrleansMl.Services.Deletion.Planning;
 internal sealed partial class ResourceUsers(
     IGrainFactory grains,
     IConsumerGroups groups,
+    IStoredStates states,
     IProjects projects,
     Derivations derivations,
     IEnumerable<WorkKind> kinds
@@ -77,7 +78,10 @@ internal sealed partial class ResourceUsers(
             $"routed {model.Name}",
             async () =>
             {
-                if ((await GetPolicyAsync(model.Name, scan)).Traffic is null)
+                var serving = await grains
+                    .GetGrain<IModelServingGrain>(model.Name)
+                    .GetAsync(scan.Token);
+                if (serving.Policy.Traffic is null)
                     return [];
 
                 var routing = await grains
@@ -89,12 +93,29 @@ internal sealed partial class ResourceUsers(
             }
         );
 
-    public Task<ServingPolicy> GetPolicyAsync(string model, ClusterScan scan) =>
-        scan.OnceAsync(
-            model,
-            async () =>
-                (await grains.GetGrain<IModelServingGrain>(model).GetAsync(scan.Token)).Policy
+    /// <summary>Lists the models whose drift monitoring has a dataset version as its reference.</summary>
+    public async Task<IEnumerable<string>> ListMonitoringAsync(
+        ResourceRef version,
+        ClusterScan scan
+    )
+    {
+        // Calling the grains instead would activate one for every model.
+        var policies = await scan.OnceAsync(
+            "policies",
+            () => states.ListAsync<StoredPolicy>("model-serving", scan.Token)
         );
+        var monitoring = policies
+            .Where(model => $"{model.State.Policy.Watch?.Reference}" == version.Name)
+            .Select(model => model.Key)
+            .ToHashSet();
+        if (monitoring.Count == 0)
+            return [];
+
+        // A model in the trash keeps its policy.
+        return (await scan.ReadAsync<ModelSummary>(CatalogKinds.Model))
+            .Select(model => model.Name)
+            .Where(monitoring.Contains);
+    }
 
     /// <summary>Checks whether a model version gets requests, is pinned, or is named by a definition or a running job.</summary>
     public async Task<bool> IsActiveAsync(ResourceRef version, ClusterScan scan)
@@ -351,4 +372,6 @@ internal sealed partial class ResourceUsers(
 
     [GeneratedRegex("[a-z0-9][a-z0-9._-]*(@[a-z0-9_-]+)?", RegexOptions.ExplicitCapture, 5_000)]
     private static partial Regex NameWithVersion();
+
+    private sealed record StoredPolicy(ServingPolicy Policy);
 }

@@ -5,7 +5,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion.Planning;
 
-/// <summary>Finds the resources that are beyond their retention policies, whether or not they are in use.</summary>
+/// <summary>Finds the resources that are beyond their retention policies. It leaves out those that the catalogue shows to be in use; only a plan finds all uses.</summary>
 internal sealed class RetentionPlanner(
     DeletionPlanner planner,
     IProjects projects,
@@ -41,24 +41,39 @@ internal sealed class RetentionPlanner(
             .Select(pin => pin.Resource)
             .ToHashSet();
         var rule = planner.RuleOf(new(kind, ""));
-        List<ListedResource> listed = [];
-        foreach (var each in await rule.ListAsync(scan))
-        {
-            if (each.Series is not null)
-                listed.Add(each);
-            else if (SettingOf(each with { Scope = each.Resource }) is not null)
-                listed.AddRange(await rule.ListVersionsAsync(each.Resource, scan));
-        }
+        var resources = (await rule.ListAsync(scan)).ToList();
+        var listed = resources.FindAll(each => each.Series is not null);
+        var versioned = resources
+            .Where(each =>
+                each.Series is null && SettingOf(each with { Scope = each.Resource }) is not null
+            )
+            .Select(each => each.Resource.Name)
+            .ToHashSet();
+        if (versioned.Count > 0)
+            listed.AddRange(await rule.ListVersionsAsync(versioned, scan));
 
-        return
+        List<(ListedResource Listed, RetentionSetting Setting)> expired =
         [
             .. from series in listed.GroupBy(each =>
                 (each.Resource.ProjectIn(projects), each.Series)
             )
             let setting = SettingOf(series.First())
             where setting is not null
-            from expired in SelectExpired(series, setting.Policy!)
-            select (expired.Resource, setting),
+            from each in SelectExpired(series, setting.Policy!)
+            where !pinned.Contains(each.Resource)
+            select (each, setting),
+        ];
+        if (expired.Count == 0)
+            return [];
+
+        var inUse = (
+            await rule.ListInUseAsync(expired.ConvertAll(each => each.Listed), scan)
+        ).ToHashSet();
+        return
+        [
+            .. expired
+                .Where(each => !inUse.Contains(each.Listed.Resource))
+                .Select(each => (each.Listed.Resource, each.Setting)),
         ];
 
         RetentionSetting? SettingOf(ListedResource each)

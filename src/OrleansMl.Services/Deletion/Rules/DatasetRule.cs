@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
@@ -20,27 +20,46 @@ internal sealed class DatasetRule(
     /// <summary>The kinds of tasks that are deleted with the dataset version that they are about.</summary>
     public static readonly string[] TaskKinds = [ImportWork.Kind, ValidateWork.Kind];
 
+    // Listing a dataset's versions takes a query for each, so a list is kept until the dataset changes.
+    private readonly ConcurrentDictionary<string, KnownVersions> _known = new();
+
     public override Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
         scan.ListAsync(CatalogKinds.Dataset, Kind);
 
     public override async Task<IEnumerable<ListedResource>> ListVersionsAsync(
-        ResourceRef resource,
+        IReadOnlySet<string> names,
         ClusterScan scan
     )
     {
+        foreach (var name in _known.Keys.Except(names))
+            _known.TryRemove(name, out _);
+
         List<ListedResource> listed = [];
-        foreach (var version in (await GetAsync(resource, scan))?.Versions ?? [])
+        foreach (var dataset in await scan.ReadAsync<DatasetSummary>(CatalogKinds.Dataset))
         {
-            // The lineage is much smaller than the manifest, but versions of release 0.1.0 may have none.
-            var createdAt =
-                (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
-                ?? (await GrainOf(resource).GetPublicVersionAsync(version, scan.Token))?.CreatedAt;
-            if (createdAt is { } at)
-                listed.Add(new(resource.At(version), at, resource.Name, resource));
+            // The only version of a dataset never expires.
+            if (dataset.Versions < 2 || !names.Contains(dataset.Name))
+                continue;
+
+            var resource = new ResourceRef(Kind, dataset.Name);
+            var stamp =
+                $"{dataset.UpdatedAt:O} {string.Join(',', (await GetAsync(resource, scan))?.Versions ?? [])}";
+            if (!_known.TryGetValue(dataset.Name, out var known) || known.Stamp != stamp)
+                _known[dataset.Name] = known = new(stamp, await ReadVersionsAsync(resource, scan));
+
+            listed.AddRange(known.Versions);
         }
 
         return listed;
     }
+
+    public override async Task<IEnumerable<ResourceRef>> ListInUseAsync(
+        IReadOnlyList<ListedResource> expired,
+        ClusterScan scan
+    ) =>
+        (await scan.ReadAsync<DatasetSummary>(CatalogKinds.Dataset)).Select(dataset =>
+            new ResourceRef(Kind, dataset.Name).At(dataset.LatestVersion)
+        );
 
     public override async Task<ResourceDescription?> DescribeAsync(
         ResourceRef resource,
@@ -120,6 +139,25 @@ internal sealed class DatasetRule(
         await stubs.PurgeAsync(NodeOf(resource), cancellationToken);
     }
 
+    private async Task<List<ListedResource>> ReadVersionsAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    )
+    {
+        List<ListedResource> listed = [];
+        foreach (var version in (await GetAsync(resource, scan))?.Versions ?? [])
+        {
+            // The lineage is much smaller than the manifest, but versions of release 0.1.0 may have none.
+            var createdAt =
+                (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
+                ?? (await GrainOf(resource).GetPublicVersionAsync(version, scan.Token))?.CreatedAt;
+            if (createdAt is { } at)
+                listed.Add(new(resource.At(version), at, resource.Name, resource));
+        }
+
+        return listed;
+    }
+
     /// <summary>Returns whether a blocked version has the only copy of rows that later syncs count as read.</summary>
     private async Task<bool> HasSkippedRowsAsync(
         ResourceRef resource,
@@ -151,18 +189,10 @@ internal sealed class DatasetRule(
             );
         }
 
-        foreach (var model in await scan.ReadAsync<ModelSummary>(CatalogKinds.Model))
-        {
-            if (
-                $"{(await users.GetPolicyAsync(model.Name, scan)).Watch?.Reference}" == version.Name
-            )
-                dependents.Add(
-                    new(
-                        $"the drift monitoring of model '{model.Name}'",
-                        new(DeletionKinds.Model, model.Name)
-                    )
-                );
-        }
+        foreach (var model in await users.ListMonitoringAsync(version, scan))
+            dependents.Add(
+                new($"the drift monitoring of model '{model}'", new(DeletionKinds.Model, model))
+            );
 
         foreach (var step in await derivations.FindUsesAsync(NodeOf(version), scan.Token))
         {
@@ -186,4 +216,6 @@ internal sealed class DatasetRule(
         scan.OnceAsync(resource.Whole().Name, () => GrainOf(resource).GetAsync(scan.Token));
 
     private static string NodeOf(ResourceRef version) => $"data/{version.Name}";
+
+    private sealed record KnownVersions(string Stamp, List<ListedResource> Versions);
 }

@@ -47,25 +47,36 @@ internal sealed class ModelRule(
         );
 
     public override async Task<IEnumerable<ListedResource>> ListVersionsAsync(
-        ResourceRef resource,
+        IReadOnlySet<string> names,
         ClusterScan scan
     )
     {
-        var served = (await ListServedAsync(resource, scan)).Select(each =>
-            (each.Id.Version, each.CreatedAt)
+        var served = (await scan.ReadVersionsAsync(names)).Select(each =>
+            ToListed(each.Id.Name, each.Id.Version, each.CreatedAt)
         );
-        var stored = (await ListRegisteredAsync(resource, scan)).Select(each =>
-            (each.Version, CreatedAt: DateTimeOffset.FromUnixTimeMilliseconds(each.CreatedAt))
+        var stored = (await registry.ListVersionsAsync(names, scan.Token)).Select(each =>
+            ToListed(
+                each.Model,
+                each.Version,
+                DateTimeOffset.FromUnixTimeMilliseconds(each.CreatedAt)
+            )
         );
-        return served
-            .UnionBy(stored, each => each.Version)
-            .Select(each => new ListedResource(
-                resource.At(each.Version),
-                each.CreatedAt,
-                resource.Name,
-                resource
-            ));
+        return served.UnionBy(stored, each => each.Resource);
+
+        ListedResource ToListed(string name, int version, DateTimeOffset createdAt)
+        {
+            var model = new ResourceRef(Kind, name);
+            return new(model.At(version), createdAt, name, model);
+        }
     }
+
+    public override async Task<IEnumerable<ResourceRef>> ListInUseAsync(
+        IReadOnlyList<ListedResource> expired,
+        ClusterScan scan
+    ) =>
+        from model in await scan.ReadAsync<ModelSummary>(CatalogKinds.Model)
+        from version in model.Aliases.Values.Append(model.LatestVersion)
+        select new ResourceRef(Kind, model.Name).At(version);
 
     public override async Task<ResourceDescription?> DescribeAsync(
         ResourceRef resource,

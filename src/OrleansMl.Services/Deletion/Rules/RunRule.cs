@@ -21,6 +21,15 @@ internal sealed class RunRule(IGrainFactory grains, TimeProvider time)
             )
         );
 
+    public override async Task<IEnumerable<ResourceRef>> ListInUseAsync(
+        IReadOnlyList<ListedResource> expired,
+        ClusterScan scan
+    ) =>
+        (await scan.ReadVersionsAsync(expired.Select(run => run.Series!).ToHashSet()))
+            .Select(version => version.Run?.Value)
+            .OfType<string>()
+            .Select(run => new ResourceRef(Kind, run));
+
     public override async Task<ResourceDescription?> DescribeAsync(
         ResourceRef resource,
         ClusterScan scan

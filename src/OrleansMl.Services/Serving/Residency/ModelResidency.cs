@@ -1,14 +1,19 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Residency;
 
 /// <summary>Persists an operator's load or unload command, then broadcasts it to every serving silo.</summary>
-internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, RoutePush push)
-    : IModelResidency
+internal sealed class ModelResidency(
+    IGrainFactory grains,
+    ServingSilos silos,
+    RoutePush push,
+    IStoredStates states
+) : IModelResidency
 {
     public async Task<IReadOnlyList<ModelResidence>> LoadAsync(
         ModelVersionId version,
@@ -40,10 +45,15 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
             );
     }
 
-    public async ValueTask<bool> IsAllowedAsync(
-        ModelVersionId version,
+    // Calling the grains instead would activate one for every model.
+    public async Task<IReadOnlySet<ModelVersionId>> ListUnloadedAsync(
         CancellationToken cancellationToken
-    ) => await Grain(version).IsAllowedAsync(version.Version, cancellationToken);
+    ) =>
+        (await states.ListAsync<StoredResidency>("model-residency", cancellationToken))
+            .SelectMany(model =>
+                model.State.Unloaded.Select(version => new ModelVersionId(model.Key, version))
+            )
+            .ToHashSet();
 
     public async Task<IReadOnlyList<ModelResidence>> IndexAsync(
         CancellationToken cancellationToken
@@ -119,4 +129,6 @@ internal sealed class ModelResidency(IGrainFactory grains, ServingSilos silos, R
 
     private IModelResidencyGrain Grain(ModelVersionId version) =>
         grains.GetGrain<IModelResidencyGrain>(version.Name);
+
+    private sealed record StoredResidency(IReadOnlyList<int> Unloaded);
 }

@@ -31,7 +31,7 @@ public sealed class ModelResidencyTests
         await residency.UnloadAsync(First, GrainCluster.Cancel);
         Assert.Empty(await residency.IndexAsync(GrainCluster.Cancel));
         Assert.Equal(2, cluster.Engine.Disposals.Count);
-        Assert.False(await residency.IsAllowedAsync(First, GrainCluster.Cancel));
+        Assert.Equal([First], await residency.ListUnloadedAsync(GrainCluster.Cancel));
         var rejected = await Assert.ThrowsAsync<UnavailableException>(() => PredictAsync(cluster));
         Assert.Contains("unloaded by an operator", rejected.Message, StringComparison.Ordinal);
 
