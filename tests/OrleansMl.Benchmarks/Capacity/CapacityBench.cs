@@ -4,7 +4,7 @@ using OrleansMl.Benchmarks.Reports;
 namespace OrleansMl.Benchmarks.Capacity;
 
 /// <summary>
-/// Measures what idle silos and each kind of operation cost a cluster on PostgreSQL, with real silos and with simulated ones. Each
+/// Measures what idle silos, unused resources and each kind of operation cost a cluster on PostgreSQL, with real silos and with simulated ones. Each
 /// part starts its own cluster, and <c>--more</c> is added to the silos' connection string.
 /// docs/operations/capacity.md explains the results.
 /// </summary>
@@ -27,6 +27,7 @@ internal static class CapacityBench
         foreach (var silos in options.IsSmokeTest ? [2] : new[] { 50, 200 })
             parts[$"simulated-{silos}"] = (_, folder, stop) =>
                 MeasureSimulatedAsync(silos, options, folder, stop);
+        parts["resources"] = ResourcesPart.RunAsync;
         return ReportsBench.RunPartsAsync(parts, options, cancellationToken);
     }
 
