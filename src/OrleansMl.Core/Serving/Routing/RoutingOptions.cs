@@ -43,4 +43,12 @@ public sealed class RoutingOptions
     /// <value>The default is 60.</value>
     [Range(0.1, 3_600)]
     public double WarmSeconds { get; set; } = 60;
+
+    /// <summary>
+    /// Before an alias or policy changes, every serving silo loads and tests the new version. Once half of them have passed, the change waits
+    /// at most this many seconds for the others.
+    /// </summary>
+    /// <value>The default is 3.</value>
+    [Range(0, 3_600)]
+    public double SlowSiloSeconds { get; set; } = 3;
 }

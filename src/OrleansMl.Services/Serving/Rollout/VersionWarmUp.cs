@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -18,13 +19,18 @@ namespace OrleansMl.Services.Serving.Rollout;
 public sealed class VersionWarmUp(
     IServingSilos silos,
     IModelSource source,
-    ILocalArtifacts artifacts
+    ILocalArtifacts artifacts,
+    IOptions<RoutingOptions> options,
+    TimeProvider time
 )
 {
-    /// <summary>Warms up a version on all current serving silos.</summary>
+    /// <summary>
+    /// Warms up a version on all current serving silos. At least half must pass, and none may reject it. A silo that is too slow keeps
+    /// its previous route while it loads the version.
+    /// </summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="ConflictException">Some silos cannot serve the version; the message lists them with reasons.</exception>
-    /// <exception cref="UnavailableException">A silo did not respond. It may have just failed, which the cluster detects within seconds.</exception>
+    /// <exception cref="UnavailableException">Most silos did not respond. They may have just failed, which the cluster detects within seconds.</exception>
     public async Task WarmAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
         var record =
@@ -39,35 +45,37 @@ public sealed class VersionWarmUp(
             using var file = await artifacts.AcquireAsync(golden, cancellationToken);
             sample = GoldenSample.Parse(await File.ReadAllBytesAsync(file.Path, cancellationToken));
         }
+
+        var attempts = silos
+            .Names.Select(silo =>
+                (Silo: silo, Error: TryAsync(silo, version, sample, cancellationToken))
+            )
+            .ToList();
+        await WaitForSilosAsync(attempts.ConvertAll(attempt => attempt.Error), cancellationToken);
+
+        var passed = 0;
         List<string> rejections = [];
         List<string> silent = [];
-        var tries = silos.Names.Select(silo =>
-            (Silo: silo, Try: TryAsync(silo, version, sample, cancellationToken))
-        );
-        foreach (var (silo, attempt) in tries.ToList())
+        foreach (var (silo, attempt) in attempts)
         {
-            try
-            {
-                await attempt;
-            }
-            catch (SiloUnreachableException error)
-            {
-                // Ignore silos that have left, since they serve no requests.
-                if (silos.Names.Contains(silo))
-                    silent.Add($"Silo '{silo}': {error.Message}");
-            }
-            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-            {
+            var error = attempt.IsCompleted
+                ? await attempt
+                : new SiloUnreachableException("the silo has not responded yet.");
+            if (error is null)
+                passed++;
+            else if (error is not SiloUnreachableException)
                 rejections.Add($"Silo '{silo}': {error.Message}");
-            }
+            // Ignore silos that have left, since they serve no requests.
+            else if (silos.Names.Contains(silo))
+                silent.Add($"Silo '{silo}': {error.Message}");
         }
         if (rejections.Count > 0)
             throw new ConflictException(
                 $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', rejections.Concat(silent))} Fix the problem, or force the change."
             );
-        if (silent.Count > 0)
+        if (silent.Count > passed)
             throw new UnavailableException(
-                $"Not every silo responded while model version {version} was being loaded, so nothing was changed. {string.Join(' ', silent)} Wait a few seconds for the cluster to detect any failed silo, then try again."
+                $"Too few silos responded while model version {version} was being loaded, so nothing was changed. {string.Join(' ', silent)} Wait a few seconds for the cluster to detect any failed silo, then try again."
             );
     }
 
@@ -91,7 +99,52 @@ public sealed class VersionWarmUp(
             await WarmAsync(version, cancellationToken);
     }
 
-    private async Task TryAsync(
+    /// <summary>Waits for all attempts, but only briefly once half of them have passed.</summary>
+    private async Task WaitForSilosAsync(
+        List<Task<Exception?>> attempts,
+        CancellationToken cancellationToken
+    )
+    {
+        var passed = 0;
+        await foreach (var attempt in Task.WhenEach(attempts).WithCancellation(cancellationToken))
+        {
+            if (await attempt is null && 2 * ++passed >= attempts.Count)
+                break;
+        }
+
+        Task all = Task.WhenAll(attempts);
+        await all.WaitAsync(
+                TimeSpan.FromSeconds(options.Value.SlowSiloSeconds),
+                time,
+                cancellationToken
+            )
+            .ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+                    | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    // Returns the error, because nobody awaits the attempt of a slow silo.
+    private async Task<Exception?> TryAsync(
+        string silo,
+        ModelVersionId version,
+        GoldenSample? sample,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await VerifyAsync(silo, version, sample, cancellationToken);
+            return null;
+        }
+        catch (Exception error)
+        {
+            return error;
+        }
+    }
+
+    private async Task VerifyAsync(
         string silo,
         ModelVersionId version,
         GoldenSample? sample,

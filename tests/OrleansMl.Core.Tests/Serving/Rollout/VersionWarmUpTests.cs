@@ -1,9 +1,12 @@
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Residency;
+using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Serving.Rollout;
 
 namespace OrleansMl.Core.Tests.Serving.Rollout;
@@ -13,6 +16,7 @@ public sealed class VersionWarmUpTests
     private static readonly ModelVersionId Version = new("churn", 1);
     private readonly FakeModelSource _source = new();
     private readonly FakeSilos _silos = new();
+    private readonly FakeTimeProvider _time = new();
 
     public VersionWarmUpTests() =>
         _source.Versions[Version] = new ModelVersionSnapshot
@@ -24,16 +28,34 @@ public sealed class VersionWarmUpTests
         };
 
     private Task WarmAsync() =>
-        new VersionWarmUp(_silos, _source, new NoArtifacts()).WarmAsync(
-            Version,
-            TestContext.Current.CancellationToken
-        );
+        new VersionWarmUp(
+            _silos,
+            _source,
+            new NoArtifacts(),
+            Options.Create(new RoutingOptions()),
+            _time
+        ).WarmAsync(Version, TestContext.Current.CancellationToken);
 
     [Fact]
-    public async Task A_silo_that_was_killed_and_still_counts_as_up_asks_for_patience_and_is_no_conflict()
+    public async Task One_slow_or_unreachable_silo_does_not_fail_the_warm_up()
     {
-        _silos.Names = ["a", "b"];
-        _silos.Faults["b"] = () => new SiloUnreachableException("connection refused");
+        _silos.Names = ["a", "b", "slow", "killed"];
+        _silos.Faults["killed"] = () => new SiloUnreachableException("connection refused");
+
+        // The fakes complete synchronously, so the warm-up is already waiting for the slow silo.
+        var warmUp = WarmAsync();
+        Assert.False(warmUp.IsCompleted);
+        _time.Advance(TimeSpan.FromSeconds(new RoutingOptions().SlowSiloSeconds));
+
+        await warmUp;
+    }
+
+    [Fact]
+    public async Task The_warm_up_is_unavailable_if_most_silos_are_unreachable()
+    {
+        _silos.Names = ["a", "b", "c"];
+        _silos.Faults["b"] = _silos.Faults["c"] = () =>
+            new SiloUnreachableException("connection refused");
 
         var error = await Assert.ThrowsAsync<UnavailableException>(WarmAsync);
 
@@ -90,6 +112,8 @@ public sealed class VersionWarmUpTests
         )
         {
             Asked.Add(silo);
+            if (silo == "slow")
+                return new TaskCompletionSource<ModelResidence>().Task;
             return Faults.TryGetValue(silo, out var fault)
                 ? Task.FromException<ModelResidence>(fault())
                 : Task.FromResult(
