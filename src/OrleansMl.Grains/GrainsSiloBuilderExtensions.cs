@@ -3,7 +3,9 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Orleans.Metadata;
 using Orleans.Placement;
+using Orleans.Runtime.Placement;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
@@ -26,6 +28,7 @@ using OrleansMl.Grains.Flows;
 using OrleansMl.Grains.Models;
 using OrleansMl.Grains.Monitoring;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Grains.Scaling;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Scoring;
 using OrleansMl.Grains.Serving.Residency;
@@ -158,6 +161,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<RuleAudit>();
 
         builder.AddModelResidency();
+        services.AddScaling();
         services.AddSingleton<ClusterPredictor>();
         services.AddSingleton(provider => new PipelinePredictor(
             provider.GetRequiredService<ClusterPredictor>(),
@@ -228,6 +232,26 @@ public static class GrainsSiloBuilderExtensions
         );
         services.AddSingleton<IModelResidency, ModelResidency>();
         services.AddSingleton<IServingStatistics, ClusterStatistics>();
+    }
+
+    private static void AddScaling(this IServiceCollection services)
+    {
+        services.AddSingleton<WarmSilos>();
+        services.AddSingleton<PeerReports>();
+        services.AddHostedService<WarmUpWatcher>();
+        services.AddHostedService<SiloWarmUp>();
+
+        services.AddSingleton<IPlacementStrategyResolver, OwnGrainPlacement>();
+        services.AddSingleton<IGrainPropertiesProvider, OwnGrainPlacement>();
+        services.AddPlacementDirector<WarmSiloPlacement, WarmSiloPlacementDirector>();
+
+        services.AddCheckedOptions<RebalancingOptions>(RebalancingOptions.Section);
+        // Orleans creates call filters before the services that make grain calls.
+        services.AddSingleton(p => new Lazy<PeerReports>(p.GetRequiredService<PeerReports>));
+        services.AddSingleton<GrainRebalancer>();
+        services.AddSingleton<IIncomingGrainCallFilter>(p =>
+            p.GetRequiredService<GrainRebalancer>()
+        );
     }
 
     private static void AddModelTraffic(this IServiceCollection services)

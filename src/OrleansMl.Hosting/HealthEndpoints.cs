@@ -23,6 +23,7 @@ internal static class HealthEndpoints
     {
         services
             .AddHealthChecks()
+            .AddCheck<WarmUpCheck>(WarmUpCheck.Name, tags: [Ready])
             .AddCheck<SiloHealth>("silo", tags: [Ready])
             .AddCheck<DatabaseCheck>("database")
             .AddCheck<SiloDisks>("disk");
@@ -32,6 +33,10 @@ internal static class HealthEndpoints
         );
         services.Configure<HealthCheckPublisherOptions>(options =>
             (options.Delay, options.Period) = (TimeSpan.Zero, Period)
+        );
+        // Warming up is a normal part of starting, and must not be reported as a problem.
+        services.Configure<HealthCheckPublisherOptions>(options =>
+            options.Predicate = check => check.Name != WarmUpCheck.Name
         );
         return services;
     }

@@ -10,6 +10,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -27,7 +28,8 @@ internal sealed class ClusterStatusReader(
     IClusterUpgrade upgrade,
     ILocalSiloDetails here,
     IOptions<ClusterOptions> cluster,
-    TimeProvider time
+    TimeProvider time,
+    WarmSilos? warm = null
 )
 {
     private const string Left = "Left";
@@ -106,15 +108,23 @@ internal sealed class ClusterStatusReader(
             );
     }
 
-    /// <summary>Lists the active gateways from local membership, without remote calls.</summary>
-    public IReadOnlyList<GatewayEndpoint> ReadGateways() =>
-        [
-            .. membership
-                .CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active)
-                .Select(member =>
-                    (member.Name, metadata.GetSiloMetadata(member.SiloAddress).Metadata)
+    /// <summary>Lists the active gateways from local membership, without remote calls. Omits those that are warming up if others exist.</summary>
+    public IReadOnlyList<GatewayEndpoint> ReadGateways()
+    {
+        var gateways = membership
+            .CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active)
+            .Select(member =>
+                (
+                    member.Name,
+                    member.SiloAddress,
+                    metadata.GetSiloMetadata(member.SiloAddress).Metadata
                 )
-                .Where(member => member.Metadata.ContainsKey(SiloMetadataKeys.GatewayUrl))
+            )
+            .Where(member => member.Metadata.ContainsKey(SiloMetadataKeys.GatewayUrl))
+            .ToList();
+        return
+        [
+            .. (warm?.Prefer(gateways, member => member.SiloAddress) ?? gateways)
                 .OrderBy(member => member.Name, StringComparer.Ordinal)
                 .Select(member => new GatewayEndpoint
                 {
@@ -123,6 +133,7 @@ internal sealed class ClusterStatusReader(
                     GrpcUrl = member.Metadata.GetValueOrDefault(SiloMetadataKeys.GrpcUrl),
                 }),
         ];
+    }
 
     /// <summary>Finalizes an upgrade if every silo runs this silo's release.</summary>
     /// <exception cref="ConflictException">A silo runs a different release.</exception>

@@ -1,14 +1,22 @@
 using System.Runtime.CompilerServices;
 using Orleans.Runtime;
 using OrleansMl.Contracts;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
-/// <summary>Reports whether this silo is an active cluster member.</summary>
-internal sealed class ServerHealth(IClusterMembershipService membership, ILocalSiloDetails silo)
+/// <summary>Reports whether this silo is an active cluster member that has warmed up.</summary>
+internal sealed class ServerHealth(
+    IClusterMembershipService membership,
+    ILocalSiloDetails silo,
+    WarmSilos? warm = null
+)
 {
-    /// <summary>This silo's membership status.</summary>
-    public SiloStatus Status => membership.CurrentSnapshot.GetSiloStatus(silo.SiloAddress);
+    /// <summary>This silo's membership status. A silo that is warming up counts as joining.</summary>
+    public SiloStatus Status =>
+        warm is { LocalWarmUp.IsCompleted: false }
+            ? SiloStatus.Joining
+            : membership.CurrentSnapshot.GetSiloStatus(silo.SiloAddress);
 
     /// <summary>Throws unless the silo is active.</summary>
     /// <exception cref="UnavailableException">The silo is not active.</exception>
@@ -25,6 +33,12 @@ internal sealed class ServerHealth(IClusterMembershipService membership, ILocalS
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
+        if (warm is { LocalWarmUp.IsCompleted: false })
+        {
+            yield return SiloStatus.Joining;
+            await warm.LocalWarmUp.WaitAsync(cancellationToken);
+        }
+
         await foreach (
             var snapshot in membership.MembershipUpdates.WithCancellation(cancellationToken)
         )

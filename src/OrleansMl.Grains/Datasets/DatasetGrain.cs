@@ -33,7 +33,7 @@ internal sealed partial class DatasetGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<DatasetGrain> logger
-) : Grain, IDatasetGrain
+) : Grain, IDatasetGrain, IMovableGrain
 {
     private readonly DurableState<DatasetState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
@@ -46,6 +46,8 @@ internal sealed partial class DatasetGrain(
     private DatasetCommits Commits => new(Name, _options, time);
 
     private DatasetHolds Holds => new(Name, projects);
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {

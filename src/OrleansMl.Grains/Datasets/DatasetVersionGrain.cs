@@ -15,13 +15,15 @@ internal sealed class DatasetVersionGrain(
     Derivations derivations,
     IGrainContext context,
     ILogger<DatasetVersionGrain> logger
-) : Grain, IDatasetVersionGrain
+) : Grain, IDatasetVersionGrain, IMovableGrain
 {
     // Sharing costs an extra write, which a short list is not worth.
     private const int MaxInlineShards = 8;
 
     private readonly DurableState<DatasetVersionState> _state = new(storage, context, logger);
     private DatasetManifest? _complete;
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public async Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken)
     {

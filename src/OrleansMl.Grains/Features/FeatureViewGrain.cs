@@ -30,7 +30,7 @@ internal sealed partial class FeatureViewGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<FeatureViewGrain> logger
-) : Grain, IFeatureViewGrain
+) : Grain, IFeatureViewGrain, IMovableGrain
 {
     private const int MaxVersions = 50;
     private const int MaxListedDependents = 5;
@@ -41,6 +41,8 @@ internal sealed partial class FeatureViewGrain(
 
     private IFeatureSnapshotGrain Snapshots =>
         GrainFactory.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {

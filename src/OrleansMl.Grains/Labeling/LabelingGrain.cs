@@ -24,7 +24,7 @@ internal sealed class LabelingGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<LabelingGrain> logger
-) : Grain, ILabelingGrain, ITrashableGrain
+) : Grain, ILabelingGrain, ITrashableGrain, IMovableGrain
 {
     private readonly DurableState<LabelingState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
@@ -32,6 +32,8 @@ internal sealed class LabelingGrain(
     private string Name => this.GetPrimaryKeyString();
 
     private LabelingSnapshot? Latest => _state.Current.Versions is [.., var latest] ? latest : null;
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed partial class ModelGrain
     {
         var next = _state.Current.Pending?.Version.Id.Version + 1 ?? Snapshot().NextVersion();
         if (next == 1)
-            DeactivateOnIdle();
+            DeactivateIfEmpty();
         return Task.FromResult(next);
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class ModelGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelGrain> logger
-) : Grain, IModelGrain
+) : Grain, IModelGrain, IMovableGrain
 {
     private readonly DurableState<ModelState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
@@ -59,7 +59,7 @@ internal sealed partial class ModelGrain(
             return Task.FromResult<ModelSnapshot?>(Snapshot());
 
         // Callers can query arbitrary names, so do not keep activations of nonexistent models in memory.
-        DeactivateOnIdle();
+        DeactivateIfEmpty();
         return Task.FromResult<ModelSnapshot?>(null);
     }
 
@@ -79,6 +79,10 @@ internal sealed partial class ModelGrain(
 
     public Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken) =>
         Task.FromResult(ModelViews.Resolve(Snapshot(), reference));
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
+
+    private void DeactivateIfEmpty() => this.DeactivateWhenUnused(() => !_state.Current.Exists());
 
     private ModelSnapshot Snapshot() => _state.Current.ToSnapshot(Name);
 

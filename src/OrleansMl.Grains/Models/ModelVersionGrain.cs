@@ -18,11 +18,13 @@ internal sealed class ModelVersionGrain(
     Derivations derivations,
     IGrainContext context,
     ILogger<ModelVersionGrain> logger
-) : Grain, IModelVersionGrain, ITrashableGrain
+) : Grain, IModelVersionGrain, ITrashableGrain, IMovableGrain
 {
     private const int MaxSourceLength = 500;
     private readonly DurableState<ModelVersionState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {

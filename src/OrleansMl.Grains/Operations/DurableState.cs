@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orleans.Runtime.Placement;
 using OrleansMl.Contracts;
 
 namespace OrleansMl.Grains.Operations;
@@ -42,6 +43,17 @@ internal sealed partial class DurableState<T>(
             }
         );
         storage.State = new T();
+    }
+
+    /// <summary>Moves the grain to another silo, where it reads its state again. Queued calls follow it.</summary>
+    public void MoveTo(SiloAddress silo)
+    {
+        // Orleans would carry the state along, although it is outdated after a failed write that took effect.
+        context.ObservableLifecycle.RemoveMigrationParticipant((IGrainMigrationParticipant)storage);
+        context.Migrate(
+            new Dictionary<string, object> { [IPlacementDirector.PlacementHintKey] = silo },
+            CancellationToken.None
+        );
     }
 
     private async Task WriteAsync(T next, Func<CancellationToken, Task> write)

@@ -28,7 +28,7 @@ internal sealed class ModelReportGrain(
     public Task<IReadOnlyList<ReportSummary>> ListAsync(CancellationToken cancellationToken)
     {
         if (!_state.Exists)
-            DeactivateOnIdle();
+            this.DeactivateWhenUnused(() => !_state.Exists);
         return Task.FromResult<IReadOnlyList<ReportSummary>>(_state.Current.Reports);
     }
 

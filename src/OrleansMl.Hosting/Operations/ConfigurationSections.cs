@@ -15,6 +15,7 @@ using OrleansMl.Gateway;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Grains.Datasets;
 using OrleansMl.Grains.Models;
+using OrleansMl.Grains.Scaling;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
@@ -73,6 +74,7 @@ internal static class ConfigurationSections
         (TrainingPoolOptions.Section, () => new TrainingPoolOptions()),
         (FederatedOptions.Section, () => new FederatedOptions()),
         (PredictorOptions.Section, () => new PredictorOptions()),
+        (RebalancingOptions.Section, () => new RebalancingOptions()),
         (WatchOptions.Section, () => new WatchOptions()),
         (HistoryOptions.Section, () => new HistoryOptions()),
         (ExplanationOptions.Section, () => new ExplanationOptions()),

@@ -20,6 +20,12 @@ internal static class GrainTelemetry
     public static Counter<long> RunsEnded { get; } =
         Meter.CreateCounter<long>("oml.training.runs", description: "Runs that ended, by phase");
 
+    public static Counter<long> MovableCalls { get; } =
+        Meter.CreateCounter<long>(
+            "oml.rebalancing.calls",
+            description: "Calls to grains that can move to a less busy silo"
+        );
+
     public static Counter<long> LeasesLost { get; } =
         Meter.CreateCounter<long>(
             "oml.training.leases.lost",

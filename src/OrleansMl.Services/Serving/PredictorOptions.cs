@@ -68,6 +68,13 @@ public sealed class PredictorOptions : ICheckedOptions
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
+    /// How long a new silo may take to load the model versions that the other silos are serving. It then reports ready, and loads the rest on
+    /// their first request. Default 30 s.
+    /// </summary>
+    [Range(0, 3_600)]
+    public TimeSpan WarmUpTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
     /// How long to wait before trying again when a model version fails to load. The delay doubles with each failure, up to
     /// <c>MaxRetryDelay</c>. Default 1 s.
     /// </summary>

@@ -23,6 +23,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Grains.Scoring;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Grains.Tests.Training;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Testing.Artifacts;
 using OrleansMl.Testing.Datasets;
@@ -159,7 +160,28 @@ internal sealed class GrainCluster : IAsyncDisposable
         );
         await cluster._cluster.DeployAsync(Cancel);
         await cluster.KnowEachOtherAsync();
+        await cluster.WaitUntilWarmAsync();
         return cluster;
+    }
+
+    /// <summary>Starts another silo like the last one. It may still be warming up.</summary>
+    public async Task<InProcessSiloHandle> AddSiloAsync()
+    {
+        _supervisors[Name(Names.Count)] = new FakeSupervisor(Name(Names.Count), []);
+        var added = await _cluster.StartAdditionalSiloAsync();
+        await KnowEachOtherAsync();
+        return added;
+    }
+
+    /// <summary>Polls until every silo knows that all silos have warmed up.</summary>
+    public async Task WaitUntilWarmAsync()
+    {
+        foreach (var silo in _cluster.Silos)
+        {
+            var warm = silo.ServiceProvider.GetRequiredService<WarmSilos>();
+            while (!_cluster.Silos.All(other => warm.Contains(other.SiloAddress)))
+                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancel);
+        }
     }
 
     public FakeSupervisor Supervisor(int silo = 0) => _supervisors[Name(silo)];

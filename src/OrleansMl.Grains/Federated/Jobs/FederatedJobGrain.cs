@@ -201,7 +201,7 @@ internal sealed partial class FederatedJobGrain
     {
         // Devices can name any job, and must not fill the silo with empty activations.
         if (_state.Current.Spec is null)
-            DeactivateOnIdle();
+            this.DeactivateWhenUnused(() => _state.Current.Spec is null);
         return Task.FromResult(JobModels.Publish(_state.Current));
     }
 

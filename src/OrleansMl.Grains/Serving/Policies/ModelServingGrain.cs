@@ -30,13 +30,15 @@ internal sealed partial class ModelServingGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger
-) : Grain, IModelServingGrain, IPurgeableGrain
+) : Grain, IModelServingGrain, IPurgeableGrain, IMovableGrain
 {
     // Retries arrive soon after the original command, so a short history is enough.
     private const int RecentCommands = 16;
     private readonly DurableState<ModelServingState> _state = new(state, context, logger);
 
     private string Model => this.GetPrimaryKeyString();
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public Task<ServingPolicySnapshot> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Snapshot(_state.Current));

@@ -13,9 +13,11 @@ internal sealed class ModelResidencyGrain(
         IPersistentState<ModelResidencyState> state,
     IGrainContext context,
     ILogger<ModelResidencyGrain> logger
-) : Grain, IModelResidencyGrain, IPurgeableGrain
+) : Grain, IModelResidencyGrain, IPurgeableGrain, IMovableGrain
 {
     private readonly DurableState<ModelResidencyState> _state = new(state, context, logger);
+
+    void IMovableGrain.MoveTo(SiloAddress silo) => _state.MoveTo(silo);
 
     public Task<bool> IsAllowedAsync(int version, CancellationToken cancellationToken) =>
         Task.FromResult(!_state.Current.Unloaded.Contains(version));

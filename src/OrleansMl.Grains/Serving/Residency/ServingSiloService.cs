@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Grains.Scaling;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Residency;
@@ -20,7 +22,9 @@ internal sealed class ServingSiloService(
     PipelinePredictor predictor,
     PipelinePlans pipelines,
     ILocalSiloDetails details,
-    ServingCounters counters
+    ServingCounters counters,
+    WarmSilos warm,
+    GrainRebalancer rebalancer
 ) : GrainService(id, silo, loggers), IServingSiloService
 {
     public Task<InferenceResponse> PredictAsync(
@@ -54,6 +58,8 @@ internal sealed class ServingSiloService(
                 Revision = revision,
                 Warm = revision == known ? null : sessions.Warm,
                 Waiting = sessions.Waiting,
+                IsWarmingUp = !warm.LocalWarmUp.IsCompleted,
+                CallsPerSecond = rebalancer.MeasureCallsPerSecond(),
             }
         );
     }

@@ -230,8 +230,11 @@ internal sealed partial class ModelSequenceGrain(
         }
 
         await RemoveReminderAsync();
-        DeactivateOnIdle();
+        DeactivateIfEmpty();
     }
+
+    private void DeactivateIfEmpty() =>
+        this.DeactivateWhenUnused(() => _calls == 0 && _state.Current.Version is null);
 
     private Task<bool> ExpireAsync() =>
         InTurnAsync(async () =>
@@ -240,7 +243,7 @@ internal sealed partial class ModelSequenceGrain(
             if (state.Version is null)
             {
                 await RemoveReminderAsync();
-                DeactivateOnIdle();
+                DeactivateIfEmpty();
             }
             else if (time.GetUtcNow() < state.ExpiresAt())
             {

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Services.Serving.Residency;
 
-/// <summary>A serving silo's loaded versions and queue length.</summary>
+/// <summary>A silo's loaded versions and load.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingReport")]
 internal sealed record ServingReport
@@ -17,4 +17,12 @@ internal sealed record ServingReport
     /// <summary>The number of queued requests.</summary>
     [Id(2)]
     public required int Waiting { get; init; }
+
+    /// <summary>Whether the silo is still loading the models that the cluster serves.</summary>
+    [Id(3)]
+    public bool IsWarmingUp { get; init; }
+
+    /// <summary>The recent rate of calls to the silo's movable grains; null from a release that does not measure it.</summary>
+    [Id(4)]
+    public double? CallsPerSecond { get; init; }
 }

@@ -16,6 +16,7 @@ internal sealed partial class ServingSilos(
     IClusterMembershipService membership,
     ISiloMetadataCache metadata,
     ServingSiloClient client,
+    WarmSilos warm,
     IOptions<PredictorOptions> options,
     TimeProvider time,
     ILogger<ServingSilos> logger
@@ -82,11 +83,12 @@ internal sealed partial class ServingSilos(
                     : $"Silo {but.Name} went down during the request to {version}, and no other serving silo is available; try again."
             );
         QueryAll(up);
-        return up[
+        var candidates = warm.Prefer(up, static silo => silo.Address);
+        return candidates[
             ReplicaChoice.Choose(
                 version,
                 [
-                    .. up.Select(silo => new ReplicaCandidate(
+                    .. candidates.Select(silo => new ReplicaCandidate(
                         silo.Name,
                         silo.HasWarm(version),
                         silo.Busy
