@@ -88,6 +88,13 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // Set by scripts/soak for tests that start a cluster of their own.
+        if (Environment.GetEnvironmentVariable("OML_OWN_CLUSTER") is not null)
+        {
+            Directory.Delete(_folder);
+            return;
+        }
+
         var cancellationToken = TestContext.Current.CancellationToken;
         Script = new ClusterScript(_folder, SiloArguments)
         {
