@@ -70,11 +70,11 @@ def test_a_violation_names_the_lost_write_and_the_read():
     assert f"IMPOSSIBLE: read returned {FIRST}" in violation
 
 
-def test_only_a_disturbed_silo_may_stay_stale_until_the_fault_ends():
+def test_a_read_during_a_fault_may_be_stale_for_seconds_only():
     def is_valid(entry):
         return not check(move(10, 11), entry, disturbances=[Disturbance("island", ("silo-2",), 5, 60)]).violations
 
-    assert is_valid(read(50, FIRST, "silo-2"))
+    assert not is_valid(read(50, FIRST, "silo-2"))
     assert is_valid(read(12, FIRST, "silo-3"))
     assert not is_valid(read(12, FIRST, "silo-3", is_current=True))
     assert not is_valid(read(50, FIRST, "silo-3"))

@@ -44,7 +44,7 @@ class Budgets:
             "dataset": dataset,
             "input_features": [{"name": "x", "type": "number"}],
             "output_features": [{"name": "y", "type": "binary"}],
-            "trainer": {"epochs": 1},
+            "trainer": {"epochs": 1, "batch_size": 256},
             "privacy": {"epsilon": 1},
             # A run is charged when it is submitted. No silo has this label, so it never uses a CPU.
             "compute": {"labels": {"pool": "none"}},

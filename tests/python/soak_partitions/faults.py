@@ -12,6 +12,8 @@ from .schedule import Fault
 
 # A silo learns within Membership:TableRefreshSeconds (10) that it, or another silo, was declared dead.
 MEMBERSHIP_SECONDS = 15
+# A silo trusts the confirmation of its membership for this long.
+CONFIRMATION_SECONDS = 3
 
 
 @dataclass
@@ -23,18 +25,10 @@ class Disturbance:
 
 
 def stale_since(request: Request, disturbances: list[Disturbance]) -> float:
-    """Returns the earliest time whose state a read may return.
-
-    Fencing stops the writes of a silo that was declared dead, but not its reads. A read through a disturbed silo may
-    therefore be as old as the disturbance, and one through another silo as old as that silo's view of the membership.
-    """
-    since = request.start
-    for each in sorted(disturbances, key=lambda each: each.end, reverse=True):
-        if request.silo in each.silos and each.start <= request.end and since <= each.end + MEMBERSHIP_SECONDS:
-            since = min(since, each.start)
+    """Returns the earliest time whose state a read may return."""
     if any(each.start <= request.end and request.start <= each.end + MEMBERSHIP_SECONDS for each in disturbances):
-        return min(since, request.start - MEMBERSHIP_SECONDS)
-    return since
+        return request.start - CONFIRMATION_SECONDS
+    return request.start
 
 
 class Faults:

@@ -79,7 +79,8 @@ class Federation:
         job = {
             "name": JOB,
             "model": {"start": "start", "register_as": "federated", "register_every": 0, "graph": False},
-            "cohort": {"size": DEVICES, "quorum": DEVICES, "overprovision": 1, "deadline_seconds": 600},
+            # These devices check in at every silo, and each silo that admits one counts it.
+            "cohort": {"size": DEVICES, "quorum": DEVICES, "overprovision": 2 * DEVICES, "deadline_seconds": 600},
             "stop": {"rounds": 10_000},
         }
         api.require("POST", "federated/jobs", json.dumps(job).encode(), content_type="application/yaml")

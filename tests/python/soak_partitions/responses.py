@@ -21,7 +21,9 @@ def check_responses(requests: list[Request], disturbances: list[Disturbance]) ->
     for request in requests:
         if problem := _problem(request):
             problems[problem].append(request)
-        if _running_seconds(request, disturbances) > MAX_SECONDS:
+        # Submitting a private run calibrates its noise, which takes seconds of CPU time with or without a fault.
+        is_timed = (request.method, request.path) != ("POST", "runs")
+        if is_timed and _running_seconds(request, disturbances) > MAX_SECONDS:
             problems[f"took more than {MAX_SECONDS} s"].append(request)
 
     verdict = Verdict("responses")
