@@ -73,7 +73,7 @@ public sealed class OrleansMlClientOptions
 
     /// <summary>
     /// How long after its first failure a call is retried beyond <see cref="MaxRetries"/> while the cluster is unavailable. The default is
-    /// 75 s, or zero if you set <see cref="MaxRetries"/>. A 429 response is not an outage. Neither is a refused connection before the
+    /// 75 s, or zero if you set <see cref="MaxRetries"/>. A 429 response is not an outage. Neither is a rejected connection before the
     /// client has had any response, because the address is then probably wrong.
     /// </summary>
     public TimeSpan OutageTimeout

@@ -149,7 +149,7 @@ internal sealed class SearchTrials(
         json is null ? null : JsonSerializer.Deserialize<TrialResult>(json, ContractsJson.Options);
 
     // An invalid configuration is still submitted, so that its trial reports the error.
-    private WorkNeeds GetNeeds(string config)
+    private static WorkNeeds GetNeeds(string config)
     {
         if (!TrainingConfigParser.TryParse(config, out var parsed, out _))
             return new WorkNeeds { Accelerator = Accelerators.Cpu };

@@ -74,7 +74,7 @@ public sealed class UnusedGrainTests
     {
         var grains = await cluster
             .Grains.GetGrain<IManagementGrain>(0)
-            .GetActiveGrains(GrainType.Create(type));
+            .GetActiveGrains(GrainType.Create(type), Cancel);
         return grains.ConvertAll(grain =>
             cluster.Inner.TryGetGrainContext(grain, out var context)
                 ? context.ActivationId
