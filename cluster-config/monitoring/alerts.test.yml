@@ -152,6 +152,8 @@ tests:
         values: 0x20 1x20
       - series: oml_health_problem{instance="b",check="silo"}
         values: 0x40
+      - series: oml_link_broken{instance="b",silo="a",peer="database"}
+        values: 0x20 1x20
       - series: oml_training_attempts_total{instance="b",outcome="OutOfMemory"}
         values: 0x20 0+1x20
       - series: oml_training_attempts_total{instance="b",outcome="HandedOver"}
@@ -166,6 +168,7 @@ tests:
         eval_time: 35m
         exp_samples:
           - { labels: '{alertname="DeadLetters"}', value: 1 }
+          - { labels: '{alertname="LinkBroken"}', value: 1 }
           - { labels: '{alertname="SiloDown"}', value: 1 }
           - { labels: '{alertname="SiloHasProblem"}', value: 1 }
           - { labels: '{alertname="TrainingWorkersDie"}', value: 1 }

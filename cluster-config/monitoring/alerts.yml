@@ -104,6 +104,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is failing its {{ $labels.check }} health check.'
           action: 'See GET /health on that silo, or its log, for details. While a database or disk is unavailable, the silo continues the operations that do not need it.'
+      - alert: LinkBroken
+        expr: max by (silo, peer) (oml_link_broken) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Silo {{ $labels.silo }} cannot reach {{ $labels.peer }}.'
+          action: 'Check the network and firewalls between the two, in both directions. If oml status says that the silo was removed, it rejoins when it is restarted and the link works.'
       - alert: InferenceThreadsBusy
         expr: avg_over_time(oml_serving_threads_utilization[15m]) > 0.9
         labels: { severity: warning }

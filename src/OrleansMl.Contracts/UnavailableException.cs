@@ -26,4 +26,8 @@ public sealed class UnavailableException : Exception
     /// <summary>Whether the call was rejected before it started, because it would have exceeded its timeout.</summary>
     [Id(1)]
     public bool IsTimeout { get; init; }
+
+    /// <summary>Whether the cause is a failed silo, network link or database, rather than the resource itself.</summary>
+    [Id(2)]
+    public bool IsOutage { get; init; }
 }

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Operations;
@@ -18,6 +19,7 @@ namespace OrleansMl.Gateway;
 internal sealed partial class ErrorMiddleware(
     RequestDelegate next,
     GatewayLoad load,
+    ClusterLinks links,
     AnonymousCallers anonymousCallers,
     IOptions<GatewayOptions> options,
     TimeProvider time,
@@ -39,6 +41,10 @@ internal sealed partial class ErrorMiddleware(
         var held = -1L;
         try
         {
+            if (links.Status.CutOff is { } reason && !IsDiagnostic(context.Request.Path))
+                throw new UnavailableException($"{reason} Retry the request on another silo.");
+
+            OutageDeadline.Begin(links, time);
             held = load.Enter(context.Request);
             await next(context);
         }
@@ -85,11 +91,9 @@ internal sealed partial class ErrorMiddleware(
         );
         if (errorResult.IsInternal)
         {
-            LogInternal(exception, context.Request.Method, context.Request.Path);
-            errorResult = errorResult with
-            {
-                Body = errorResult.Body with { TraceId = TraceId(context) },
-            };
+            var trace = TraceId(context);
+            LogInternal(exception, context.Request.Method, context.Request.Path, trace);
+            errorResult = errorResult with { Body = errorResult.Body with { TraceId = trace } };
         }
         else
         {
@@ -117,6 +121,14 @@ internal sealed partial class ErrorMiddleware(
         }
         await WriteAsync(context, errorResult);
     }
+
+    // A silo that is cut off must still say so, and must not fail a liveness probe.
+    private static bool IsDiagnostic(PathString path) =>
+        path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase)
+        || path.Value
+            is "/metrics"
+                or "/v2/health/live"
+                or "/inference.GRPCInferenceService/ServerLive";
 
     // A connection reset can reach the body reader before the request is marked as aborted.
     private static bool IsCallerGone(HttpContext context, Exception exception) =>
@@ -215,8 +227,13 @@ internal sealed partial class ErrorMiddleware(
     [LoggerMessage(LogLevel.Debug, "{Method} {Path}: the caller disconnected.")]
     private partial void LogAborted(string method, PathString path);
 
-    [LoggerMessage(LogLevel.Error, "{Method} {Path} failed.")]
-    private partial void LogInternal(Exception exception, string method, PathString path);
+    [LoggerMessage(LogLevel.Error, "{Method} {Path} failed (trace ID {TraceId}).")]
+    private partial void LogInternal(
+        Exception exception,
+        string method,
+        PathString path,
+        string traceId
+    );
 
     [LoggerMessage(LogLevel.Debug, "{Method} {Path} returned {Status} {Code}.")]
     private partial void LogRejected(

@@ -7,6 +7,7 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Limits;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Gateway.Datasets;
@@ -74,6 +75,7 @@ public static class GatewayServiceCollectionExtensions
         );
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
+        services.AddSingleton<ClusterLinks>();
         services.AddSingleton<ConfiguredKeys>();
         services.AddOrleansMlTrust();
         services.AddSingleton<JwtAuthenticator>();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Security;
 
 namespace OrleansMl.Hosting;
 
@@ -25,6 +26,8 @@ internal static class HealthEndpoints
             .AddHealthChecks()
             .AddCheck<WarmUpCheck>(WarmUpCheck.Name, tags: [Ready])
             .AddCheck<SiloHealth>("silo", tags: [Ready])
+            .AddCheck<LinkHealth>("links", tags: [Ready])
+            .AddCheck<KeyRingHealth>("keys", tags: [Ready])
             .AddCheck<DatabaseCheck>("database")
             .AddCheck<SiloDisks>("disk");
         services.AddSingleton<SiloCondition>();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Runtime;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Connections.Buckets;
@@ -70,6 +71,11 @@ public static class StorageServiceCollectionExtensions
         services.AddAlias<IClusterUpgrade, DatabaseMigrator>();
         services.AddSingleton<IFormerMembers, FormerMembers>();
         services.AddSingleton<IDatabaseHealth, DatabaseHealth>();
+        if (options.Database.Provider == DatabaseProvider.PostgreSql)
+            services.AddSingleton<ISiloFence>(provider => new SqlSiloFence(
+                (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
+                TimeSpan.FromSeconds(options.Database.HealthTimeoutSeconds)
+            ));
         services.AddSingleton<IBuckets, S3Buckets>();
         services.AddSingleton<ICatalog, SqlCatalog>();
         services.AddSingleton<IMirrorQueue, SqlMirrorQueue>();
@@ -249,7 +255,8 @@ public static class StorageServiceCollectionExtensions
                 options.ConnectionString,
                 TimeSpan.FromSeconds(options.IdleTransactionSeconds),
                 retry,
-                options.Schema
+                options.Schema,
+                provider.GetService<ILocalSiloDetails>()?.SiloAddress.ToParsableString()
             );
     }
 

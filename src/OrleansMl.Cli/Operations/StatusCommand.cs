@@ -35,6 +35,8 @@ internal static class StatusCommand
                     ("memory", s => TextFormat.Bytes(s.MemoryBytes)),
                     ("gateway", s => s.GatewayUrl ?? "")
                 );
+                foreach (var link in status.BrokenLinks)
+                    session.Line(link.Description);
                 if (status.Pool.Slots.Count > 0)
                     session.Table(
                         status.Pool.Slots,

@@ -53,6 +53,12 @@ internal sealed class OverviewReader(
 
         IEnumerable<Concern> concerns =
         [
+            .. status.BrokenLinks.Select(link => new Concern(
+                "bad",
+                "Network",
+                link.Description,
+                $"{Href(range)}#silos"
+            )),
             .. silos.SelectMany(silo => SiloConcerns.Of(silo, $"{Href(range)}#silos")),
             .. active.SelectMany(ServingConcerns.Of),
             .. work

@@ -42,4 +42,11 @@ public sealed record ClusterStatus
     /// </summary>
     [Id(8)]
     public bool Upgrading { get; init; }
+
+    /// <summary>
+    /// The links that are down, as far as the responding silo knows, and those for which a silo was removed within the last hour and has not
+    /// returned.
+    /// </summary>
+    [Id(9)]
+    public IReadOnlyList<BrokenLink> BrokenLinks { get; init; } = [];
 }

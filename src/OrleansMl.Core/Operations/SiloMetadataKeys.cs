@@ -32,4 +32,7 @@ public static class SiloMetadataKeys
 
     /// <summary>Present if the silo runs scripts and notebooks.</summary>
     public const string RunsCode = "oml.code";
+
+    /// <summary>Present if the silo responds to link probes, which release 0.4.0 does not.</summary>
+    public const string ProbesLinks = "oml.links";
 }

@@ -73,7 +73,7 @@ internal sealed partial class ImportResponder(
             var errorResult = ErrorResult.Of(exception);
             AuditTrail.Fail(context, errorResult);
             if (errorResult.IsInternal)
-                LogFailed(exception, name);
+                LogFailed(exception, name, ErrorMiddleware.TraceId(context));
             await stream.WriteEventAsync(
                 "error",
                 errorResult.IsInternal
@@ -116,6 +116,6 @@ internal sealed partial class ImportResponder(
                 type.MediaType.Equals("text/event-stream", StringComparison.OrdinalIgnoreCase)
             );
 
-    [LoggerMessage(LogLevel.Error, "The import of dataset {Name} failed.")]
-    private partial void LogFailed(Exception exception, string name);
+    [LoggerMessage(LogLevel.Error, "The import of dataset {Name} failed (trace ID {TraceId}).")]
+    private partial void LogFailed(Exception exception, string name, string traceId);
 }

@@ -26,6 +26,7 @@ internal sealed class ClusterStatusReader(
     ISiloMetadataCache metadata,
     IMembershipTable table,
     IClusterUpgrade upgrade,
+    ClusterLinks links,
     ILocalSiloDetails here,
     IOptions<ClusterOptions> cluster,
     TimeProvider time,
@@ -90,6 +91,7 @@ internal sealed class ClusterStatusReader(
             Version = Version,
             Silos = await silos,
             Upgrading = await upgrading,
+            BrokenLinks = [.. links.Status.Broken, .. links.Status.Evictions],
             Pool = policy.Filter(await pool, caller),
             Runs = (await runs).ToDictionary(
                 count => CatalogPages.Status(count.Key),

@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using Polly.Timeout;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -131,7 +132,8 @@ internal sealed record ErrorResult(
                 ErrorCodes.InvalidRequest,
                 BrokenTextError
             ),
-            TimeoutException => Make(
+            // The callers handle a client's own cancellation, so this one comes from a timeout or a stopping silo.
+            TimeoutException or OperationCanceledException or TimeoutRejectedException => Make(
                 503,
                 ErrorCodes.Timeout,
                 "The cluster did not respond in time. Retry the request. If you sent a command ID, use the same one.",
@@ -183,12 +185,15 @@ internal sealed record ErrorResult(
                     is DbException
                         or SocketException
                         or TimeoutException
+                        or UnavailableException
                         or InconsistentStateException
                         or OrleansMessageRejectionException
                         or SiloUnavailableException
                         or EnumerationAbortedException
                         or ConnectionFailedException
                         or ClientNotAvailableException
+                // Orleans has no exception type for a grain that no live silo can host.
+                || (e.GetType() == typeof(OrleansException) && e.InnerException is null)
                 || (
                     e is UnavailableExceptionFallbackException fallback
                     && IsDatabaseType(fallback.ExceptionType)

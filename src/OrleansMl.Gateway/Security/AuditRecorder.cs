@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 
@@ -91,7 +92,16 @@ internal sealed partial class AuditRecorder(
             $"{errorResult.Status} {errorResult.Body.Code}: {errorResult.Body.Error}"
         );
 
-    private async Task FinishAsync(AuditEntry entry, AuditOutcome outcome, string detail)
+    // During an outage, the response does not wait for the record, which is written when the database returns.
+    private async Task FinishAsync(AuditEntry entry, AuditOutcome outcome, string detail) =>
+        await OutageDeadline
+            .LimitAsync(OutageDeadline.RunWithoutAsync(() => RecordAsync(entry, outcome, detail)))
+            .ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+                    | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+
+    private async Task RecordAsync(AuditEntry entry, AuditOutcome outcome, string detail)
     {
         try
         {

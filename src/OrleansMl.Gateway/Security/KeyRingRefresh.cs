@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Security;
@@ -17,19 +18,44 @@ internal sealed partial class KeyRingRefresh(
     ILogger<KeyRingRefresh> logger
 ) : BackgroundService
 {
+    // The silo is not ready without the keys, so a failure is retried soon.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartupWait = TimeSpan.FromSeconds(5);
+
+    private readonly TaskCompletionSource _firstAttempt = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private bool _hasWarned;
+    private bool _isFailing;
+
+    /// <summary>Normally returns with the keys loaded, so that the first request finds them.</summary>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await base.StartAsync(cancellationToken);
+
+        // Startup takes real time even where the silo's clock is simulated.
+        await TimedWait.ForAsync(
+            _firstAttempt.Task,
+            StartupWait,
+            TimeProvider.System,
+            cancellationToken
+        );
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(
-            TimeSpan.FromSeconds(options.Value.RefreshSeconds),
-            time
-        );
+        var period = TimeSpan.FromSeconds(options.Value.RefreshSeconds);
+        using var timer = new PeriodicTimer(period, time);
         try
         {
             do
             {
                 await RefreshAsync(stoppingToken);
+                _firstAttempt.TrySetResult();
+
+                var next = _isFailing && RetryDelay < period ? RetryDelay : period;
+                if (timer.Period != next)
+                    timer.Period = next;
             } while (await timer.WaitForNextTickAsync(stoppingToken));
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -38,7 +64,7 @@ internal sealed partial class KeyRingRefresh(
         }
     }
 
-    /// <summary>Refreshes once. A failure is retried at the next interval.</summary>
+    /// <summary>Refreshes once, and logs the first of consecutive failures.</summary>
     internal async Task RefreshAsync(CancellationToken cancellationToken)
     {
         // Measure the keys' age from the start of the request.
@@ -49,12 +75,15 @@ internal sealed partial class KeyRingRefresh(
                 .GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key)
                 .GetAsync(cancellationToken);
             ring.Apply(stored, requestedAt);
+            _isFailing = false;
             if (stored.Keys.Count > 0)
                 WarnIfKeysAreOptional(stored);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            LogFailed(error);
+            if (!_isFailing)
+                LogFailed(error);
+            _isFailing = true;
         }
     }
 

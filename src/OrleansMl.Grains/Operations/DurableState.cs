@@ -6,8 +6,8 @@ namespace OrleansMl.Grains.Operations;
 
 /// <summary>
 /// Wraps grain state so that only committed values are observed. A write that fails, or may have failed, deactivates
-/// the grain, and the next activation reloads from storage. The storage's ETag also fences an activation whose silo has
-/// left the cluster.
+/// the grain, and the next activation reloads from storage. A write also fails once another activation has read the
+/// state, or the silo has been declared dead (ADR 0039).
 /// </summary>
 internal sealed partial class DurableState<T>(
     IPersistentState<T> storage,
@@ -90,7 +90,10 @@ internal sealed partial class DurableState<T>(
     }
 
     private UnavailableException Unavailable(string reason) =>
-        new($"The state of {context.GrainId} could not be written ({reason}); try again.");
+        new($"The state of {context.GrainId} could not be written ({reason}); try again.")
+        {
+            IsOutage = true,
+        };
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -60,7 +60,7 @@ internal static class AppServices
         );
         // Orleans uses the first provider that knows a class.
         services.Insert(0, ServiceDescriptor.Singleton<IGrainTypeProvider, PrefixedGrainTypes>());
-        silo.AddDatabaseState();
+        silo.AddDatabaseState(configuration);
         silo.AddOrleansMlGrains();
 
         // AppGrainCalls applies the guard to our grains only.

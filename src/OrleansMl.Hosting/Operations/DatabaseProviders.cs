@@ -3,6 +3,8 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Storage;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Membership;
+using OrleansMl.Services.Membership;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Hosting.Operations;
@@ -11,6 +13,7 @@ namespace OrleansMl.Hosting.Operations;
 internal static class DatabaseProviders
 {
     private const string AdoNetStorage = "oml-ado-net";
+    private const int MinVoteSeconds = 15;
 
     private static readonly TimeSpan OpenConnectionTimeout = TimeSpan.FromSeconds(2);
 
@@ -36,8 +39,16 @@ internal static class DatabaseProviders
     }
 
     /// <summary>Adds the named storage of OrleansMl's grains, and a reminder table unless the silo has its own.</summary>
-    public static void AddDatabaseState(this ISiloBuilder silo)
+    public static void AddDatabaseState(this ISiloBuilder silo, SiloConfiguration configuration)
     {
+        if (configuration.SharesDatabase)
+        {
+            silo.AddLinkMonitoring(
+                TimeSpan.FromSeconds(configuration.Membership.LinkTimeoutSeconds)
+            );
+            silo.Services.AddHostedService<LinkTelemetry>();
+        }
+
         silo.AddAdoNetGrainStorage(
             AdoNetStorage,
             builder =>
@@ -54,19 +65,26 @@ internal static class DatabaseProviders
         );
         silo.Services.AddKeyedSingleton(
             GrainStorageNames.Default,
-            (services, _) =>
-                services
-                    .GetRequiredService<IOrleansDatabase>()
-                    .GroupWrites(
-                        services.GetRequiredKeyedService<IGrainStorage>(AdoNetStorage),
-                        services.GetRequiredService<ContractsGrainStorageSerializer>(),
-                        GetServiceId(services)
-                    )
+            (services, _) => CreateGrainStorage(services)
         );
 
         // A table that an application registers later also wins, as the last registration.
         silo.AddReminders();
         silo.Services.TryAddSingleton<IReminderTable>(CreateReminderTable);
+    }
+
+    private static IGrainStorage CreateGrainStorage(IServiceProvider services)
+    {
+        var storage = services
+            .GetRequiredService<IOrleansDatabase>()
+            .GroupWrites(
+                services.GetRequiredKeyedService<IGrainStorage>(AdoNetStorage),
+                services.GetRequiredService<ContractsGrainStorageSerializer>(),
+                GetServiceId(services)
+            );
+        return services.GetService<Lazy<DeadSiloFencing>>() is { } fencing
+            ? new FencedGrainStorage(storage, fencing)
+            : storage;
     }
 
     private static GroupedReminderTable CreateReminderTable(IServiceProvider services)
@@ -107,6 +125,9 @@ internal static class DatabaseProviders
         options.MaxProbeTimeout = probe * 2;
         options.NumMissedProbesLimit = membership.MissedProbes;
         options.NumVotesForDeathDeclaration = membership.VotesForDeath;
+        // A silo repeats its vote with every missed probe. With Orleans' two minutes, the votes from separate faults would add up.
+        options.DeathVoteExpirationTimeout =
+            TimeSpan.FromSeconds(MinVoteSeconds) + probe * membership.MissedProbes * 2;
         options.NumProbedSilos = membership.ProbedSilos;
         options.TableRefreshTimeout = TimeSpan.FromSeconds(membership.TableRefreshSeconds);
         options.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(membership.AliveMarkSeconds);

@@ -1,5 +1,3 @@
-using OrleansMl.Storage.Operations;
-
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
@@ -17,7 +15,7 @@ internal sealed partial class MembershipHeartbeat(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (configuration.Storage.Database.Provider != DatabaseProvider.PostgreSql)
+        if (!configuration.SharesDatabase)
             return;
 
         using var timer = new PeriodicTimer(

@@ -47,6 +47,13 @@ internal sealed class MembershipOptions : ICheckedOptions
     public double AliveMarkSeconds { get; set; } = 5;
 
     /// <summary>
+    /// Seconds after which the cluster removes a silo that lacks the database while other silos have it, or one end of a broken link between
+    /// two silos. If that would remove most silos, the cluster waits three times as long. Default 10.
+    /// </summary>
+    [Range(8, 3_600)]
+    public double LinkTimeoutSeconds { get; set; } = 10;
+
+    /// <summary>
     /// Timeout in seconds for calls between silos. Default 20, which is longer than a failover takes but still a tolerable wait for users.
     /// </summary>
     [Range(1, 600)]

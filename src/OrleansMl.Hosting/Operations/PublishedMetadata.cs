@@ -32,6 +32,8 @@ internal static class PublishedMetadata
         };
         if (configuration.RunsCode)
             metadata[SiloMetadataKeys.RunsCode] = "true";
+        if (configuration.SharesDatabase)
+            metadata[SiloMetadataKeys.ProbesLinks] = "true";
 
         if (url is not null)
             metadata[SiloMetadataKeys.HttpUrl] = url;

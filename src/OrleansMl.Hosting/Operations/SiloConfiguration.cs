@@ -8,6 +8,7 @@ using OrleansMl.Gateway.Security;
 using OrleansMl.Platform;
 using OrleansMl.Services.Code;
 using OrleansMl.Storage;
+using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -49,6 +50,9 @@ internal sealed class SiloConfiguration
 
     /// <summary>Whether the silo runs scripts and notebooks.</summary>
     public bool RunsCode => Code.Enabled ?? (IsLocalOnly && HostPlatform.HasLinuxFacilities);
+
+    /// <summary>Whether other silos can use the same database. A silo on SQLite is always alone.</summary>
+    public bool SharesDatabase => Storage.Database.Provider == DatabaseProvider.PostgreSql;
 
     public bool HasConsole =>
         Silo.Roles.Contains(SiloRoles.Gateway)

@@ -48,6 +48,13 @@ internal static class SiloTelemetry
             description: "1 while the health check fails on this silo, otherwise 0"
         );
 
+    /// <summary>1 while a link is broken, by <c>silo</c> and <c>peer</c>.</summary>
+    public static Gauge<int> LinkBroken { get; } =
+        Meter.CreateGauge<int>(
+            "oml.link.broken",
+            description: "1 while a silo cannot reach a peer or the database, or was removed for that reason, otherwise 0"
+        );
+
     /// <summary>Free bytes where the silo writes, by <c>place</c>.</summary>
     public static Gauge<long> DiskFree { get; } =
         Meter.CreateGauge<long>(

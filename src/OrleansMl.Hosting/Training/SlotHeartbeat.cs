@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Devices;
@@ -15,6 +16,7 @@ internal sealed partial class SlotHeartbeat(
     DeviceMonitor devices,
     IWorkerLauncher launcher,
     IGrainFactory grains,
+    ClusterLinks links,
     SiloIdentity identity,
     SiloConfiguration configuration,
     IOptions<WorkerOptions> options,
@@ -54,7 +56,9 @@ internal sealed partial class SlotHeartbeat(
         var period = TimeSpan.FromSeconds(options.Value.SlotReportSeconds);
         while (!stoppingToken.IsCancellationRequested)
         {
-            await ReportAsync(stoppingToken);
+            // Even a dead silo's calls may reach the pool, where they would renew its leases and attract new tasks.
+            if (links.Status.CutOff is null)
+                await ReportAsync(stoppingToken);
             await WaitAsync(period, stoppingToken);
         }
     }

@@ -124,8 +124,23 @@ internal static class SupervisionServiceCollectionExtensions
             );
         services.AddSingleton<SlotHeartbeat>();
         services.AddHostedService(provider => provider.GetRequiredService<SlotHeartbeat>());
+        services.AddHostedService(CreateLeaseWatchdog);
         services.AddHostedService<WorkerDrain>();
         return services;
+    }
+
+    private static LeaseWatchdog CreateLeaseWatchdog(IServiceProvider provider)
+    {
+        var supervisor = provider.GetRequiredService<WorkerSupervisor>();
+        var tasks = provider.GetRequiredService<WorkRunner>();
+        return ActivatorUtilities.CreateInstance<LeaseWatchdog>(provider, (Action)StopWork);
+
+        // Cancellation runs callbacks, which must not delay the link probes.
+        void StopWork()
+        {
+            _ = Task.Run(supervisor.AbandonAll);
+            tasks.StopAll();
+        }
     }
 
     private static DiskPlace[] PlacesOf(

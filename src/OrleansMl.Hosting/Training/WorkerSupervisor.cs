@@ -155,6 +155,16 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
         }
     }
 
+    /// <summary>Kills every worker without reporting, because its lease may belong to another attempt by now.</summary>
+    public void AbandonAll()
+    {
+        AttemptSession[] open;
+        lock (_lock)
+            open = [.. _open.Keys];
+        foreach (var session in open)
+            session.Abandon(AttemptVerdict.Stale);
+    }
+
     // On a disk problem, hands attempts over to resume elsewhere from their last checkpoint.
     private void FollowDisks()
     {

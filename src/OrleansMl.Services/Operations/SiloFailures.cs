@@ -1,10 +1,18 @@
+using Orleans.Runtime.Messaging;
+using OrleansMl.Contracts;
+
 namespace OrleansMl.Services.Operations;
 
 /// <summary>Handles grain calls to failed silos.</summary>
 internal static class SiloFailures
 {
-    /// <summary>Checks whether a call failed because its target silo is down. Another silo takes over its grains.</summary>
-    public static bool IsSiloFailure(Exception error) => error is OrleansMessageRejectionException;
+    /// <summary>Checks whether a call failed because of a silo, a link or the database, which says nothing about the call's subject.</summary>
+    public static bool IsSiloFailure(Exception error) =>
+        error
+            is OrleansMessageRejectionException
+                or ConnectionFailedException
+                or TimeoutException
+                or UnavailableException { IsOutage: true };
 
     /// <summary>Makes a call and retries once if the target silo went down. For idempotent calls only.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> operation)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.Work;
@@ -26,6 +27,7 @@ public static class GrainRetry
             }
             catch (Exception error)
                 when (tries < MaxAttempts
+                    && OutageDeadline.Current is not { HasExpired: true }
                     && error
                         is UnavailableException
                             or TimeoutException

@@ -147,6 +147,16 @@ internal sealed partial class WorkRunner(
         await running.Ended.Task;
     }
 
+    /// <summary>Stops every local attempt, without waiting.</summary>
+    public void StopAll()
+    {
+        lock (_lock)
+        {
+            foreach (var running in _running.Values)
+                _ = running.Stop.CancelAsync();
+        }
+    }
+
     /// <summary>Runs this silo's part of an attempt that another silo leads, and reports the slots as busy meanwhile.</summary>
     /// <exception cref="UnavailableException">The silo is leaving, or a slot is still in use.</exception>
     public async Task RunPartAsync(

@@ -62,7 +62,7 @@ internal static class SiloClustering
             PublishedMetadata.Create(configuration, endpoints.PublicUrl, endpoints.PublicGrpcUrl)
         );
         silo.UseDatabaseMembership();
-        silo.AddDatabaseState();
+        silo.AddDatabaseState(configuration);
         silo.Configure<SiloMessagingOptions>(messaging =>
             messaging.ResponseTimeout = TimeSpan.FromSeconds(
                 configuration.Membership.ResponseTimeoutSeconds

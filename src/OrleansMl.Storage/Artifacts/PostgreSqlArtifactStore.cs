@@ -23,18 +23,8 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
     // An upload holds its connection until its last chunk is written, so uploads get only half of the pool.
     private readonly SemaphoreSlim _uploads = new(Math.Max(1, database.PoolSize / 2));
 
-    public async Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
-    {
-        await _uploads.WaitAsync(cancellationToken);
-        try
-        {
-            return await UploadAsync(content, cancellationToken);
-        }
-        finally
-        {
-            _uploads.Release();
-        }
-    }
+    public Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken) =>
+        DatabaseDeadline.RunAsync(token => QueueUploadAsync(content, token), cancellationToken);
 
     public async Task<ArtifactInfo?> FindAsync(
         ArtifactId id,
@@ -117,6 +107,22 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
         );
 
     public void Dispose() => _uploads.Dispose();
+
+    private async Task<ArtifactInfo> QueueUploadAsync(
+        Stream content,
+        CancellationToken cancellationToken
+    )
+    {
+        await _uploads.WaitAsync(cancellationToken);
+        try
+        {
+            return await UploadAsync(content, cancellationToken);
+        }
+        finally
+        {
+            _uploads.Release();
+        }
+    }
 
     private Task<ArtifactInfo> UploadAsync(Stream content, CancellationToken cancellationToken)
     {

@@ -88,6 +88,12 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken
     );
 
+    /// <summary>Completes the schema after the migrations have been committed. Idempotent.</summary>
+    public virtual Task FinishMigrationsAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
+
     /// <summary>Opens a live connection. After a server restart, pooled connections are dead.</summary>
     public virtual async Task<DbConnection> OpenAsync(CancellationToken cancellationToken) =>
         await DataSource.OpenConnectionAsync(cancellationToken);
@@ -147,8 +153,10 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         CancellationToken cancellationToken,
         params (string Name, object? Value)[] parameters
     ) =>
-        await Grouped.TryRunAsync(sql, cancellationToken, parameters)
-        ?? await RunAsync(what, sql, cancellationToken, parameters);
+        await DatabaseDeadline.RunAsync(
+            token => Grouped.TryRunAsync(sql, token, parameters),
+            cancellationToken
+        ) ?? await RunAsync(what, sql, cancellationToken, parameters);
 
     /// <summary>Reads the rows of one SELECT.</summary>
     public Task<List<T>> QueryAsync<T>(
@@ -196,7 +204,13 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
         );
 
     /// <summary>Runs non-idempotent work in a transaction. Only opening the connection is retried.</summary>
-    public async Task<T> TransactOnceAsync<T>(
+    public Task<T> TransactOnceAsync<T>(
+        string what,
+        Func<DbConnection, CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken
+    ) => DatabaseDeadline.RunAsync(token => RunOnceAsync(what, work, token), cancellationToken);
+
+    private async Task<T> RunOnceAsync<T>(
         string what,
         Func<DbConnection, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken
@@ -220,7 +234,10 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
             throw new UnavailableException(
                 $"The database {Location} became unavailable while trying to {what}: {e.Message} Try again.",
                 e
-            );
+            )
+            {
+                IsOutage = true,
+            };
         }
     }
 

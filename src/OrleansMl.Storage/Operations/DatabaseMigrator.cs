@@ -78,6 +78,7 @@ internal sealed partial class DatabaseMigrator(
                 var applied = await ApplyAsync(connection, finish, heartbeatTimeout, token);
                 await WriteOrleansQueriesAsync(connection, token);
                 await transaction.CommitAsync(token);
+                await database.FinishMigrationsAsync(connection, token);
                 return applied;
             },
             cancellationToken

@@ -22,8 +22,8 @@ public sealed class DatabaseOptions
     public string Schema { get; set; } = "";
 
     /// <summary>
-    /// Seconds for which an idempotent call is retried while the database is unavailable. Default 90, which is longer than a database
-    /// restart or failover takes. With a smaller value, calls fail sooner during an outage; with a larger value, callers wait longer.
+    /// Seconds for which background work retries an idempotent call while the database is unavailable. Default 90, which is longer than
+    /// a database restart or failover takes. HTTP and gRPC requests get 503 within 10 s regardless.
     /// </summary>
     [Range(0, 3_600)]
     public int RetrySeconds { get; set; } = 90;
@@ -44,7 +44,7 @@ public sealed class DatabaseOptions
     public int IdleTransactionSeconds { get; set; } = 10;
 
     /// <summary>
-    /// If the database does not respond within this many seconds, the readiness check reports it as unavailable. Default 3.
+    /// If the database does not respond within this many seconds, a health check or link probe fails. Default 3.
     /// </summary>
     [Range(1, 60)]
     public int HealthTimeoutSeconds { get; set; } = 3;

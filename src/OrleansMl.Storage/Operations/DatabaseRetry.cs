@@ -60,7 +60,18 @@ internal sealed partial class DatabaseRetry(
             _ => false,
         };
 
-    public async Task<T> ExecuteAsync<T>(
+    public Task<T> ExecuteAsync<T>(
+        string what,
+        string location,
+        Func<CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken
+    ) =>
+        DatabaseDeadline.RunAsync(
+            token => RunAsync(what, location, work, token),
+            cancellationToken
+        );
+
+    private async Task<T> RunAsync<T>(
         string what,
         string location,
         Func<CancellationToken, Task<T>> work,
@@ -81,6 +92,16 @@ internal sealed partial class DatabaseRetry(
                 return await RetryAsync(what, started, e, work, cancellationToken);
             }
         }
+        catch (PostgresException e) when (e.SqlState == SqlSiloFence.Rejected)
+        {
+            throw new UnavailableException(
+                $"This silo could not {what}, because it was removed from the cluster. Retry the request on another silo.",
+                e
+            )
+            {
+                IsOutage = true,
+            };
+        }
         catch (DbException e) when (IsDiskFull(e))
         {
             throw new UnavailableException(
@@ -93,7 +114,10 @@ internal sealed partial class DatabaseRetry(
             throw new UnavailableException(
                 $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {e.Message} Check that the database is running and that the connection string is correct.",
                 e
-            );
+            )
+            {
+                IsOutage = true,
+            };
         }
     }
 

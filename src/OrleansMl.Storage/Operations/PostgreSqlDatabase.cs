@@ -37,7 +37,8 @@ internal sealed class PostgreSqlDatabase : Database
         string connectionString,
         TimeSpan idleTransaction,
         DatabaseRetry retry,
-        string schema = ""
+        string schema = "",
+        string? silo = null
     )
         : base(retry)
     {
@@ -60,7 +61,13 @@ internal sealed class PostgreSqlDatabase : Database
             MinPoolSize = 0,
             MaxPoolSize = ReservedPoolSize,
         };
-        _reserved = new(() => new(reserved.ConnectionString, idleTransaction, retry, schema));
+        _reserved = new(() => new(reserved.ConnectionString, idleTransaction, retry, schema, silo));
+
+        if (silo is not null)
+        {
+            Tag = SiloTag.Of(silo);
+            builder.ApplicationName = SiloTag.Append(builder.ApplicationName, Tag);
+        }
 
         // Preserve session settings. Nothing else needs resetting.
         builder.NoResetOnClose = true;
@@ -87,6 +94,9 @@ internal sealed class PostgreSqlDatabase : Database
 
     /// <summary>Whether a pooler shares server sessions between connections. Detected when listening starts.</summary>
     public bool IsShared { get; private set; }
+
+    /// <summary>The <see cref="SiloTag"/> of this process's sessions; empty outside a silo.</summary>
+    public string Tag { get; } = "";
 
     public override string Invariant => "Npgsql";
 
@@ -140,6 +150,18 @@ internal sealed class PostgreSqlDatabase : Database
             ("topic", topic)
         );
 
+    /// <summary>Creates a closed connection outside the pool.</summary>
+    public NpgsqlConnection CreateDedicatedConnection(Action<NpgsqlConnectionStringBuilder> adjust)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(_dataSource.ConnectionString)
+        {
+            Pooling = false,
+            Password = _password,
+        };
+        adjust(settings);
+        return new NpgsqlConnection(settings.ConnectionString);
+    }
+
     public override async Task ListenAsync(
         Action listening,
         Action<string> heard,
@@ -147,13 +169,9 @@ internal sealed class PostgreSqlDatabase : Database
     )
     {
         // Use a dedicated keep-alive connection. A pooled one would deliver notifications to its next user.
-        var builder = new NpgsqlConnectionStringBuilder(_dataSource.ConnectionString)
-        {
-            Pooling = false,
-            KeepAlive = KeepAliveSeconds,
-            Password = _password,
-        };
-        await using var connection = new NpgsqlConnection(builder.ConnectionString);
+        await using var connection = CreateDedicatedConnection(settings =>
+            settings.KeepAlive = KeepAliveSeconds
+        );
         await connection.OpenAsync(cancellationToken);
         connection.Notification += (_, notification) => heard(notification.Payload);
         if (IsShared = await IsSharedAsync(connection, cancellationToken))
@@ -197,6 +215,11 @@ internal sealed class PostgreSqlDatabase : Database
         );
         await transaction.CommitAsync(cancellationToken);
     }
+
+    public override Task FinishMigrationsAsync(
+        DbConnection connection,
+        CancellationToken cancellationToken
+    ) => SqlSiloFence.GuardTablesAsync(connection, cancellationToken);
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {

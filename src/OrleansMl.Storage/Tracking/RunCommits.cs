@@ -1,5 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tracking;
@@ -40,7 +41,7 @@ internal sealed class RunCommits(
 
         if (isFirst)
             _ = LeadAsync();
-        return write.Done.Task.WaitAsync(cancellationToken);
+        return OutageDeadline.LimitAsync(write.Done.Task.WaitAsync(cancellationToken));
     }
 
     // A writer that finds no other commits on its own thread, which saves two hand-overs. Those who arrive meanwhile must not delay its response.

@@ -1,11 +1,15 @@
 using System.Data.Common;
 using System.Net.Sockets;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Orleans.Storage;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
@@ -23,6 +27,14 @@ public sealed class ErrorTests(GatewayCluster cluster)
             { new OverloadedException("m"), 429, "overloaded" },
             { new UnavailableException("m"), 503, "unavailable" },
             { new TimeoutException("m"), 503, "timeout" },
+            { new TaskCanceledException("m"), 503, "timeout" },
+            { new Polly.Timeout.TimeoutRejectedException("m"), 503, "timeout" },
+            {
+                new InvalidOperationException("m", new UnavailableException("m")),
+                503,
+                "unavailable"
+            },
+            { new Orleans.Runtime.OrleansException("No active nodes"), 503, "unavailable" },
             { new InconsistentStateException("m"), 503, "unavailable" },
             { new InvalidOperationException("m", new SocketException(111)), 503, "unavailable" },
             {
@@ -50,6 +62,30 @@ public sealed class ErrorTests(GatewayCluster cluster)
         Assert.Equal(code, answer.Body.Code);
         Assert.Equal(status is 429 or 503 or 507, answer.RetryAfterSeconds is not null);
         Assert.DoesNotContain("secret", answer.Body.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_silo_that_is_cut_off_rejects_requests_but_stays_live()
+    {
+        await using var gateway = await TestGateway.StartAsync(cluster, _ => { });
+        var links = gateway.Services.GetRequiredService<ClusterLinks>();
+        var link = new BrokenLink { Silo = "a", Description = "Silo a cannot reach the database." };
+
+        links.Update(new LinkStatus { Evictions = [link] });
+        var status = await gateway.SendAsync<ClusterStatus>(HttpMethod.Get, "/api/v1/status");
+        Assert.Equal([link], status.BrokenLinks);
+
+        links.Update(new LinkStatus { CutOff = link.Description });
+        foreach (var path in (string[])["/v2/health/ready", "/api/v1/models"])
+        {
+            var error = await gateway.RejectedAsync(HttpMethod.Get, path, null, 503, "unavailable");
+            Assert.Contains(link.Description, error.Error);
+        }
+        using var live = await gateway.Http.GetAsync(
+            "/v2/health/live",
+            TestContext.Current.CancellationToken
+        );
+        Assert.True(live.IsSuccessStatusCode);
     }
 
     [Fact]
@@ -81,7 +117,11 @@ public sealed class ErrorTests(GatewayCluster cluster)
     [Fact]
     public async Task What_grains_throw_reaches_the_caller_as_its_status()
     {
-        await using var gateway = await TestGateway.StartAsync(cluster);
+        var log = new WarningLog<ErrorMiddleware>();
+        await using var gateway = await TestGateway.StartAsync(
+            cluster,
+            adjust: services => services.AddSingleton<ILogger<ErrorMiddleware>>(log)
+        );
         cluster.World.Faults["err-timeout"] = () => new TimeoutException("no answer");
         cluster.World.Faults["err-loading"] = () => new UnavailableException("still loading");
         cluster.World.Faults["err-defect"] = () => new InvalidOperationException("secret");
@@ -105,6 +145,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
             TestContext.Current.CancellationToken
         );
 
+        Assert.Contains(defect.TraceId!, Assert.Single(log.Messages));
         Assert.Equal(503, (int)response.StatusCode);
         Assert.NotNull(response.Headers.RetryAfter);
         Assert.DoesNotContain("secret", defect.Error, StringComparison.Ordinal);

@@ -1,9 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Serving.Residency;
+using OrleansMl.Services.Serving.Rollout;
 
 namespace OrleansMl.Grains.Tests.Serving;
 
@@ -42,6 +44,27 @@ public sealed class LoadBesideDeadSiloTests
         Assert.Equal(1, answer.Version);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_warm_up_that_meets_an_outage_is_unavailable_rather_than_a_conflict(
+        bool isTimeout
+    )
+    {
+        Exception outage = isTimeout
+            ? new TimeoutException("no response")
+            : new UnavailableException("cut off") { IsOutage = true };
+        await using var cluster = await ServingAsync(new LostCalls(int.MaxValue, outage));
+        var warmUp = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<VersionWarmUp>();
+
+        var error = await Assert.ThrowsAsync<UnavailableException>(() =>
+            warmUp.WarmAsync(Version, GrainCluster.Cancel)
+        );
+
+        Assert.Contains(outage.Message, error.Message);
+        Assert.DoesNotContain("force", error.Message);
+    }
+
     private static async Task<GrainCluster> ServingAsync(LostCalls lost)
     {
         var cluster = await GrainCluster.StartAsync(services =>
@@ -57,7 +80,7 @@ public sealed class LoadBesideDeadSiloTests
         cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<ILocalPredictor>();
 
     /// <summary>The first calls of the model's residency grain find its silo gone.</summary>
-    private sealed class LostCalls(int calls) : IOutgoingGrainCallFilter
+    private sealed class LostCalls(int calls, Exception? error = null) : IOutgoingGrainCallFilter
     {
         private int _left = calls;
 
@@ -67,7 +90,7 @@ public sealed class LoadBesideDeadSiloTests
             context.Request.GetInterfaceType() == typeof(IModelResidencyGrain)
             && Interlocked.Decrement(ref _left) >= 0
                 ? Task.FromException(
-                    new SiloUnavailableException("The target silo became unavailable.")
+                    error ?? new SiloUnavailableException("The target silo became unavailable.")
                 )
                 : context.Invoke();
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
@@ -47,6 +48,29 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
         var rows = await catalog.ListAsync(new CatalogQuery(CatalogKinds.Model, []), Token);
         Assert.Equal(16, rows.Count);
         Assert.Single(await metrics.ReadAsync(run, null, 10, Token));
+    }
+
+    [Fact]
+    public async Task A_request_gives_up_when_its_deadline_expires_and_its_write_is_canceled()
+    {
+        var links = new ClusterLinks();
+        var catalog = _db.Get<ICatalog>();
+        await _server.StopAsync();
+        Assert.Null(await _db.Get<ISiloFence>().ProbeAsync(Token));
+
+        var write = RequestAsync();
+        links.Update(new() { Outage = "The link is down." });
+
+        var error = await Assert.ThrowsAsync<UnavailableException>(() => write);
+        Assert.Contains("The link is down.", error.Message);
+        await _server.RestartAsync();
+        Assert.Empty(await catalog.ListAsync(new CatalogQuery(CatalogKinds.Model, []), Token));
+
+        async Task RequestAsync()
+        {
+            OutageDeadline.Begin(links, TimeProvider.System);
+            await WriteAsync(catalog, "abandoned");
+        }
     }
 
     [Fact]

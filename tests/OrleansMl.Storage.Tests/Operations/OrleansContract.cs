@@ -195,7 +195,9 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
 
             var read = new GrainState<ProbeState>();
             await orleans.ReadStateAsync("probe", id, read, Token);
-            Assert.Equal((key, "3", "3"), (read.State?.Value, read.ETag, state.ETag));
+            // On PostgreSQL, the read claims the state.
+            var claimed = Db.Options.Database.Provider == DatabaseProvider.PostgreSql ? "4" : "3";
+            Assert.Equal((key, claimed, "3"), (read.State?.Value, read.ETag, state.ETag));
         }
     }
 

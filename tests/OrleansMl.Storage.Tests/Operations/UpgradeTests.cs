@@ -80,8 +80,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
                 "UPDATE OrleansMembershipTable SET IAmAliveTime = clock_timestamp()"
             );
 
-        var refused = await Assert.ThrowsAsync<ConflictException>(() => migration);
-        Assert.Contains("stop all silos", refused.Message, StringComparison.Ordinal);
+        var conflict = await Assert.ThrowsAsync<ConflictException>(() => migration);
+        Assert.Contains("stop all silos", conflict.Message, StringComparison.Ordinal);
         Assert.Equal(before, await ReadVersionsAsync(db));
 
         // The silo was killed, so it is still listed as active.
@@ -154,7 +154,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     {
         foreach (var migration in SqlResources.Migrations(folder))
         {
-            if (migration.Version <= Released || migration.Finishing)
+            // The fence ignores sessions without a tag, such as the last release's (SiloFenceTests).
+            if (migration.Version <= Released || migration.Finishing || migration.Name == "fencing")
                 continue;
             foreach (var statement in Statements(RemoveHarmlessTriggers(migration.Sql)))
                 Assert.True(

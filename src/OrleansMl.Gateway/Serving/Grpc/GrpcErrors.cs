@@ -58,8 +58,8 @@ internal sealed partial class GrpcErrors(
         );
         if (errorResult.IsInternal)
         {
-            LogInternal(error, call.Method);
             var trace = ErrorMiddleware.TraceId(context);
+            LogInternal(error, call.Method, trace);
             errorResult = errorResult with
             {
                 Body = errorResult.Body with
@@ -118,7 +118,7 @@ internal sealed partial class GrpcErrors(
         if (OfReading(error) is { } unread)
             WriteError(context, ErrorResult.Of(unread));
         else
-            LogInternal(error, call.Method);
+            LogInternal(error, call.Method, ErrorMiddleware.TraceId(context));
     }
 
     // Maps exceptions from reading a message, which our own calls never throw; null for any other.
@@ -203,6 +203,6 @@ internal sealed partial class GrpcErrors(
     private static string Shorten(string text) =>
         text.Length <= MaxDetail ? text : $"{text.AsSpan(0, MaxDetail)}…";
 
-    [LoggerMessage(LogLevel.Error, "gRPC {Method} failed.")]
-    private partial void LogInternal(Exception exception, string method);
+    [LoggerMessage(LogLevel.Error, "gRPC {Method} failed (trace ID {TraceId}).")]
+    private partial void LogInternal(Exception exception, string method, string traceId);
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Runtime.MembershipService.SiloMetadata;
-using Orleans.Runtime.Messaging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -125,12 +124,7 @@ internal sealed partial class ServingSilos(
         {
             return await call(At(silo));
         }
-        catch (Exception error)
-            when (error
-                    is OrleansMessageRejectionException
-                        or ConnectionFailedException
-                        or TimeoutException
-            )
+        catch (Exception error) when (SiloFailures.IsSiloFailure(error))
         {
             throw new SiloUnreachableException(error.Message, error);
         }

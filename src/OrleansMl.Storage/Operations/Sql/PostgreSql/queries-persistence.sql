@@ -16,11 +16,12 @@ WHERE GrainIdHash = @GrainIdHash AND GrainTypeHash = @GrainTypeHash AND ServiceI
 RETURNING Version AS NewGrainStateVersion;
 
 -- key: ReadFromStorageKey
-SELECT PayloadBinary, Version
-FROM OrleansStorage
+UPDATE OrleansStorage
+SET Version = Version + 1 /* A read claims the state: the ETag of any earlier activation no longer matches. */
 WHERE GrainIdHash = @GrainIdHash AND GrainTypeHash = @GrainTypeHash AND ServiceId = @ServiceId
   AND GrainTypeString = @GrainTypeString AND GrainIdN0 = @GrainIdN0 AND GrainIdN1 = @GrainIdN1
-  AND COALESCE(GrainIdExtensionString, '') = COALESCE(@GrainIdExtensionString, '');
+  AND COALESCE(GrainIdExtensionString, '') = COALESCE(@GrainIdExtensionString, '')
+RETURNING PayloadBinary, Version;
 
 -- key: ClearStorageKey
 UPDATE OrleansStorage

@@ -1,0 +1,12 @@
+namespace OrleansMl.Core.Operations;
+
+/// <summary>Revokes the write access of silos that have left the cluster. A silo is identified by its Orleans address.</summary>
+public interface ISiloFence
+{
+    /// <summary>Returns once the silos' writes in progress have ended and the database rejects all further ones. Idempotent.</summary>
+    Task FenceAsync(IReadOnlyCollection<string> silos, CancellationToken cancellationToken);
+
+    /// <summary>Asks the database whether this silo is fenced, without retries and without waiting for a pooled connection.</summary>
+    /// <returns>Null if the database did not respond. Not thread-safe.</returns>
+    Task<bool?> ProbeAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,39 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Services.Membership;
+
+namespace OrleansMl.Grains.Membership;
+
+/// <summary>Registers the handling of network faults.</summary>
+public static class LinkSiloBuilderExtensions
+{
+    /// <summary>
+    /// Adds link probes, the eviction of half-connected silos and the fencing of dead ones. It needs <see cref="Core.Operations.ISiloFence"/>
+    /// and <see cref="Core.Operations.ClusterLinks"/>.
+    /// </summary>
+    /// <param name="timeout">How long a silo may stay half-connected.</param>
+    public static ISiloBuilder AddLinkMonitoring(this ISiloBuilder builder, TimeSpan timeout)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var services = builder.Services;
+        services.AddSingleton<ILinkPeers, LinkPeers>();
+
+        // Orleans creates call filters before the runtime that these two need.
+        // Probes concern a real network, so they take real time even where an application simulates its clock.
+        services.AddSingleton(provider => new Lazy<LinkMonitor>(() =>
+            ActivatorUtilities.CreateInstance<LinkMonitor>(provider, timeout, TimeProvider.System)
+        ));
+        services.AddSingleton(provider => new Lazy<DeadSiloFencing>(() =>
+            ActivatorUtilities.CreateInstance<DeadSiloFencing>(provider)
+        ));
+
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();
+        services.AddSingleton<IIncomingGrainCallFilter>(provider =>
+            ActivatorUtilities.CreateInstance<MembershipGate>(
+                provider,
+                typeof(LinkService).Assembly
+            )
+        );
+        builder.AddOutgoingGrainCallFilter<OutageCallFilter>();
+        return builder.AddGrainService<LinkService>();
+    }
+}

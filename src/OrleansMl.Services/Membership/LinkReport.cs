@@ -1,0 +1,24 @@
+namespace OrleansMl.Services.Membership;
+
+/// <summary>The state of one silo's own links. It holds durations, because the silos' clocks may differ.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.LinkReport")]
+internal sealed record LinkReport
+{
+    /// <summary>How long the database has been responding; zero unless it responded just now.</summary>
+    [Id(0)]
+    public TimeSpan DatabaseUp { get; init; }
+
+    /// <summary>How long the database has not responded; zero unless several probes have failed.</summary>
+    [Id(1)]
+    public TimeSpan DatabaseDown { get; init; }
+
+    /// <summary>The silos that responded just now.</summary>
+    [Id(2)]
+    public IReadOnlyList<SiloAddress> Reached { get; init; } = [];
+
+    /// <summary>The silos that missed several probes, each with the time since its last response.</summary>
+    [Id(3)]
+    public IReadOnlyDictionary<SiloAddress, TimeSpan> Unreachable { get; init; } =
+        new Dictionary<SiloAddress, TimeSpan>();
+}

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using Orleans.Concurrency;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Services.Membership;
+
+/// <summary>
+/// Lets a grain run only while its silo is certain to be a member, and after dead silos have been fenced. A silo that was replaced without
+/// knowing it would otherwise respond from outdated state, for example to acknowledge a repeated command.
+/// </summary>
+/// <param name="grains">The assembly of the grains to guard. An application's own grains are not affected.</param>
+internal sealed class MembershipGate(
+    Lazy<LinkMonitor> monitor,
+    Lazy<DeadSiloFencing> fencing,
+    System.Reflection.Assembly grains
+) : IIncomingGrainCallFilter
+{
+    private readonly ConcurrentDictionary<Type, bool> _isGuarded = new();
+
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        if (context.TargetId.IsSystemTarget() || !IsGuarded(context.TargetContext.GrainInstance))
+            return context.Invoke();
+
+        var fenced = fencing.Value.EnsureAsync();
+        return fenced.IsCompletedSuccessfully && monitor.Value.IsConfirmed
+            ? context.Invoke()
+            : WaitAndInvokeAsync(context, fenced);
+    }
+
+    private async Task WaitAndInvokeAsync(IIncomingGrainCallContext context, Task fenced)
+    {
+        await fenced;
+        await monitor.Value.ConfirmAsync();
+        await context.Invoke();
+    }
+
+    // A stateless worker has no successor.
+    private bool IsGuarded(object? grain) =>
+        grain is not null
+        && _isGuarded.GetOrAdd(
+            grain.GetType(),
+            static (type, ours) =>
+                type.Assembly == ours && !type.IsDefined(typeof(StatelessWorkerAttribute), false),
+            grains
+        );
+}

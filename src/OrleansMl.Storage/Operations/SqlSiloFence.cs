@@ -1,0 +1,143 @@
+using System.Data.Common;
+using Npgsql;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Storage.Operations;
+
+/// <summary>
+/// Fences silos in PostgreSQL. A trigger on every table checks the writer, so the fence covers grain state, reminders and all stores
+/// without their cooperation (ADR 0039).
+/// </summary>
+/// <param name="probeTimeout">How long a probe waits for the database.</param>
+internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTimeout)
+    : ISiloFence,
+        IAsyncDisposable
+{
+    /// <summary>The SQLSTATE with which the database rejects a fenced silo's write.</summary>
+    public const string Rejected = "OM001";
+
+    // A dead silo must still be able to read and update the membership table, and a starting one to migrate.
+    private const string UnguardedTables = """
+        SELECT oid::regclass::text FROM pg_class c
+        WHERE relkind = 'r' AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('oml_fenced_silo'))
+          AND (relname LIKE 'oml\_%' OR relname IN ('orleansstorage', 'orleansreminderstable')) AND relname <> 'oml_migration'
+          AND NOT EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'oml_fence')
+        """;
+
+    private const string Tags = "json_array_elements_text(@tags::json) AS tag";
+
+    private NpgsqlConnection? _probe;
+
+    /// <summary>Adds the trigger to each table that lacks it, so that no migration can forget it.</summary>
+    public static async Task GuardTablesAsync(DbConnection connection, CancellationToken token)
+    {
+        var tables = await connection.QueryAsync(UnguardedTables, row => row.GetString(0), token);
+
+        // One transaction per table: locking them all could deadlock with running silos. Another starting silo may be faster.
+        foreach (var table in tables)
+            await connection.RunAsync(
+                $"""
+                DO $$ BEGIN
+                    PERFORM set_config('synchronous_commit', 'off', true);
+                    CREATE TRIGGER oml_fence BEFORE INSERT OR UPDATE OR DELETE ON {table} FOR EACH STATEMENT EXECUTE FUNCTION oml_check_fence();
+                EXCEPTION WHEN duplicate_object THEN NULL;
+                END $$
+                """,
+                token
+            );
+    }
+
+    public Task FenceAsync(IReadOnlyCollection<string> silos, CancellationToken cancellationToken)
+    {
+        (string, object?) tags = ("tags", DatabaseText.Json(silos.Select(SiloTag.Of).Order()));
+        // The main pool may be full of statements that wait for the dead silo's locks.
+        return database.Reserved.ExecuteAsync(
+            "fence dead silos",
+            async (connection, token) =>
+            {
+                // Committed first, so that every later statement of these silos fails.
+                await connection.RunAsync(
+                    $"INSERT INTO oml_fenced_silo (tag) SELECT tag FROM {Tags} ON CONFLICT DO NOTHING",
+                    token,
+                    tags
+                );
+                // The sessions of an unreachable silo would keep their locks and connection slots until TCP gives up.
+                await connection.RunAsync(
+                    $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user AND right(application_name, 20) IN (SELECT tag FROM {Tags})",
+                    token,
+                    tags
+                );
+                await connection.RunAsync(
+                    $"SELECT pg_advisory_xact_lock(hashtextextended(tag, 0)) FROM {Tags}",
+                    token,
+                    tags
+                );
+                return await connection.RunAsync(
+                    "DELETE FROM oml_fenced_silo WHERE fenced_at < now() - interval '1 year'",
+                    token
+                );
+            },
+            cancellationToken
+        );
+    }
+
+    public async Task<bool?> ProbeAsync(CancellationToken cancellationToken)
+    {
+        // A connection can break while the database is available, for example when a fence ends it.
+        if (_probe is not null)
+        {
+            var began = TimeProvider.System.GetTimestamp();
+            if (await TryProbeAsync(cancellationToken) is { } isFenced)
+                return isFenced;
+            if (TimeProvider.System.GetElapsedTime(began) > probeTimeout / 2)
+                return null;
+        }
+        return await TryProbeAsync(cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => _probe?.DisposeAsync() ?? default;
+
+    private async Task<bool?> TryProbeAsync(CancellationToken cancellationToken)
+    {
+        var connection =
+            _probe
+            ?? database.CreateDedicatedConnection(settings =>
+                settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
+            );
+        _probe = null;
+
+        // The driver's own cancellation needs the broken link, so a slow probe is abandoned instead.
+        var probe = IsFencedAsync(connection);
+        await (
+            (Task)probe.WaitAsync(probeTimeout, TimeProvider.System, cancellationToken)
+        ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (probe.IsCompletedSuccessfully)
+        {
+            _probe = connection;
+            return await probe;
+        }
+
+        _ = CloseAsync(connection, probe);
+        cancellationToken.ThrowIfCancellationRequested();
+        return null;
+    }
+
+    private async Task<bool> IsFencedAsync(NpgsqlConnection connection)
+    {
+        if (connection.State != System.Data.ConnectionState.Open)
+            await connection.OpenAsync(CancellationToken.None);
+
+        return await connection.ScalarAsync(
+            "SELECT 1 FROM oml_fenced_silo WHERE tag = @tag",
+            CancellationToken.None,
+            ("tag", database.Tag)
+        )
+            is not null;
+    }
+
+    private static async Task CloseAsync(NpgsqlConnection connection, Task probe)
+    {
+        await probe.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connection.DisposeAsync();
+    }
+}

@@ -1,0 +1,140 @@
+using static OrleansMl.Grains.Tests.Membership.SimulatedLinks;
+
+namespace OrleansMl.Grains.Tests.Membership;
+
+public sealed class LinkTrackerTests
+{
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
+    private readonly SimulatedLinks _links = new("a", "b", "c");
+
+    [Fact]
+    public void A_silo_that_alone_lacks_the_database_is_evicted_and_named_until_it_returns()
+    {
+        _links.Cut("a", Database);
+        _links.Run(8);
+        Assert.Equal(
+            "Silo a cannot reach the database.",
+            Assert.Single(_links.StatusOf("b").Broken).Description
+        );
+
+        _links.Run(4);
+        Assert.Equal(["a"], _links.Evicted);
+        Assert.Equal(["a"], _links.EverCutOff);
+
+        _links.Run(10);
+        Assert.NotNull(_links.StatusOf("a").CutOff);
+        Assert.True(_links.StatusOf("a").Unconfirmed >= Lease);
+        Assert.Empty(_links.StatusOf("c").Broken);
+        Assert.Equal(
+            "Silo a was removed from the cluster because it could not reach the database.",
+            Assert.Single(_links.StatusOf("c").Evictions).Description
+        );
+
+        _links.Heal("a", Database);
+        _links.Start("a");
+        _links.Run(2);
+        Assert.Empty(_links.StatusOf("c").Evictions);
+    }
+
+    [Fact]
+    public void The_evicted_one_of_two_silos_stays_cut_off_when_the_other_falls_silent()
+    {
+        var links = new SimulatedLinks("a", "b");
+
+        links.Cut("b", Database);
+        links.Run(60);
+
+        Assert.Equal(["b"], links.Evicted);
+        Assert.NotNull(links.StatusOf("b").CutOff);
+    }
+
+    [Fact]
+    public void A_cut_between_two_silos_evicts_the_newer_one_only()
+    {
+        _links.Cut("a", "b");
+        _links.Run(60);
+
+        Assert.Equal(["b"], _links.Evicted);
+        Assert.Equal(["b"], _links.EverCutOff);
+        Assert.Equal("a", Assert.Single(_links.StatusOf("c").Evictions).Peer);
+    }
+
+    [Fact]
+    public void A_silo_with_two_broken_links_is_evicted_instead_of_its_peers()
+    {
+        var links = new SimulatedLinks("a", "b", "c", "d");
+
+        links.Cut("a", "c", "d");
+        links.Run(60);
+
+        Assert.Equal(["a"], links.Evicted);
+    }
+
+    [Fact]
+    public void A_shared_database_outage_stops_nothing_even_if_the_silos_reconnect_seconds_apart()
+    {
+        _links.Cut(Database, "a", "b", "c");
+        _links.Run(600);
+        Assert.All(
+            ["a", "b", "c"],
+            silo => Assert.Equal(TimeSpan.Zero, _links.StatusOf(silo).Unconfirmed)
+        );
+
+        foreach (var silo in (string[])["a", "b", "c"])
+        {
+            _links.Heal(silo, Database);
+            _links.Run(2);
+        }
+        Assert.Contains("reconnecting", _links.StatusOf("c").Outage);
+        _links.Run(30);
+
+        Assert.Null(_links.StatusOf("c").Outage);
+        Assert.Empty(_links.Evicted);
+        Assert.Empty(_links.EverCutOff);
+        Assert.Empty(_links.StatusOf("a").Broken);
+    }
+
+    [Fact]
+    public void A_majority_without_the_database_gets_three_times_as_long()
+    {
+        _links.Cut(Database, "a", "b");
+        _links.Run(28);
+        Assert.Empty(_links.Evicted);
+
+        _links.Run(10);
+        Assert.Equal(["a", "b"], _links.Evicted.Order());
+    }
+
+    [Fact]
+    public void An_isolated_silo_rejects_requests_and_gives_up_its_leases()
+    {
+        _links.Cut("a", "b", "c", Database);
+        _links.Run(11);
+
+        Assert.Equal(["a"], _links.EverCutOff);
+        Assert.True(_links.StatusOf("a").Unconfirmed >= Lease);
+        // A silo that responds to nobody is left to Orleans and its timeouts.
+        Assert.Empty(_links.Evicted);
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "c")]
+    [InlineData("a", Database)]
+    public void A_flapping_link_never_evicts_more_than_one_silo(string one, string other)
+    {
+        var random = new Random(59);
+        for (var flap = 0; flap < 100; flap++)
+        {
+            var before = _links.Evicted.Count;
+            _links.Cut(one, other);
+            _links.Run(random.Next(1, 25));
+            _links.Heal(one, other);
+            if (_links.Evicted.Count > before)
+                _links.Start(_links.Evicted[^1]);
+            _links.Run(random.Next(1, 10));
+        }
+
+        Assert.Single(_links.Evicted.Distinct());
+    }
+}
