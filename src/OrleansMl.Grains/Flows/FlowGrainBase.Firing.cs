@@ -91,6 +91,10 @@ internal abstract partial class FlowGrainBase
     /// <exception cref="UnavailableException">The trigger cannot be processed now and should be redelivered later.</exception>
     protected async Task FireForAsync(ScheduleFiring firing, CancellationToken cancellationToken)
     {
+        // A failure between storing a firing and scheduling its wake-up leaves only the redelivery to resume it.
+        if (HasPendingFiring && _timer is null)
+            await ScheduleWakeUpAsync();
+
         if (FindFiring(firing.Job!) is not null)
             return;
         if (IsPaused || State is not { Starting: null, Waiting: null })

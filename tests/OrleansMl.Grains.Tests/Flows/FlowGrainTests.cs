@@ -209,6 +209,42 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
+    public async Task A_redelivered_event_schedules_the_wake_up_that_a_failure_prevented()
+    {
+        await using var world = await StartAsync(
+            slots: 0,
+            services =>
+                services
+                    .AddSingleton(DispatchProxy.Create<IConsumerGroups, SeenGroups>())
+                    .AddSingleton(DispatchProxy.Create<IEventPublisher, SeenGroups>())
+        );
+        var flow = Flow(world);
+        await flow.SetAsync(
+            "{ triggers: [{ topic: orders }], steps: { count: { do: count, with: { to: 1, pause: 0 } } } }",
+            "ada",
+            expected: null,
+            GrainCluster.Cancel
+        );
+        await TakeAsync("0-1");
+        world.Cluster.Faults.Arm(1, after: true, only: $"state {flow.GetGrainId()}");
+        await Assert.ThrowsAsync<UnavailableException>(() => TakeAsync("0-2"));
+
+        await GrainCluster.RetryAsync(() => TakeAsync("0-2"));
+
+        var silo = world.Cluster.Inner.Silos[0].ServiceProvider;
+        Assert.NotNull(
+            await silo.GetRequiredService<IReminderTable>()
+                .ReadRow(flow.GetGrainId(), "fire", GrainCluster.Cancel)
+        );
+
+        async Task<bool> TakeAsync(string place)
+        {
+            await flow.TakeAsync("orders", $"topic/orders@{place}", "{}", GrainCluster.Cancel);
+            return true;
+        }
+    }
+
+    [Fact]
     public async Task A_run_from_a_step_on_has_the_results_before_it_and_backfills_run_once_for_each_version()
     {
         await using var world = await StartAsync(slots: 2);
