@@ -21,10 +21,11 @@ internal sealed class LinkPeers(
             Dictionary<SiloAddress, string> members = new() { [Self] = here.Name };
             foreach (var (silo, member) in membership.CurrentSnapshot.Members)
             {
+                // After a network fault or under clock skew, a silo's metadata can be missing for a long time.
                 var tags = metadata.GetSiloMetadata(silo).Metadata;
                 if (
                     member.Status == SiloStatus.Active
-                    && tags.ContainsKey(SiloMetadataKeys.ProbesLinks)
+                    && (tags.IsEmpty || tags.ContainsKey(SiloMetadataKeys.ProbesLinks))
                 )
                     members[silo] = tags.GetValueOrDefault(SiloMetadataKeys.Name, member.Name);
             }
