@@ -15,11 +15,18 @@ internal sealed class MembershipGate(
     System.Reflection.Assembly grains
 ) : IIncomingGrainCallFilter
 {
+    private const string TimerInterface = "Orleans.Runtime.IGrainTimerInvoker";
+
     private readonly ConcurrentDictionary<Type, bool> _isGuarded = new();
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
         if (context.TargetId.IsSystemTarget() || !IsGuarded(context.TargetContext.GrainInstance))
+            return context.Invoke();
+
+        // Orleans schedules a timer's next tick from within the current one, so a rejected tick would stop the timer
+        // permanently. A tick acknowledges nothing, and the database rejects its writes if the silo was replaced.
+        if (context.Request.GetInterfaceType().FullName == TimerInterface)
             return context.Invoke();
 
         var fenced = fencing.Value.EnsureAsync();
