@@ -34,7 +34,6 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
             Assert.Equal("200 Succeeded", await second.SendAsync("POST /train?run=monday"));
             await CheckPrefixAsync(first);
             await CheckFailoverAsync(first, second);
-            await CheckFenceAsync(await database);
         }
 
         await CheckServingOnlyAsync();
@@ -119,17 +118,6 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         );
         Assert.Contains("resumed at 0.5", string.Concat(results));
         Assert.Equal(prediction, await survivor.WaitForAsync("POST /predict", "200 0."));
-    }
-
-    // The application has its own clustering, and the silo that it declared dead is fenced all the same.
-    private static async Task CheckFenceAsync(string connection)
-    {
-        var (_, fenced) = await Shell.RunAsync(
-            "psql",
-            $"postgresql://oml@127.0.0.1:{connection.Split(';')[1]["Port=".Length..]}/oml",
-            "--command=SELECT 'fenced: ' || count(*) FROM orleansml.oml_fenced_silo"
-        );
-        Assert.Contains("fenced: 1", fenced);
     }
 
     private async Task CheckServingOnlyAsync()

@@ -360,7 +360,7 @@ public sealed class DeviceSessionTests
                 if (count == 2)
                     return FakeGateway.Json(
                         context,
-                        new CheckInAnswer { RetryAfterSeconds = 90, Reason = "no round is open" }
+                        new CheckInAnswer { RetryAfterSeconds = 47, Reason = "no round is open" }
                     );
                 context.Response.Headers.RetryAfter = "7";
                 return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");
@@ -383,7 +383,7 @@ public sealed class DeviceSessionTests
             stop.Token
         );
         await clock.PassAsync(due => due == TimeSpan.FromSeconds(7));
-        await clock.PassAsync(due => due == TimeSpan.FromSeconds(90));
+        await clock.PassAsync(due => due == TimeSpan.FromSeconds(47));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
         Assert.Equal(
