@@ -94,6 +94,7 @@ public sealed partial class OpenApiDocumentTests(GatewayCluster cluster)
             "array",
             Body("/api/v1/models/{model}/predict")["properties"]!["instances"]!["type"]!.ToString()
         );
+        Assert.NotNull(Body("/v2/repository/index")["properties"]?["ready"]);
 
         JsonNode Body(string path) =>
             paths[path]!["post"]!["requestBody"]!["content"]!["application/json"]!["schema"]!;

@@ -10,6 +10,6 @@ internal sealed record PredictBody
     /// <summary>One entry per example: an object with a property for each input or, for a single-input model, the value itself.</summary>
     public required IReadOnlyList<JsonElement> Instances { get; init; }
 
-    /// <summary>explain: what explains the answers (docs/guides/serving/explanations.md).</summary>
+    /// <summary>Supported parameter: explain, which requests an explanation (docs/guides/serving/explanations.md).</summary>
     public IReadOnlyDictionary<string, JsonElement>? Parameters { get; init; }
 }

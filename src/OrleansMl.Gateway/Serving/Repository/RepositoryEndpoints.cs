@@ -28,7 +28,7 @@ internal static class RepositoryEndpoints
                 "List all versions with their states; {\"ready\":true} lists those that are ready"
             )
             .WithName("listRepository")
-            .TakesBody(typeof(IReadOnlyDictionary<string, bool>))
+            .TakesBody(typeof(RepositoryIndexBody))
             .Produces<IReadOnlyList<RepositoryItem>>();
         v2.MapPost("/repository/models/{model}/load", LoadAsync)
             .Needs(Permission.Operate, ModelScope.Route)
