@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace OrleansMl.Architecture.Tests.Documentation;
 
 public sealed class ApiPagesTests
@@ -38,5 +40,27 @@ public sealed class ApiPagesTests
         );
         Assert.Contains("- Throws `", page, StringComparison.Ordinal);
         Assert.DoesNotContain("GetHashCode", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_interface_and_its_class_share_inherited_comments()
+    {
+        var docs = XmlDocs.Of(House.Load("OrleansMl.Client"));
+
+        AssertShared("Trust.KeysClient", "Trust.IKeysClient", "RotateAsync");
+        AssertShared("Erasure.IErasuresClient", "Erasure.ErasuresClient", "SubmitAsync");
+
+        void AssertShared(string source, string heir, string method)
+        {
+            var expected = docs.Summary(Method(source, method));
+            Assert.NotEmpty(expected);
+            Assert.Equal(expected, docs.Summary(Method(heir, method)));
+        }
+
+        static MethodInfo Method(string type, string name) =>
+            House
+                .Load("OrleansMl.Client")
+                .GetType($"OrleansMl.Client.{type}", throwOnError: true)!
+                .GetMethod(name)!;
     }
 }

@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 
-/// <summary>The doc comments of an assembly, as Markdown, from the XML file that the compiler writes beside it.</summary>
+/// <summary>The doc comments of an assembly, as Markdown, from the XML file that the compiler writes next to it.</summary>
 internal sealed class XmlDocs
 {
     private readonly Dictionary<string, XElement> _members;
@@ -24,10 +24,8 @@ internal sealed class XmlDocs
 
     public string Summary(MemberInfo member)
     {
-        if (_members.TryGetValue(Id(member), out var docs))
-            return docs.Element("inheritdoc")?.Attribute("cref") is { } source
-                ? $"See `{LastName(source.Value)}`."
-                : Text(docs.Element("summary"));
+        if (Find(member) is { } docs)
+            return Text(docs.Element("summary"));
 
         // The properties of a record's header are described as its parameters.
         return
@@ -38,18 +36,41 @@ internal sealed class XmlDocs
     }
 
     public string Parameter(ParameterInfo parameter) =>
-        _members.TryGetValue(Id(parameter.Member), out var docs)
-            ? Named(docs, "param", parameter.Name!)
-            : "";
+        Find(parameter.Member) is { } docs ? Named(docs, "param", parameter.Name!) : "";
 
-    public string Returns(MemberInfo member) =>
-        _members.TryGetValue(Id(member), out var docs) ? Text(docs.Element("returns")) : "";
+    public string Returns(MemberInfo member) => Text(Find(member)?.Element("returns"));
 
     public IEnumerable<(string Type, string When)> Exceptions(MemberInfo member) =>
-        _members.TryGetValue(Id(member), out var docs)
+        Find(member) is { } docs
             ? docs.Elements("exception")
                 .Select(e => (LastName(e.Attribute("cref")!.Value), Text(e)))
             : [];
+
+    // The compiler does not expand inheritdoc. A member's own elements come first, so they take precedence.
+    private XElement? Find(MemberInfo member)
+    {
+        if (!_members.TryGetValue(Id(member), out var docs))
+            return null;
+        if (docs.Element("inheritdoc") is not { } inherited)
+            return docs;
+
+        var sourceId = inherited.Attribute("cref")?.Value ?? InterfaceMemberId(member);
+        return sourceId is not null && _members.TryGetValue(sourceId, out var source)
+            ? new XElement(docs.Name, docs.Elements().Concat(source.Elements()))
+            : docs;
+    }
+
+    private string? InterfaceMemberId(MemberInfo member)
+    {
+        if (member.DeclaringType is not { } type)
+            return null;
+
+        var id = Id(member);
+        var signature = id[(2 + TypeId(type).Length)..];
+        return type.GetInterfaces()
+            .Select(contract => id[..2] + TypeId(contract) + signature)
+            .FirstOrDefault(_members.ContainsKey);
+    }
 
     private static string Named(XElement docs, string element, string name) =>
         Text(docs.Elements(element).FirstOrDefault(e => e.Attribute("name")?.Value == name));
