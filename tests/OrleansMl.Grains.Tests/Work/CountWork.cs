@@ -5,8 +5,8 @@ using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Work;
 
-/// <summary>Counts, with a pause before each number, and writes down which attempt counted which.</summary>
-internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Ask, CountWork.Reached>
+/// <summary>Counts up to a limit, and records which attempt counted each number.</summary>
+internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Request, CountWork.Progress>
 {
     public static void Register(IServiceCollection services) =>
         services.AddWork<CountWork>(
@@ -18,30 +18,34 @@ internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Ask, CountW
             }
         );
 
-    public async Task<Reached> RunAsync(WorkContext<Ask, Reached> work, CancellationToken stop)
+    public async Task<Progress> RunAsync(
+        WorkContext<Request, Progress> work,
+        CancellationToken stop
+    )
     {
-        var (ask, reached) = (work.Document, work.Checkpoint ?? new Reached([]));
-        while (reached.Attempts.Count < ask.To)
+        var request = work.Document;
+        var progress = work.Checkpoint ?? new Progress([]);
+        while (progress.Attempts.Count < request.To)
         {
-            await Task.Delay(TimeSpan.FromSeconds(ask.Pause), time, stop);
-            reached = new Reached([.. reached.Attempts, work.Attempt]);
-            await work.ReportAsync(reached.Attempts.Count, ask.To, "numbers", reached);
+            await Task.Delay(TimeSpan.FromSeconds(request.Pause), time, stop);
+            progress = new Progress([.. progress.Attempts, work.Attempt]);
+            await work.ReportAsync(progress.Attempts.Count, request.To, "numbers", progress);
         }
-        using var text = new MemoryStream(Encoding.UTF8.GetBytes($"Counted to {ask.To}.\n"));
+        using var text = new MemoryStream(Encoding.UTF8.GetBytes($"Counted to {request.To}.\n"));
         await work.StoreAsync("count.txt", text);
-        return reached;
+        return progress;
     }
 
-    public sealed record Ask
+    public sealed record Request
     {
-        [Key("The last number.")]
+        [Key("The number to count to.")]
         [Range(1, 1_000)]
         public required int To { get; init; }
 
-        [Key("Seconds before each number.")]
+        [Key("The delay before each number, in seconds.")]
         [Range(0, 3_600)]
         public double Pause { get; init; } = 1;
     }
 
-    public sealed record Reached(IReadOnlyList<int> Attempts);
+    public sealed record Progress(IReadOnlyList<int> Attempts);
 }

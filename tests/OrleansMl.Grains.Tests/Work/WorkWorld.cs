@@ -80,7 +80,7 @@ internal sealed class WorkWorld : IAsyncDisposable
     /// <summary>Which attempt counted which number.</summary>
     public static IReadOnlyList<int> Counted(WorkSnapshot work) =>
         JsonSerializer
-            .Deserialize<CountWork.Reached>(work.Result!, ContractsJson.Options)!
+            .Deserialize<CountWork.Progress>(work.Result!, ContractsJson.Options)!
             .Attempts;
 
     public async ValueTask DisposeAsync()

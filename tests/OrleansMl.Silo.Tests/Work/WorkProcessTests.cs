@@ -38,7 +38,7 @@ public sealed class WorkProcessTests : IDisposable
         Assert.Equal((WorkPhase.Succeeded, 2), (done.Phase, done.Attempt));
         Assert.Equal(AttemptOutcome.LeaseLost, done.Attempts[0].Outcome);
         var attempts = JsonSerializer
-            .Deserialize<CountWork.Reached>(done.Result!, ContractsJson.Options)!
+            .Deserialize<CountWork.Progress>(done.Result!, ContractsJson.Options)!
             .Attempts;
         Assert.Equal(40, attempts.Count);
         Assert.True(attempts.Count(attempt => attempt == 1) >= counted, done.Result);
