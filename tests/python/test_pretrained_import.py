@@ -128,7 +128,10 @@ def test_files_that_do_not_fit_the_graph_are_rejected(silo_environment, folder, 
 def test_a_folder_of_safetensors_gets_the_command_that_converts_it(oml, tmp_path):
     write(tmp_path, {"model.safetensors": "", "config.json": {}})
 
-    assert "optimum-cli export onnx" in oml("model", "import", "hf-rejected", tmp_path, check=False).stderr
+    printed = oml("model", "import", "hf-rejected", tmp_path, check=False).stderr
+
+    assert "optimum-cli export onnx" in printed
+    assert 'pip install "optimum-onnx[onnxruntime]"' in printed
 
 
 @pytest.mark.parametrize(

@@ -12,61 +12,32 @@ internal sealed partial class HuggingFaceHub : IDisposable
 {
     public const string Scheme = "hf://";
 
-    private const int MaxRedirects = 10;
     private const int MaxListingBytes = 16 << 20;
 
-    private readonly HttpClient _http;
+    private readonly HubConnection _hub;
     private readonly OrleansMlClientOptions _client;
-    private readonly Uri _endpoint;
-    private readonly string? _token;
     private readonly string? _onnxFile;
     private readonly string _repository;
     private readonly string _revision;
 
-    public HuggingFaceHub(string source, ModelImportOptions options, OrleansMlClientOptions client)
+    public HuggingFaceHub(string source, ModelImportOptions options, GatewayTransport transport)
     {
         if (Address().Match(source) is not { Success: true, Groups: var parts })
             throw new InvalidInputException(
                 $"Expected hf://ORG/REPO or hf://ORG/REPO@REVISION, got '{source}'."
             );
 
-        var endpoint = Setting(options.HubEndpoint, "HF_ENDPOINT") ?? "https://huggingface.co";
-        _endpoint =
-            Uri.TryCreate($"{endpoint.TrimEnd('/')}/", UriKind.Absolute, out var uri)
-            && uri.Scheme is "http" or "https"
-                ? uri
-                : throw new InvalidInputException(
-                    $"HF_ENDPOINT: expected an http or https address, got '{endpoint}'."
-                );
         (_repository, _revision) = (
             parts["repository"].Value,
             parts["revision"].Success ? parts["revision"].Value : "main"
         );
-        (_token, _onnxFile, _client) = (
-            Setting(options.HubToken, "HF_TOKEN"),
-            options.OnnxFile,
-            client
-        );
-        _http = new HttpClient(
-            new SocketsHttpHandler
-            {
-                AllowAutoRedirect = false,
-                ConnectTimeout = client.AttemptTimeout,
-            }
-        )
-        {
-            Timeout = client.Timeout,
-        };
-
-        static string? Setting(string? given, string variable) =>
-            (given ?? Environment.GetEnvironmentVariable(variable))?.Trim() is { Length: > 0 } value
-                ? value
-                : null;
+        (_onnxFile, _client) = (options.OnnxFile, transport.Options);
+        _hub = new HubConnection($"{Source}@{_revision}", options, transport);
     }
 
     private string Source => Scheme + _repository;
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _hub.Dispose();
 
     /// <summary>Downloads the files of one commit that an import needs.</summary>
     /// <returns>The model's address with that commit.</returns>
@@ -74,7 +45,8 @@ internal sealed partial class HuggingFaceHub : IDisposable
     {
         try
         {
-            var listing = await ListAsync(cancellationToken).ConfigureAwait(false);
+            var listing = await _hub.RetryAsync(ListAsync, () => 0, cancellationToken)
+                .ConfigureAwait(false);
             var files = listing
                 .Siblings.Where(file => RelativePath().IsMatch(file.Rfilename))
                 .ToLookup(file => file.Rfilename, StringComparer.Ordinal);
@@ -98,21 +70,11 @@ internal sealed partial class HuggingFaceHub : IDisposable
                     .ConfigureAwait(false);
             return $"{Source}@{listing.Sha}";
         }
-        catch (Exception error)
-            when (error
-                    is HttpRequestException
-                        or HttpIOException
-                        or JsonException
-                        or OperationCanceledException
-                && !cancellationToken.IsCancellationRequested
-            )
+        catch (Exception error) when (error is HttpRequestException or JsonException)
         {
-            var reason =
-                error is OperationCanceledException
-                    ? "the server stopped responding"
-                    : error.Message.TrimEnd('.');
+            var reason = error.Message.TrimEnd('.');
             throw new IOException(
-                $"{Source} could not be downloaded from {_endpoint.Authority}: {reason}. Try again, set HF_ENDPOINT to a mirror, or import a local copy of the folder.",
+                $"{Source} could not be downloaded from {_hub.Authority}: {reason}. Try again, set HF_ENDPOINT to a mirror, or import a local copy of the folder.",
                 error
             );
         }
@@ -138,8 +100,9 @@ internal sealed partial class HuggingFaceHub : IDisposable
             cancellationToken,
             timeout.Token
         );
-        using var response = await GetAsync(
+        using var response = await _hub.GetAsync(
                 $"api/models/{_repository}/revision/{Uri.EscapeDataString(_revision)}?blobs=true",
+                offset: 0,
                 linked.Token
             )
             .ConfigureAwait(false);
@@ -160,89 +123,83 @@ internal sealed partial class HuggingFaceHub : IDisposable
         CancellationToken cancellationToken
     )
     {
-        using var idle = new CancellationTokenSource(_client.Timeout, _client.TimeProvider);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(
-            cancellationToken,
-            idle.Token
-        );
-        using var response = await GetAsync(
-                $"{_repository}/resolve/{Uri.EscapeDataString(commit)}/{file.Rfilename}",
-                linked.Token
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await using var target = File.Create(path);
+        var address = $"{_repository}/resolve/{Uri.EscapeDataString(commit)}/{file.Rfilename}";
+        var length = await _hub.RetryAsync(
+                token => ResumeAsync(address, file, target, token),
+                () => target.Length,
+                cancellationToken
             )
             .ConfigureAwait(false);
-        var body = await response.Content.ReadAsStreamAsync(linked.Token).ConfigureAwait(false);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        using var target = File.OpenHandle(path, FileMode.Create, FileAccess.Write);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var (buffer, length) = (new byte[1 << 16], 0L);
-        while (
-            await body.ReadAsync(buffer, linked.Token).ConfigureAwait(false) is > 0 and var count
-        )
-        {
-            idle.CancelAfter(_client.Timeout);
-            hash.AppendData(buffer, 0, count);
-            await RandomAccess
-                .WriteAsync(target, buffer.AsMemory(0, count), length, linked.Token)
-                .ConfigureAwait(false);
-            if ((length += count) > int.MaxValue)
-                throw new InvalidInputException(
-                    $"{Source}: {file.Rfilename} exceeds a model's limit of 2 GiB."
-                );
-        }
 
+        target.Position = 0;
+        var hash = await SHA256.HashDataAsync(target, cancellationToken).ConfigureAwait(false);
         if (
             length != (file.Size ?? length)
-            || (
-                file.Lfs?.Sha256 is { } expected
-                && expected != Convert.ToHexStringLower(hash.GetHashAndReset())
-            )
+            || (file.Lfs?.Sha256 is { } expected && expected != Convert.ToHexStringLower(hash))
         )
             throw new HttpRequestException(
                 $"{file.Rfilename} does not match its listed size or SHA-256"
             );
     }
 
-    /// <summary>Follows redirects itself: those within the Hub need the token, and those to a CDN must not get it.</summary>
-    private async Task<HttpResponseMessage> GetAsync(
-        string path,
+    /// <summary>Appends the rest of a file, and returns its length. The address names a commit, so the content cannot change.</summary>
+    private async Task<long> ResumeAsync(
+        string address,
+        ListedFile file,
+        FileStream target,
         CancellationToken cancellationToken
     )
     {
-        var uri = new Uri(_endpoint, path);
-        for (var redirects = 0; ; redirects++)
+        if (target.Length == file.Size)
+            return target.Length;
+
+        using var response = await _hub.GetAsync(address, target.Length, cancellationToken)
+            .ConfigureAwait(false);
+
+        // A mirror may ignore the range and send the whole file.
+        var start =
+            response.StatusCode is HttpStatusCode.PartialContent
+                ? response.Content.Headers.ContentRange?.From ?? target.Length
+                : 0;
+        target.SetLength(Math.Min(start, target.Length));
+        target.Position = target.Length;
+
+        await using var body = new IdleTimeoutStream(
+            await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false),
+            _client.Timeout,
+            _client.TimeProvider
+        );
+        var buffer = new byte[1 << 16];
+        while (await ReadAsync().ConfigureAwait(false) is > 0 and var count)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, uri);
-            if (
-                _token is not null
-                && (uri.Scheme, uri.Authority) == (_endpoint.Scheme, _endpoint.Authority)
-            )
-                request.Headers.Authorization = new("Bearer", _token);
-
-            var response = await _http
-                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
+            await target
+                .WriteAsync(buffer.AsMemory(0, count), cancellationToken)
                 .ConfigureAwait(false);
-            if (response.IsSuccessStatusCode)
-                return response;
-
-            var (status, location) = (response.StatusCode, response.Headers.Location);
-            response.Dispose();
-            if (
-                status
-                is HttpStatusCode.Unauthorized
-                    or HttpStatusCode.Forbidden
-                    or HttpStatusCode.NotFound
-            )
+            if (target.Position > int.MaxValue)
                 throw new InvalidInputException(
-                    $"{Source}@{_revision} was not found or is not accessible (HTTP {(int)status}). Check the name and revision. For a private or gated model, set HF_TOKEN to a token that can read it."
+                    $"{Source}: {file.Rfilename} exceeds a model's limit of 2 GiB."
                 );
+        }
 
-            uri =
-                location is not null
-                && redirects < MaxRedirects
-                && new Uri(uri, location) is var next
-                && (next.Scheme == uri.Scheme || next.Scheme == "https")
-                    ? next
-                    : throw new HttpRequestException($"the server returned HTTP {(int)status}");
+        return target.Length < file.Size
+            ? throw new HttpRequestException(
+                $"{file.Rfilename} ended after {target.Length:N0} of {file.Size:N0} bytes"
+            )
+            : target.Length;
+
+        // Errors of the connection are retried, but not those of the disk.
+        async ValueTask<int> ReadAsync()
+        {
+            try
+            {
+                return await body.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            }
+            catch (IOException error)
+            {
+                throw new HttpRequestException(error.Message, error);
+            }
         }
     }
 

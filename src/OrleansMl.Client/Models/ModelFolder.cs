@@ -55,7 +55,7 @@ internal sealed record ModelFolder(IReadOnlyList<string> Graph, IReadOnlyList<st
                 Path.GetExtension(name) is ".safetensors" or ".bin"
             );
             throw new InvalidInputException(
-                $"{source} has no ONNX file{(weights is null ? "" : $", only weights without a graph ({weights})")}. Convert the model with 'optimum-cli export onnx --model {source.Replace(HuggingFaceHub.Scheme, "", StringComparison.Ordinal)} FOLDER' (pip install optimum-onnx), and import FOLDER."
+                $"{source} has no ONNX file{(weights is null ? "" : $", only weights without a graph ({weights})")}. Convert the model with 'optimum-cli export onnx --model {source.Replace(HuggingFaceHub.Scheme, "", StringComparison.Ordinal)} FOLDER' (pip install \"optimum-onnx[onnxruntime]\"), and import FOLDER."
             );
         }
 

@@ -229,7 +229,7 @@ public sealed class ModelsClient : IModelsClient
 
         async Task<ModelVersionSnapshot> DownloadAndImportAsync()
         {
-            using var hub = new HuggingFaceHub(path, options, _transport.Options);
+            using var hub = new HuggingFaceHub(path, options, _transport);
             var folder = Directory.CreateTempSubdirectory("oml-model-").FullName;
             try
             {

@@ -5,17 +5,16 @@ import http.client
 import json
 import os
 import re
-import shutil
 import tempfile
 import urllib.error
-import urllib.request
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from posixpath import basename, dirname
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
+from ._hub import Hub
 from .errors import InvalidInputError, UnavailableError
 
 _CONFIGURATION = re.compile(
@@ -26,23 +25,22 @@ _ADDRESS = re.compile(r"hf://(\w[\w.-]*/\w[\w.-]*)/?(?:@(\w\S*))?")
 # No segment starts with a dot, so a listed file cannot be written outside the folder.
 _RELATIVE_PATH = re.compile(r"\w[\w .+-]*(/\w[\w .+-]*)*")
 _MAX_BYTES = 2**31
-_TIMEOUT = 60
 
 
 @contextmanager
-def located(source: str, onnx_file: str | None) -> Iterator[tuple[Path, str]]:
+def located(source: str, onnx_file: str | None, retries: int) -> Iterator[tuple[Path, str]]:
     """Yields a model's local path and its origin. A download is deleted afterwards."""
     if not source.startswith("hf://"):
         yield Path(source), Path(source).absolute().name
         return
     with tempfile.TemporaryDirectory(prefix="oml-model-") as folder:
         try:
-            origin = _download(source, onnx_file, Path(folder))
+            origin = _download(Hub(retries), source, onnx_file, Path(folder))
         except (OSError, http.client.HTTPException, json.JSONDecodeError, KeyError) as error:
             if isinstance(error, urllib.error.HTTPError) and error.code in (401, 403, 404):
                 raise InvalidInputError(
                     f"{source} was not found or is not accessible (HTTP {error.code}). Check the name and revision. "
-                    "For a private or gated model, set HF_TOKEN to a token that can read it."
+                    "For a private or gated model, run 'hf auth login' or set HF_TOKEN to a token that can read it."
                 ) from error
             raise UnavailableError(
                 f"{source} could not be downloaded: {error}. "
@@ -72,7 +70,8 @@ def _select(source: str, names: Collection[str], graph: str | None) -> tuple[lis
     if not graphs:
         raise InvalidInputError(
             f"{source} has no ONNX file; safetensors hold weights without a graph. Convert the model with 'optimum-cli "
-            f"export onnx --model {source.removeprefix('hf://')} FOLDER' (pip install optimum-onnx), and import FOLDER."
+            f"export onnx --model {source.removeprefix('hf://')} FOLDER' "
+            '(pip install "optimum-onnx[onnxruntime]"), and import FOLDER.'
         )
     usual = "onnx/model.onnx" if "onnx/model.onnx" in graphs else "model.onnx"
     graph = graph or (graphs[0] if len(graphs) == 1 else usual)
@@ -84,31 +83,12 @@ def _select(source: str, names: Collection[str], graph: str | None) -> tuple[lis
     return _with_weights(graph, names), {part: name for part, name in parts.items() if _CONFIGURATION.fullmatch(part)}
 
 
-class _Token(urllib.request.BaseHandler):
-    """Authorizes requests to the Hub, also after a redirect, but not those to its CDN."""
-
-    def __init__(self, endpoint: str) -> None:
-        self._origin = urlsplit(endpoint)[:2]
-
-    def http_request(self, request: urllib.request.Request) -> urllib.request.Request:
-        if (token := os.environ.get("HF_TOKEN", "").strip()) and urlsplit(request.full_url)[:2] == self._origin:
-            request.add_unredirected_header("Authorization", f"Bearer {token}")
-        return request
-
-    https_request = http_request
-
-
-def _download(source: str, onnx_file: str | None, folder: Path) -> str:
+def _download(hub: Hub, source: str, onnx_file: str | None, folder: Path) -> str:
     if (address := _ADDRESS.fullmatch(source)) is None:
         raise InvalidInputError(f"Expected hf://ORG/REPO or hf://ORG/REPO@REVISION, got '{source}'.")
-    endpoint = (os.environ.get("HF_ENDPOINT") or "https://huggingface.co").rstrip("/")
-    if urlsplit(endpoint).scheme not in ("http", "https"):
-        raise InvalidInputError(f"HF_ENDPOINT: expected an http or https address, got '{endpoint}'.")
 
     repository, revision = quote(address[1]), quote(address[2] or "main", safe="")
-    opener = urllib.request.build_opener(_Token(endpoint))
-    with opener.open(f"{endpoint}/api/models/{repository}/revision/{revision}?blobs=true", timeout=_TIMEOUT) as body:
-        listing = json.load(body)
+    listing = hub.read_json(f"api/models/{repository}/revision/{revision}?blobs=true")
     files = {file["rfilename"]: file for file in listing["siblings"] if _RELATIVE_PATH.fullmatch(file["rfilename"])}
     graph, configuration = _select(f"hf://{repository}", files, onnx_file)
     needed = [*configuration.values(), *graph]
@@ -118,9 +98,7 @@ def _download(source: str, onnx_file: str | None, folder: Path) -> str:
     for name in needed:
         path = folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        url = f"{endpoint}/{repository}/resolve/{quote(listing['sha'])}/{quote(name)}"
-        with opener.open(url, timeout=_TIMEOUT) as body, path.open("wb") as target:
-            shutil.copyfileobj(body, target)
+        hub.download(f"{repository}/resolve/{quote(listing['sha'])}/{quote(name)}", files[name].get("size"), path)
         if not _is_intact(path, files[name]):
             raise OSError(f"{name} does not match its listed size or SHA-256")
     return f"hf://{repository}@{listing['sha']}"

@@ -81,7 +81,7 @@ class Transport:
         self._url = url
         self._key = key
         self._timeout = timeout
-        self._retries = _DEFAULT_RETRIES if retries is None else retries
+        self.retries = _DEFAULT_RETRIES if retries is None else retries
         self._outage_seconds = _OUTAGE_SECONDS if retries is None else 0.0
         self._last_responder: str | None = None
 
@@ -174,7 +174,7 @@ class Transport:
                 raise error
             if first_failure is None:
                 first_failure = time.monotonic()
-            if attempt >= self._retries:
+            if attempt >= self.retries:
                 if not is_outage or time.monotonic() + delay - first_failure >= self._outage_seconds:
                     raise error
                 _log.warning("Waiting for the cluster: %s", error)

@@ -104,7 +104,7 @@ class DeploymentCalls(ModelCalls):
         if preprocessing is not None:
             fields["preprocessing"] = b"".join(document_body(preprocessing).chunks())
 
-        with _model_files.located(os.fspath(source), onnx_file) as (path, origin):
+        with _model_files.located(os.fspath(source), onnx_file, self._transport.retries) as (path, origin):
             files, configuration = _model_files.read(path, onnx_file)
             body = multipart(fields | configuration, files)
             options = given(commandId=new_id(), source=origin, target=target)
