@@ -177,10 +177,11 @@ def test_the_console_and_the_api_take_a_large_photo(silo, post):
 def test_embeddings_have_the_format_of_openai(silo, post, tmp_path):
     request = {"model": TEXTS, "input": ["good bad good", "bad", "@good"]}
     expected = np.array([VECTORS[ids].sum(0) for ids in ([2, 3, 2], [3], [1, 2])])
+    units = [pytest.approx(list(row / np.linalg.norm(row))) for row in expected]
 
     assert post("/v1/embeddings", request).json() == {
         "object": "list",
-        "data": [{"object": "embedding", "index": i, "embedding": list(row)} for i, row in enumerate(expected)],
+        "data": [{"object": "embedding", "index": i, "embedding": unit} for i, unit in enumerate(units)],
         "model": f"{TEXTS}@1",
         "usage": {"prompt_tokens": 6, "total_tokens": 6},
     }
@@ -222,6 +223,21 @@ def test_embedding_errors_have_the_format_of_openai(post, change, status, messag
     assert response.status_code == status, response.text
     assert response.json()["error"].keys() == {"message", "type", "param", "code"}
     assert message in response.json()["error"]["message"]
+
+
+def test_the_list_of_models_has_the_encoders_that_a_key_may_use(silo, key):
+    def listed(key):
+        return requests.get(f"{silo.url}/v1/models", headers={"Authorization": f"Bearer {key}"}, timeout=300).json()
+
+    roles = {"roles": [], "projectRoles": {"media": ["predictor"]}}
+    restricted = silo.http("POST", "/api/v1/keys", {"name": "media.lister", "models": [PHOTOS], **roles})[1]["secret"]
+
+    [model] = listed(key)["data"]
+    assert model.pop("created") > 1e9
+    assert model == {"id": TEXTS, "object": "model", "owned_by": "orleansml"}
+    assert listed(restricted) == {"object": "list", "data": []}
+    assert TEXTS not in str(listed(silo.project_key("media-other", "predictor")))
+    assert listed("wrong")["error"]["code"] == "invalid_api_key"
 
 
 def test_embeddings_follow_the_models_and_limits_of_a_key(silo, post):

@@ -7,9 +7,11 @@ namespace OrleansMl.Gateway.Operations;
 internal static class OpenAiDialect
 {
     public const string EmbeddingsPath = "/v1/embeddings";
+    public const string ModelsPath = "/v1/models";
 
     public static bool IsCall(PathString path) =>
-        path.StartsWithSegments(EmbeddingsPath, StringComparison.OrdinalIgnoreCase);
+        path.StartsWithSegments(EmbeddingsPath, StringComparison.OrdinalIgnoreCase)
+        || path.StartsWithSegments(ModelsPath, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns an error as OpenAI's clients read it.</summary>
     public static object BodyOf(int status, ApiError error) =>

@@ -13,6 +13,7 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Embeddings;
@@ -20,7 +21,8 @@ namespace OrleansMl.Gateway.Serving.Embeddings;
 /// <summary>Serves encoders to callers that were written for OpenAI's embeddings API.</summary>
 internal static class EmbeddingEndpoints
 {
-    public static void Map(IEndpointRouteBuilder routes) =>
+    public static void Map(IEndpointRouteBuilder routes)
+    {
         routes
             .MapPost(OpenAiDialect.EmbeddingsPath, EmbedAsync)
             .WithTags("Predictions")
@@ -33,6 +35,47 @@ internal static class EmbeddingEndpoints
             )
             .TakesBody(typeof(EmbeddingRequest))
             .Produces<EmbeddingList>();
+        routes
+            .MapGet(OpenAiDialect.ModelsPath, ListAsync)
+            .WithTags("Predictions")
+            .Needs(Permission.Predict | Permission.Read)
+            .FiltersByProject()
+            .WithName("listEncoders")
+            .WithSummary("List the encoders, in the format of OpenAI's API")
+            .Produces<EncoderList>();
+    }
+
+    private static async Task<IResult> ListAsync(
+        [FromServices] ModelRepository repository,
+        [FromServices] ModelRoutes routes,
+        [FromServices] ModelSignatures signatures,
+        HttpContext context
+    )
+    {
+        var cancellationToken = context.RequestAborted;
+        var versions = await repository.VersionsAsync(Caller.Of(context), cancellationToken);
+        List<EncoderItem> encoders = [];
+        foreach (var name in versions.Select(id => id.Name).Distinct(StringComparer.Ordinal))
+        {
+            try
+            {
+                var model = (await routes.GetAsync(name, cancellationToken)).Model;
+                var served = ModelRoutes.Resolve(model, "");
+                if (
+                    Encoders.InputOf(await signatures.GetAsync(served, cancellationToken))
+                    is not null
+                )
+                    encoders.Add(
+                        new() { Id = name, Created = model.CreatedAt.ToUnixTimeSeconds() }
+                    );
+            }
+            catch (NotFoundException)
+            {
+                // The model was deleted meanwhile, or has no version that its name selects.
+            }
+        }
+        return Results.Json(new EncoderList { Data = encoders }, ContractsJson.Options);
+    }
 
     private static async Task EmbedAsync(
         InferenceService service,
@@ -104,7 +147,9 @@ internal static class EmbeddingEndpoints
         for (var row = 0; row < items.Length; row++)
         {
             var vector = values.Slice(row * width, dimensions).ToArray();
-            if (dimensions < width && TensorPrimitives.Norm(vector) is > 0 and var norm)
+
+            // OpenAI's embeddings have unit length, so its callers use dot products as cosine similarities.
+            if (TensorPrimitives.Norm(vector) is > 0 and var norm)
                 TensorPrimitives.Divide(vector, norm, vector);
 
             items[row] = new()

@@ -9,6 +9,6 @@ internal sealed record EmbeddingItem
     /// <summary>The zero-based position of the input.</summary>
     public required int Index { get; init; }
 
-    /// <summary>An array of numbers, or a base64 string.</summary>
+    /// <summary>A vector of unit length, as an array of numbers or a base64 string.</summary>
     public required object Embedding { get; init; }
 }

@@ -88,7 +88,8 @@ internal sealed class ModelRepository(
         CancellationToken cancellationToken
     ) => ModelRoutes.Resolve((await routes.GetAsync(model, cancellationToken)).Model, reference);
 
-    private async Task<List<ModelVersionId>> VersionsAsync(
+    /// <summary>Lists the versions that a caller may see, ordered by name and number.</summary>
+    public async Task<List<ModelVersionId>> VersionsAsync(
         Caller caller,
         CancellationToken cancellationToken
     )

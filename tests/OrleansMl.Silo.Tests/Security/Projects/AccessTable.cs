@@ -456,6 +456,7 @@ internal static class AccessTable
         GET /v2
         GET /v2/models/stats
         POST /v2/repository/index
+        GET /v1/models
         POST /inference.GRPCInferenceService/ServerMetadata
         POST /inference.GRPCInferenceService/RepositoryIndex
         POST /grpc.reflection.v1.ServerReflection/ServerReflectionInfo
