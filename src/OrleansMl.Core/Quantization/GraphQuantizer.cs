@@ -35,13 +35,19 @@ public sealed class GraphQuantizer
     private readonly GraphIndex _index;
     private readonly GraphWriter _graph;
     private readonly HashSet<string> _inputs;
+    private readonly HashSet<string> _features;
+    private readonly List<string> _warnings = [];
 
-    private GraphQuantizer(OnnxModel model, HashSet<string> inputs) =>
+    private GraphQuantizer(OnnxModel model, HashSet<string> inputs)
+    {
         (_model, _index, _graph, _inputs) = (model, new(model.Graph), new(model.Graph), inputs);
+        _features = FindFeatures(model.Graph);
+    }
 
     /// <summary>Quantizes a model in place. Its inputs, outputs and metadata stay the same, and the result is deterministic.</summary>
+    /// <returns>A warning for each first layer that no longer responds properly to some of its inputs.</returns>
     /// <exception cref="InvalidDataException">The model cannot be quantized. The message is a clause about the model.</exception>
-    public static void Quantize(
+    public static IReadOnlyList<string> Quantize(
         OnnxModel model,
         ModelSignature signature,
         CancellationToken cancellationToken
@@ -74,6 +80,25 @@ public sealed class GraphQuantizer
             !inputs.Contains(input.Name) && quantizer._index.InitializerOf(input.Name) is not null
         );
         graph.KeepOnly([.. graph.Output.Concat(graph.Input).Select(value => value.Name)]);
+        return quantizer._warnings;
+    }
+
+    /// <summary>Returns the tensors that carry the caller's numbers before any layer has mixed or looked them up.</summary>
+    private HashSet<string> FindFeatures(GraphProto graph)
+    {
+        HashSet<string> features = [.. _inputs];
+        foreach (var node in _index.NodesFor(graph.Output.Select(output => output.Name)))
+        {
+            var carried = node.OpType switch
+            {
+                "MatMul" or "Gemm" or "Conv" or "ConvTranspose" or "Shape" => [],
+                "Gather" => node.Input.Take(1),
+                _ => node.Input,
+            };
+            if (carried.Any(features.Contains))
+                features.UnionWith(node.Output);
+        }
+        return features;
     }
 
     private bool TryRewrite(NodeProto node) =>
@@ -93,7 +118,7 @@ public sealed class GraphQuantizer
     {
         if (
             Read(node.Input[1]) is not { } weights
-            || Store(weights, axis, sbyte.MaxValue) is not var (values, scales)
+            || Store(node, weights, axis, sbyte.MaxValue) is not var (values, scales)
         )
             return false;
 
@@ -106,7 +131,7 @@ public sealed class GraphQuantizer
     {
         if (
             Read(node.Input[0]) is not { } table
-            || Store(table, 0, sbyte.MaxValue) is not var (values, scales)
+            || Store(node, table, 0, sbyte.MaxValue) is not var (values, scales)
         )
             return false;
 
@@ -133,7 +158,7 @@ public sealed class GraphQuantizer
                 is not {
                     Shape: [>= MinIntegerSide and <= MaxIntegerDepth, >= MinIntegerSide]
                 } weights
-            || Store(weights, 1, ProductLimit) is not var (values, scales)
+            || Store(node, weights, 1, ProductLimit) is not var (values, scales)
         )
             return false;
 
@@ -206,7 +231,12 @@ public sealed class GraphQuantizer
     }
 
     /// <summary>Adds the integers, and scales that broadcast over them. The writer stores shared weights once.</summary>
-    private (string Values, string Scales)? Store(Weights weights, Index channels, int limit)
+    private (string Values, string Scales)? Store(
+        NodeProto node,
+        Weights weights,
+        Index channels,
+        int limit
+    )
     {
         var (values, shape) = weights;
         var axis = channels.GetOffset(shape.Length);
@@ -215,6 +245,16 @@ public sealed class GraphQuantizer
             || Int8Weights.Of(values, shape, axis, limit) is not { } quantized
         )
             return null;
+
+        if (
+            shape.Length == 2
+            && node.OpType is ("MatMul" or "Gemm")
+            && _features.Contains(node.Input[0])
+            && quantized.FindLostInputs(values, axis) is [var first, ..] lost
+        )
+            _warnings.Add(
+                $"The predictions may be far off: the weights of {lost.Count:N0} of the {shape[1 - axis]:N0} inputs of {node.Describe()} round to zero or nearly so, beginning with the input at index {first}. This happens if some inputs have much larger values than others. Compare the versions on a dataset before you serve this one, or train with scaled inputs."
+            );
 
         return (
             Constant(DataType.Int8, shape, quantized.Values),

@@ -33,4 +33,22 @@ internal sealed record Int8Weights(byte[] Values, float[] Scales)
         }
         return new Int8Weights(values, scales);
     }
+
+    /// <summary>Returns the inputs of a matrix whose rounding errors are more than half as large as their weights.</summary>
+    /// <param name="weights">The original matrix.</param>
+    /// <param name="axis">The dimension of its channels, which are the outputs.</param>
+    public List<int> FindLostInputs(float[] weights, int axis)
+    {
+        var inputs = weights.Length / Scales.Length;
+        var (squares, errors) = (new double[inputs], new double[inputs]);
+        for (var i = 0; i < weights.Length; i++)
+        {
+            var (input, channel) =
+                axis == 0 ? (i % inputs, i / inputs) : (i / Scales.Length, i % Scales.Length);
+            var error = weights[i] - ((sbyte)Values[i] * (double)Scales[channel]);
+            squares[input] += (double)weights[i] * weights[i];
+            errors[input] += error * error;
+        }
+        return [.. Enumerable.Range(0, inputs).Where(input => errors[input] > squares[input] / 4)];
+    }
 }

@@ -94,7 +94,10 @@ public sealed class QuantizeWork(
         var path = Path.Combine(Path.GetTempPath(), $"oml-quantized-{Guid.NewGuid():N}.onnx");
         try
         {
-            await DedicatedThread.RunAsync(() => Quantize(original, source.Path, path, stop), stop);
+            var warnings = await DedicatedThread.RunAsync(
+                () => Quantize(original, source.Path, path, stop),
+                stop
+            );
             var measured = await bench.MeasureAsync(
                 original,
                 (source.Path, path),
@@ -106,7 +109,7 @@ public sealed class QuantizeWork(
             await using var file = File.OpenRead(path);
             var onnx = (await store.PutAsync(file, stop)).Id;
             var version = await GrainRetry.CallAsync(
-                () => RegisterAsync(work, original, onnx, measured.Comparison, stop),
+                () => RegisterAsync(work, original, onnx, measured.Comparison, warnings, stop),
                 time,
                 stop
             );
@@ -129,8 +132,8 @@ public sealed class QuantizeWork(
         }
     }
 
-    /// <summary>Writes the INT8 file, and returns its length.</summary>
-    private static long Quantize(
+    /// <summary>Writes the INT8 file, and returns the quantizer's warnings.</summary>
+    private static IReadOnlyList<string> Quantize(
         ModelVersionSnapshot original,
         string source,
         string target,
@@ -140,10 +143,10 @@ public sealed class QuantizeWork(
         try
         {
             var model = OnnxModel.Read(() => File.OpenRead(source));
-            GraphQuantizer.Quantize(model, original.Signature, stop);
+            var warnings = GraphQuantizer.Quantize(model, original.Signature, stop);
             using var file = File.Create(target);
             model.Write(file);
-            return file.Length;
+            return warnings;
         }
         catch (InvalidDataException error)
         {
@@ -159,10 +162,12 @@ public sealed class QuantizeWork(
         ModelVersionSnapshot original,
         ArtifactId onnx,
         ModelComparison? scores,
+        IReadOnlyList<string> warnings,
         CancellationToken stop
     )
     {
-        List<string> notes = [.. scores?.Warnings ?? []];
+        // Scores show whether lost weights matter, so the quantizer's warnings are needed only without them.
+        List<string> notes = [.. scores is null ? warnings : scores.Warnings ?? []];
         var isTest =
             scores is not null
             && QuantizedEvaluations.AreTestScores(original, scores, work.Document.Split);

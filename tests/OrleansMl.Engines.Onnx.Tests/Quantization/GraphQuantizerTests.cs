@@ -22,6 +22,7 @@ public sealed class GraphQuantizerTests : IDisposable
         NullLogger<OnnxInferenceEngine>.Instance
     );
     private readonly Random _random = new(1);
+    private IReadOnlyList<string> _warnings = [];
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -51,6 +52,35 @@ public sealed class GraphQuantizerTests : IDisposable
         var tolerance = 0.02 * expected.Max(Math.Abs);
         Assert.Equal(expected, actual, (a, b) => Math.Abs(a - b) < tolerance);
         Assert.Equal("kept", OnnxModel.Read(() => File.OpenRead(quantized)).FindMetadata("note"));
+        Assert.Empty(_warnings);
+    }
+
+    [Theory]
+    [InlineData("product", 8, false)]
+    [InlineData("product", 17, false)]
+    [InlineData("dense", 17, true)]
+    [InlineData("scaled dense", 17, true)]
+    public void An_input_whose_weights_round_to_zero_is_reported(
+        string layer,
+        int opset,
+        bool isTransposed
+    )
+    {
+        var weights = Draw(2 * Width * Width);
+        for (var output = 0; output < 2 * Width; output++)
+        {
+            weights[IndexOf(3, output)] = 0;
+            weights[IndexOf(5, output)] /= 60_000;
+        }
+
+        Create(layer, opset, weights);
+
+        var warning = Assert.Single(_warnings);
+        Assert.Contains("1 of the 128 inputs", warning, StringComparison.Ordinal);
+        Assert.Contains("index 5.", warning, StringComparison.Ordinal);
+
+        int IndexOf(int input, int output) =>
+            isTransposed ? (output * Width) + input : (input * 2 * Width) + output;
     }
 
     [Fact]
@@ -115,7 +145,7 @@ public sealed class GraphQuantizerTests : IDisposable
         model.SetMetadata("note", "kept");
 
         var original = Save("original.onnx");
-        GraphQuantizer.Quantize(
+        _warnings = GraphQuantizer.Quantize(
             model,
             _engine.ReadSignature(original),
             TestContext.Current.CancellationToken
