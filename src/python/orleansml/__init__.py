@@ -3,6 +3,7 @@
 The functions of this module are the methods of a `Client` that reads OML_URL and OML_API_KEY.
 """
 
+from . import _telemetry  # noqa: F401 (imported for its effect on the environment)
 from ._version import VERSION
 from .client import Client
 from .code_task import CodeTask

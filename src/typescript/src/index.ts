@@ -1,3 +1,5 @@
+import { disableTelemetry } from "./model/telemetry.js";
+
 export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./common/errors.js";
 export { Device } from "./device.js";
 export type { Example, Examples, Prediction, Value } from "./model/examples.js";
@@ -7,3 +9,6 @@ export type { CallOptions, DeviceOptions, Outcome, RunOptions } from "./options.
 export type { DeviceIdentity } from "./secure/identity.js";
 export { IndexedDbStore } from "./storage/indexed-db-store.js";
 export { MemoryStore, type Store } from "./storage/store.js";
+
+// The app may load a model of its own before it creates a device. Bundlers can drop this call, so Device repeats it.
+disableTelemetry();

@@ -1,9 +1,13 @@
 """Runs an OrleansMl model with ONNX Runtime. MLflow imports this module in `mlflow.pyfunc.load_model`."""
 
 import json
+import os
 import re
 from pathlib import Path
 from typing import Any
+
+# ONNX Runtime starts its telemetry when it is imported.
+os.environ.setdefault("ORT_DISABLE_TELEMETRY", "1")
 
 import numpy as np
 import onnxruntime

@@ -5,11 +5,11 @@ from typing import Any, NamedTuple
 
 import numpy as np
 import onnx
-import onnxruntime
 from skl2onnx import convert_sklearn
 from skl2onnx.common.data_types import DoubleTensorType, FloatTensorType
 from skl2onnx.common.exceptions import MissingConverter, MissingShapeCalculator
 
+from .._onnx_runtime import onnxruntime
 from ..errors import ConversionError
 from .graph import DOUBLE, FLOAT, OPSETS
 from .table import Table

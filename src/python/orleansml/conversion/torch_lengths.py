@@ -32,7 +32,7 @@ def find_sequences(call: Call, example: Sequence[Any]) -> list[Axes]:
 
 def measure(call: Call, example: Sequence[Any], sequences: list[Axes], exported: Exported) -> Shapes | None:
     """Returns the output shapes; None if the graph differs from the module at a length that the module accepts."""
-    import onnxruntime
+    from .._onnx_runtime import onnxruntime
 
     options = onnxruntime.SessionOptions()
     options.log_severity_level = 4

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import onnxruntime
 
+from .._onnx_runtime import onnxruntime
 from .._transport import Json
 from ..errors import InvalidInputError
 from ._examples import ExampleEncoder, Examples
