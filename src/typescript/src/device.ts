@@ -4,6 +4,8 @@ import { Dataset } from "./model/dataset.js";
 import { countExamples, type Examples, type Prediction } from "./model/examples.js";
 import { predict } from "./model/prediction.js";
 import { findShortfall } from "./model/requirements.js";
+import { supportsSessionOptions } from "./model/runtime.js";
+import { disableTelemetry } from "./model/telemetry.js";
 import { chooseCluster } from "./model/training.js";
 import { type CallOptions, type DeviceOptions, type Outcome, type RunOptions, validateOptions } from "./options.js";
 import { Connection } from "./protocol/connection.js";
@@ -31,6 +33,11 @@ export class Device {
 
     constructor(private readonly options: DeviceOptions) {
         validateOptions(options);
+        disableTelemetry();
+        if (options.threads !== undefined && !supportsSessionOptions(options.runtime)) {
+            console.warn("@orleansml/device: onnxruntime-react-native ignores the option 'threads'.");
+        }
+
         this.transport = new Transport([options.url].flat(), options.fetch);
         this.models = new ModelCache(options);
         this.pacing = new Pacing(options.store, options.job);

@@ -24,7 +24,7 @@ export interface DeviceOptions {
     memoryBytes?: number;
     /** The operators of a reduced build of ONNX Runtime. The device declines a job that needs others. */
     operators?: readonly string[];
-    /** The number of ONNX Runtime's threads. Default: 1. In browsers, set `env.wasm.numThreads` of the runtime instead. */
+    /** The number of ONNX Runtime's threads. Default: 1. In browsers, set `env.wasm.numThreads` of the runtime instead. React Native ignores it. */
     threads?: number;
     /** Returns the certified key for a device number. Secure aggregation's `active` mode requires it. */
     identity?: (device: number) => DeviceIdentity | Promise<DeviceIdentity>;

@@ -22,7 +22,8 @@ export const { Device } = compileFunction(`${bundle.text}; return sdk;`, ["crypt
 
 export const runtime = {
     env: { versions: { "react-native": "1.24.3" } },
-    InferenceSession: node.InferenceSession,
+    // The native code loads the view's entire buffer, and never sees the options.
+    InferenceSession: { create: (model) => node.InferenceSession.create(new Uint8Array(model.buffer)) },
     Tensor: class extends node.Tensor {
         constructor(type, data, dims) {
             assert.equal(data.byteOffset, 0);

@@ -1,11 +1,24 @@
-import { fromUtf8, toUtf8 } from "../common/bytes.js";
+import { concat, fromUtf8, toUtf8 } from "../common/bytes.js";
 import { DeclinedError } from "../common/errors.js";
 
 // Field numbers of onnx.proto.
 const MODEL_GRAPH = 7;
 const GRAPH_NODE = 1;
+const GRAPH_INITIALIZER = 5;
+const TENSOR = { rawData: 9, externalData: 13, dataLocation: 14 };
+const ENTRY = { key: 1, value: 2 };
 const NODE = { input: 1, output: 2, operator: 4, attribute: 5 };
 const ATTRIBUTE = { name: 1, text: 4 };
+
+const VARINT = 0;
+const LENGTH_DELIMITED = 2;
+
+interface Field {
+    number: number;
+    value: Uint8Array;
+    /** The whole field, with its tag. */
+    encoded: Uint8Array;
+}
 
 // The length and value "NONE", with a two-byte length so that it is as long as "LOWER".
 const NONE = [0x84, 0x00, ...toUtf8("NONE")];
@@ -46,6 +59,27 @@ export function takeOverLowercasing(model: Uint8Array): Set<string> {
     return inputs;
 }
 
+/** Returns a copy of a model whose initializers contain their external data. */
+export function inlineExternalData(model: Uint8Array, files: { path: string; data: Uint8Array }[]): Uint8Array {
+    const inline = (tensor: Uint8Array): Uint8Array[] => {
+        const entries = new Map(
+            fields(tensor, TENSOR.externalData).map((entry) => [text(entry, ENTRY.key), text(entry, ENTRY.value)]),
+        );
+        if (entries.size === 0) return [tensor];
+
+        const file = files.find(({ path }) => path === entries.get("location"));
+        if (!file) throw new DeclinedError(`The job's graph needs the unlisted file ${entries.get("location")}.`);
+
+        const start = Number(entries.get("offset") ?? 0);
+        const data = file.data.subarray(start, start + Number(entries.get("length") ?? file.data.length));
+        const kept = parse(tensor).filter(
+            ({ number }) => number !== TENSOR.externalData && number !== TENSOR.dataLocation,
+        );
+        return [...kept.map(({ encoded }) => encoded), ...encode(TENSOR.rawData, [data])];
+    };
+    return concat(rewrite(model, MODEL_GRAPH, (graph) => rewrite(graph, GRAPH_INITIALIZER, inline)));
+}
+
 function sourceOf(node: Uint8Array, producers: Map<string, Uint8Array>): string {
     const name = text(node, NODE.input);
     const producer = producers.get(name);
@@ -62,26 +96,43 @@ function text(message: Uint8Array, field: number): string {
     return fromUtf8(fields(message, field)[0]);
 }
 
+/** Replaces each value of a length-delimited field. The result is a list of parts, so that weights are copied only once. */
+function rewrite(message: Uint8Array, field: number, replace: (value: Uint8Array) => Uint8Array[]): Uint8Array[] {
+    return parse(message).flatMap(({ number, value, encoded }) =>
+        number === field ? encode(field, replace(value)) : encoded,
+    );
+}
+
+function encode(field: number, parts: Uint8Array[]): Uint8Array[] {
+    const varint = (value: number): number[] =>
+        value < 128 ? [value] : [128 + (value % 128), ...varint(Math.floor(value / 128))];
+    const length = parts.reduce((sum, part) => sum + part.length, 0);
+    return [Uint8Array.from([...varint(8 * field + LENGTH_DELIMITED), ...varint(length)]), ...parts];
+}
+
 /** Returns the values of a protobuf message's length-delimited field. */
 function fields(message: Uint8Array, field: number): Uint8Array[] {
+    return parse(message).flatMap(({ number, value }) => (number === field ? [value] : []));
+}
+
+function parse(message: Uint8Array): Field[] {
     let position = 0;
     const varint = (): number => {
         const byte = message[position++];
         return byte >= 128 ? byte - 128 + 128 * varint() : byte;
     };
 
-    const values: Uint8Array[] = [];
+    const parsed: Field[] = [];
     while (position < message.length) {
+        const start = position;
         const tag = varint();
         const wireType = tag & 7;
-        if (wireType === 0) {
-            varint();
-            continue;
-        }
+        if (wireType === VARINT) varint();
 
-        const length = wireType === 2 ? varint() : wireType === 1 ? 8 : 4;
-        if (tag >> 3 === field) values.push(message.subarray(position, position + length));
+        const length = wireType === VARINT ? 0 : wireType === LENGTH_DELIMITED ? varint() : wireType === 1 ? 8 : 4;
+        const value = message.subarray(position, position + length);
         position += length;
+        parsed.push({ number: tag >> 3, value, encoded: message.subarray(start, position) });
     }
-    return values;
+    return parsed;
 }

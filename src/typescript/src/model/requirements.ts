@@ -1,6 +1,6 @@
 import { DeclinedError } from "../common/errors.js";
 import type { GraphInfo, Manifest, PlanModel } from "../protocol/messages.js";
-import { type OnnxRuntime, supportsStrings } from "./runtime.js";
+import { type OnnxRuntime, supportsSessionOptions, supportsStrings } from "./runtime.js";
 import { DATATYPES } from "./tensors.js";
 
 export function graphOf(model: PlanModel): GraphInfo {
@@ -15,11 +15,13 @@ export function graphOf(model: PlanModel): GraphInfo {
 /** Returns why the device cannot train the model, if it cannot. */
 export function findShortfall(
     model: PlanModel,
-    { memoryBytes, operators }: { memoryBytes?: number; operators?: readonly string[] },
+    { runtime, memoryBytes, operators }: { runtime: OnnxRuntime; memoryBytes?: number; operators?: readonly string[] },
 ): string | undefined {
     const graph = graphOf(model);
-    if (memoryBytes && graph.memoryBytes > memoryBytes) {
-        return `The job needs ${graph.memoryBytes} bytes of memory, but the device allows ${memoryBytes}.`;
+    // The estimate assumes that a session option turns memory patterns off.
+    const needed = graph.memoryBytes * (supportsSessionOptions(runtime) ? 1 : 2);
+    if (memoryBytes && needed > memoryBytes) {
+        return `The job needs ${needed} bytes of memory, but the device allows ${memoryBytes}.`;
     }
 
     const missing = operators ? graph.operators.filter((operator) => !operators.includes(operator)) : [];
@@ -27,8 +29,10 @@ export function findShortfall(
 }
 
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
-    if (manifest.format !== 1) {
-        throw new DeclinedError(`The job's model has format ${manifest.format}, expected 1. Update @orleansml/device.`);
+    if (manifest.format !== 1 && manifest.format !== 2) {
+        throw new DeclinedError(
+            `The job's model has format ${manifest.format}, expected 1 or 2. Update @orleansml/device.`,
+        );
     }
 
     for (const { name, type, datatype } of manifest.inputs) {

@@ -23,3 +23,8 @@ export interface OnnxRuntime {
 export function supportsStrings(runtime: OnnxRuntime): boolean {
     return runtime.env.versions["react-native"] === undefined;
 }
+
+/** For a model given as bytes, onnxruntime-react-native 1.24 takes the byte offset for the options, and so ignores them all. */
+export function supportsSessionOptions(runtime: OnnxRuntime): boolean {
+    return runtime.env.versions["react-native"] === undefined;
+}

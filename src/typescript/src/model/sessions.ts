@@ -2,8 +2,8 @@ import { Mutex } from "../common/async.js";
 import { DeclinedError, messageOf } from "../common/errors.js";
 import type { FileInfo, Manifest } from "../protocol/messages.js";
 import type { FileCache } from "../storage/file-cache.js";
-import { containsText, takeOverLowercasing } from "./graph-file.js";
-import { type OnnxRuntime, type RuntimeSession, supportsStrings } from "./runtime.js";
+import { containsText, inlineExternalData, takeOverLowercasing } from "./graph-file.js";
+import { type OnnxRuntime, type RuntimeSession, supportsSessionOptions, supportsStrings } from "./runtime.js";
 import { type TensorData, type Tensors, tensorOf } from "./tensors.js";
 
 const LARGE_BYTES = 16 << 20;
@@ -98,11 +98,12 @@ export class Sessions {
             logSeverityLevel: LOG_ERRORS_ONLY,
             ...(frozen.length > 0 && { externalData }),
         };
-        const native = await this.options.runtime.InferenceSession.create(content, options).catch((error) => {
+        const { runtime } = this.options;
+        const mustInline = frozen.length > 0 && !supportsSessionOptions(runtime);
+        const model = mustInline ? inlineExternalData(content, externalData.splice(0)) : content;
+        const native = await runtime.InferenceSession.create(model, options).catch((error) => {
             throw new DeclinedError(`ONNX Runtime cannot load the job's graph: ${messageOf(error)}`);
         });
-        // onnxruntime-react-native loads on another thread, so the buffers must stay referenced until here.
-        externalData.length = 0;
 
         const session = { native, lowercased, isExclusive };
         this.open.set(graph.sha256, session);
