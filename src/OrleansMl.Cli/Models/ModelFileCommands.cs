@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.ModelImport;
 using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Cli.Models;
@@ -209,14 +210,15 @@ internal static class ModelFileCommands
             );
             session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
             if (!session.Get(weights))
-                await NotePreprocessingAsync(session, name, reference ?? "latest");
+                await NoteLimitsAsync(session, name, reference ?? "latest", path);
         });
     }
 
-    private static async Task NotePreprocessingAsync(
+    private static async Task NoteLimitsAsync(
         CliSession session,
         string model,
-        string reference
+        string reference,
+        string path
     )
     {
         var version = await session.Client.Models.GetVersionAsync(
@@ -227,6 +229,18 @@ internal static class ModelFileCommands
         foreach (var input in version.Signature.Inputs.Where(input => input.Preprocessed))
             session.Note(
                 $"note: outside OrleansMl, this file takes preprocessed tensors for '{input.Name}': {(input.Kind is ColumnKind.ImageFile ? "resized pixels, not image files" : "token IDs, not text")}. The served file's metadata '{ModelPreprocessing.MetadataKey}' describes the steps."
+            );
+
+        // A graph that returns labels carries its classes, unless the import renamed them.
+        if (version.Signature is not { ClassLabels: [_, ..] labels } signature)
+            return;
+        if (signature is { LabelOutput: not null, ClassValues: null or [] })
+            return;
+
+        await using var file = File.OpenRead(path);
+        if (!StoredLabels.Read(file).SequenceEqual(labels, StringComparer.Ordinal))
+            session.Note(
+                "note: another import of this file needs --labels to name the classes. A bundle (--bundle) keeps their names."
             );
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
 
@@ -36,6 +37,10 @@ public sealed class ModelConfiguration
     /// <summary>The content of <c>config.json</c>.</summary>
     internal ConfigValue Model { get; }
 
+    /// <summary>Whether the model is of the SigLIP family, whose text model reads the last position of a padded text.</summary>
+    internal bool IsSiglip =>
+        Model["model_type"].Text()?.StartsWith("siglip", StringComparison.Ordinal) == true;
+
     /// <summary>Returns whether a part of an upload is one of these files.</summary>
     public static bool Includes(string name) =>
         name is DocumentName or "vocab.txt" || name.EndsWith(".json", StringComparison.Ordinal);
@@ -43,6 +48,15 @@ public sealed class ModelConfiguration
     internal string? Text(string name) => _files.GetValueOrDefault(name)?.TrimStart('\uFEFF');
 
     internal ConfigValue Json(string name) => ConfigValue.Parse(name, Text(name));
+
+    /// <summary>Returns the tokenizer's special token for a role such as <c>pad</c>; null if the files name none.</summary>
+    internal string? SpecialToken(string role)
+    {
+        var token = Json("tokenizer_config.json")[$"{role}_token"] is { Exists: true } configured
+            ? configured
+            : Json("special_tokens_map.json")[$"{role}_token"];
+        return (token.Kind is JsonValueKind.Object ? token["content"] : token).Text();
+    }
 
     /// <summary>Returns the names of the classes in index order; empty if there are none.</summary>
     internal string[] Labels()

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.FineTuning;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
+using static OrleansMl.Core.ModelImport.OutputSelector;
 
 namespace OrleansMl.Core.ModelImport;
 
@@ -17,18 +18,6 @@ internal sealed class OutputWrapping(
     public const string Probabilities = "probabilities";
     public const string Scores = "scores";
 
-    private static readonly string[] Preferred =
-    [
-        "sentence_embedding",
-        "logits",
-        "image_embeds",
-        "text_embeds",
-        "embedding",
-        "embeddings",
-        "pooler_output",
-        "token_embeddings",
-        "last_hidden_state",
-    ];
     private static readonly string[] EmbeddingWords = ["embed", "feature", "pool", "hidden"];
 
     private readonly PreprocessingDocument _settings = files.Settings;
@@ -40,7 +29,7 @@ internal sealed class OutputWrapping(
     /// <param name="task">The task that the caller declared, or <c>unknown</c>.</param>
     public IReadOnlyList<string> Apply(IReadOnlyList<InferenceTensor> results, string task)
     {
-        var result = Choose(results);
+        var result = new OutputSelector(graph, files, _text is not null).Choose(results);
         if (results.Count > 1)
             notes.Add(
                 $"The graph's other outputs were removed: {Describe(results.Where(other => other.Name != result.Name))}."
@@ -53,6 +42,11 @@ internal sealed class OutputWrapping(
         if (_settings.Pooling is not null && result.Shape.Count == 2)
             throw new InvalidInputException(
                 $"The output {Describe([result])} is already one vector per row. Remove 'pooling' from the preprocessing file."
+            );
+
+        if (_text is not null && !_modules.IncludesPrompt)
+            notes.Add(
+                $"Assumed that the graph's own pooling in '{result.Name}' is right, although it probably includes the prompt and the model has include_prompt: false (pooling)."
             );
 
         var width = result.Shape.Max();
@@ -82,61 +76,6 @@ internal sealed class OutputWrapping(
                 "The model cannot be used as an encoder, because its final dense layer was not found."
             );
         return labels;
-    }
-
-    private static bool IsVector(InferenceTensor result) =>
-        result.Shape is [_, _] or [_, _, 1, 1] or [_, 1, 1, _];
-
-    private static string Describe(IEnumerable<InferenceTensor> results) =>
-        string.Join(
-            ", ",
-            results
-                .Take(9)
-                .Select(
-                    (result, i) =>
-                        i < 8 ? $"'{result.Name}' [{string.Join(", ", result.Shape)}]" : "…"
-                )
-        );
-
-    private InferenceTensor Choose(IReadOnlyList<InferenceTensor> results)
-    {
-        var usable = results.Where(result =>
-            result
-                is {
-                    Datatype: "FP16" or "FP32" or "FP64",
-                    Shape: [1, _] or [1, _, _] or [1, _, _, _]
-                }
-        );
-        if (_settings.Output is { } name)
-            return usable.FirstOrDefault(result => result.Name == name)
-                ?? throw new InvalidInputException(
-                    $"output: expected a floating-point output with 2 to 4 dimensions, got '{name}'. The graph returns {Describe(results)}."
-                );
-
-        var chosen = usable
-            .OrderBy(result => _settings.Pooling is not null && IsVector(result))
-            .ThenBy(RankOf)
-            .FirstOrDefault();
-        var isOtherTask =
-            chosen is null
-            || chosen.Name is "start_logits" or "end_logits"
-            || (chosen.Name == "logits" && !IsVector(chosen));
-        return isOtherTask
-            ? throw new InvalidInputException(
-                $"Expected an encoder or a classifier, but the graph returns {Describe(results)}. Export the model with 'optimum-cli export onnx --task feature-extraction', or import the ONNX file alone to serve its tensors."
-            )
-            : chosen!;
-    }
-
-    private int RankOf(InferenceTensor result)
-    {
-        // The tanh pooler of BERT and ViT belongs to a pretraining task, and many checkpoints leave it untrained.
-        var isUnreliable =
-            result.Name == "pooler_output"
-            && (_text is not null || graph.Index.ProducerOf(result.Name)?.OpType == "Tanh");
-        return isUnreliable
-            ? int.MaxValue
-            : Preferred.TakeWhile(name => name != result.Name).Count();
     }
 
     private string ToRows(string tensor) =>
@@ -206,7 +145,7 @@ internal sealed class OutputWrapping(
         var pooled = mode switch
         {
             "cls" => graph.Gather(values, 1, 0),
-            _ when _text?.Mask is { } mask => PoolTokens(values, mask, mode),
+            _ when FindPooledTokens(mode) is { } mask => PoolTokens(values, mask, mode),
             "last" => graph.Gather(values, 1, -1),
             _ => graph.Along(mode == "max" ? "ReduceMax" : "ReduceMean", values, axes),
         };
@@ -218,10 +157,24 @@ internal sealed class OutputWrapping(
         );
     }
 
-    /// <summary>Pools the tokens that are not padding.</summary>
+    /// <summary>Returns 1 for each token to pool and 0 for the others, or null if all positions count.</summary>
+    private string? FindPooledTokens(string mode)
+    {
+        var mask = _text?.Mask is { } name ? graph.Cast(name, DataType.Float) : null;
+        if (_text is null || mode is "last" || _modules.IncludesPrompt)
+            return mask;
+
+        notes.Add(
+            _text.Prompt is not null
+                ? "The prompt's tokens are not pooled (include_prompt: false)."
+                : $"The model does not pool its prompt (include_prompt: false), but {(input.Prompts.Count > 0 ? "only those in config_sentence_transformers.json are" : "no prompt is")} recognized at the start of a text. Any other prompt would be pooled, so set it as text.prompt in a preprocessing file."
+        );
+        return PromptMask.Exclude(graph, _text.Ids, mask, input.Prompts);
+    }
+
     private string PoolTokens(string values, string mask, string mode)
     {
-        var weights = graph.Along("Unsqueeze", graph.Cast(mask, DataType.Float), 2);
+        var weights = graph.Along("Unsqueeze", mask, 2);
         if (mode == "max")
         {
             var penalty = graph.Node(

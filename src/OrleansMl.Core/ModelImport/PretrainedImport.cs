@@ -18,6 +18,12 @@ public sealed class PretrainedImport(
     Func<string, Stream> create
 )
 {
+    /// <summary>Whether silos of the previous release may have to load the file.</summary>
+    public bool IsUpgradeOpen { get; init; }
+
+    /// <summary>The caller's class names, which the file stores instead of those in <c>config.json</c>.</summary>
+    public IReadOnlyList<string> Labels { get; init; } = [];
+
     /// <summary>Marks the embedding of a wrapped classifier, so that it is not read as a prediction.</summary>
     public static ModelSignature WithAuxiliaryEmbedding(ModelSignature signature) =>
         Encoders.InputOf(signature) is not null
@@ -83,6 +89,7 @@ public sealed class PretrainedImport(
     private static WrappedInput WrapInput(
         GraphWrapper graph,
         ModelConfiguration files,
+        IInferenceSession session,
         List<string> notes
     )
     {
@@ -105,7 +112,7 @@ public sealed class PretrainedImport(
 
         return isImage
             ? ImageWrapping.Apply(graph, files, notes)
-            : TextWrapping.Apply(graph, files, notes);
+            : TextWrapping.Apply(graph, files, session, notes);
     }
 
     private IReadOnlyList<string> Write(
@@ -120,9 +127,19 @@ public sealed class PretrainedImport(
         {
             var onnx = OnnxModel.Read(() => open(model.Path));
             var graph = new GraphWrapper(onnx);
-            var input = WrapInput(graph, files, notes);
+            using var session = engine.Load(model.Path, model.Signature);
+            var input = WrapInput(graph, files, session, notes);
+            if (
+                IsUpgradeOpen
+                && input.Preprocessing is TextInput text
+                && (text.Prompt is not null || text.Strip)
+            )
+                throw new InvalidInputException(
+                    "The model needs a prompt or stripped texts, which silos of the previous release cannot load. Finish the cluster's upgrade first, or set text.prompt_name to none and text.strip to false in a preprocessing file."
+                );
+
             var labels = new OutputWrapping(graph, files, input, notes).Apply(
-                TestRun(model, input),
+                TestRun(session, input),
                 task
             );
             graph.Complete();
@@ -130,6 +147,9 @@ public sealed class PretrainedImport(
                 ModelPreprocessing.MetadataKey,
                 new ModelPreprocessing([input.Preprocessing]).ToJson()
             );
+
+            if ((Labels.Count > 0 ? Labels : labels) is [_, ..] names)
+                StoredLabels.Write(onnx, names);
 
             using var file = create(target);
             onnx.Write(file);
@@ -144,13 +164,15 @@ public sealed class PretrainedImport(
         }
     }
 
-    private IReadOnlyList<InferenceTensor> TestRun(ForeignModel model, WrappedInput input)
+    private static IReadOnlyList<InferenceTensor> TestRun(
+        IInferenceSession session,
+        WrappedInput input
+    )
     {
         var text = input.Preprocessing as TextInput;
-        var zeros = model
+        var zeros = session
             .Signature.Inputs.Where(tensor => !tensor.Optional)
             .Select(tensor => BlankTensor.Of(tensor, input.TestShape));
-        using var session = engine.Load(model.Path, model.Signature);
         try
         {
             return session.Run(

@@ -16,6 +16,14 @@ internal sealed class SentenceModules(ModelConfiguration files)
     /// <summary>Whether embeddings have unit length; null if the folder lists no modules.</summary>
     public bool? Normalizes => _modules.Count == 0 ? null : _modules.Contains("Normalize");
 
+    /// <summary>Whether a prompt's tokens are pooled with those of the text.</summary>
+    public bool IncludesPrompt => PoolingConfig["include_prompt"].Flag() ?? true;
+
+    private ConfigValue PoolingConfig =>
+        files.Json(
+            $"{_modules["Pooling"].Select(module => module["path"].Text()).FirstOrDefault("1_Pooling")}/config.json"
+        );
+
     /// <summary>Returns the pooling mode; null if the folder has no pooling configuration.</summary>
     public string? ReadPooling()
     {
@@ -29,9 +37,7 @@ internal sealed class SentenceModules(ModelConfiguration files)
                 $"modules.json lists the module '{other.Key}', which is not part of the ONNX graph. Export all modules with 'optimum-cli export onnx --library-name sentence_transformers', or set 'pooling' in a preprocessing file to import the transformer alone."
             );
 
-        var config = files.Json(
-            $"{_modules["Pooling"].Select(module => module["path"].Text()).FirstOrDefault("1_Pooling")}/config.json"
-        );
+        var config = PoolingConfig;
         if (!config.Exists)
             return _modules.Contains("Pooling")
                 ? throw new InvalidInputException(

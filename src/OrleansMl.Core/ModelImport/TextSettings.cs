@@ -21,6 +21,43 @@ public sealed record TextSettings
     )]
     public bool? Lowercase { get; init; }
 
+    /// <summary>The text that is put before every text.</summary>
+    [Key(
+        "The text that is put before every text, such as E5's \"query: \".",
+        Unset = "from prompt_name"
+    )]
+    public string? Prompt { get; init; }
+
+    /// <summary>The name of one of the model's own prompts.</summary>
+    [Key(
+        "The name of a prompt in config_sentence_transformers.json, or none.",
+        Unset = "that file's default_prompt_name"
+    )]
+    public string? PromptName { get; init; }
+
+    /// <summary>Whether white space is removed from both ends of a text.</summary>
+    [Key(
+        "Whether white space is removed from both ends of a text.",
+        Unset = "true for models saved by Sentence Transformers before 5.4"
+    )]
+    public bool? Strip { get; init; }
+
+    /// <summary>The length to which texts are padded.</summary>
+    [Key(
+        "Whether texts are padded to the longest one or always to the token limit.",
+        Unset = "max_length for SigLIP, or if the model depends on a fixed length in tokenizer.json"
+    )]
+    [Words("longest", "max_length")]
+    public string? Padding { get; init; }
+
+    /// <summary>Whether the start token is added.</summary>
+    [Key("Whether bos_token is added before a text.", Unset = "from the tokenizer's files")]
+    public bool? AddBosToken { get; init; }
+
+    /// <summary>Whether the end token is added.</summary>
+    [Key("Whether eos_token is added after a text.", Unset = "from the tokenizer's files")]
+    public bool? AddEosToken { get; init; }
+
     /// <summary>The graph's input for token IDs.</summary>
     [Key("The graph's input for token IDs.", Unset = "input_ids, or the only input")]
     public string? Ids { get; init; }

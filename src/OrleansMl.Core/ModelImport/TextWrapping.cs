@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Serving;
 using OrleansMl.Updates.Tokenizers;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
@@ -18,20 +18,12 @@ internal static class TextWrapping
     public static WrappedInput Apply(
         GraphWrapper graph,
         ModelConfiguration files,
+        IInferenceSession session,
         List<string> notes
     )
     {
-        var settings = files.Settings.Text ?? new TextSettings();
-        var ids =
-            Find(graph, settings.Ids, "input_ids") ?? (graph.Inputs is [var only] ? only : null);
-        var mask = Find(graph, settings.Mask, "attention_mask", "input_mask");
-        var types = Find(graph, settings.TypeIds, "token_type_ids", "segment_ids");
-        var positions = mask is null ? null : Find(graph, given: null, "position_ids");
-        if (ids is null || graph.Inputs.Except([ids, mask, types, positions]).Any())
-            throw new InvalidInputException(
-                $"Expected the inputs input_ids and optionally attention_mask and token_type_ids, but the graph takes {graph.DescribeInputs()}. Name them with text.ids, text.mask and text.type_ids in a preprocessing file."
-            );
-
+        var inputs = TokenGraphInputs.Of(graph, files.Settings.Text ?? new TextSettings());
+        var (ids, mask, types, positions) = inputs;
         if (positions is not null)
         {
             graph.Feed(
@@ -41,15 +33,59 @@ internal static class TextWrapping
             notes.Add("The graph's input 'position_ids' counts the tokens from 0.");
         }
 
-        var (json, tokenizer) = new TokenizerFiles(files, notes).Read();
+        var (file, tokenizer) = new TokenizerFiles(files, notes).Read();
         CheckVocabulary(graph.Index, ids.Name, tokenizer, notes);
-        var fixedLength = int.CreateSaturating(ids.Shape()![1]);
-        var (maxTokens, source) = FindLimit(graph.Index, files, tokenizer);
-        if (fixedLength > 0 && (fixedLength < maxTokens || source is null))
-            (maxTokens, source) = (fixedLength, "the graph's fixed length");
+        var limit = FindLimit(graph.Index, files, tokenizer);
+        var probe = new PaddingProbe(session, inputs, tokenizer, new(graph, files, isText: true));
+        var padding = TextPadding.Find(files, file, tokenizer, inputs, probe, limit);
+        padding.WriteTo(file, files);
+        var maxTokens = ChooseMaxTokens(files, tokenizer, limit, padding.Length, notes);
+        if (padding.Length is { } length)
+        {
+            if (ids.Shape()![1] <= 0)
+                notes.Add($"Every text is padded to {length:N0} tokens (text.padding).");
+            inputs.FixLength(length);
+        }
+        else if (mask is not null && !padding.IsHarmless)
+        {
+            // Serving, training and devices never pad the texts of a graph without a mask.
+            graph.Feed(mask, graph.Node("Equal", [ids.Name, ids.Name]));
+            mask = null;
+            notes.Add(
+                "Texts are not padded, because padding changed the result of a test run. Serving runs them one at a time."
+            );
+        }
+
+        var prompts = new TextPrompts(files, tokenizer);
+        var input = prompts.Apply(
+            new("text", TokenizerFiles.ToJson(file), maxTokens, ids.Name, mask?.Name, types?.Name),
+            notes
+        );
+        input.Validate();
+        return new(input, [1, padding.Length ?? Math.Min(maxTokens, SafeMaxTokens)])
+        {
+            Prompts = prompts.TokensOf(input),
+        };
+    }
+
+    private static int ChooseMaxTokens(
+        ModelConfiguration files,
+        TextTokenizer tokenizer,
+        (int Tokens, string? Source) limit,
+        int? fixedLength,
+        List<string> notes
+    )
+    {
+        var (maxTokens, source) = limit;
+        if (fixedLength is { } length && (length < maxTokens || source is null))
+            (maxTokens, source) = (length, "the graph's fixed length");
 
         var reason = "the model's files state none";
-        if (maxTokens > SafeMaxTokens && fixedLength < 0 && settings.MaxTokens is null)
+        if (
+            maxTokens > SafeMaxTokens
+            && fixedLength is null
+            && files.Settings.Text?.MaxTokens is null
+        )
         {
             reason =
                 $"one text of the {maxTokens:N0} that the model allows can take gigabytes of memory";
@@ -67,29 +103,8 @@ internal static class TextWrapping
             notes.Add(
                 $"Assumed a limit of {maxTokens:N0} tokens, because {reason} (text.max_tokens)."
             );
-
-        var prompts = files
-            .Json("config_sentence_transformers.json")["prompts"]
-            .Entries()
-            .Where(prompt => prompt.Value.Text() is { Length: > 0 })
-            .ToList();
-        if (prompts.Count > 0)
-            notes.Add(
-                $"The model's prompts are not added automatically. Begin each text with one from config_sentence_transformers.json, such as '{prompts[0].Key}'."
-            );
-
-        var input = new TextInput("text", json, maxTokens, ids.Name, mask?.Name, types?.Name);
-        input.Validate();
-        return new(input, [1, fixedLength > 0 ? fixedLength : Math.Min(maxTokens, SafeMaxTokens)]);
+        return maxTokens;
     }
-
-    private static ValueInfoProto? Find(GraphWrapper graph, string? given, params string[] usual) =>
-        given is null
-            ? graph.Inputs.FirstOrDefault(input => usual.Contains(input.Name))
-            : graph.Inputs.FirstOrDefault(input => input.Name == given)
-                ?? throw new InvalidInputException(
-                    $"The preprocessing file names the input '{given}', but the graph takes {graph.DescribeInputs()}."
-                );
 
     private static void CheckVocabulary(
         GraphIndex index,
@@ -142,6 +157,7 @@ internal static class TextWrapping
         [
             (stated.Integer(), stated.File),
             (files.Model["max_position_embeddings"].Integer() - reserved, files.Model.File),
+            (files.Model["n_positions"].Integer(), files.Model.File),
             (
                 table is { Dims: [var rows, _] } ? int.CreateSaturating(rows) - reserved : null,
                 "the graph's position embeddings"

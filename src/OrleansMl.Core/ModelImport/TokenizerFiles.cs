@@ -30,12 +30,11 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
     ];
 
     private readonly ConfigValue _config = files.Json("tokenizer_config.json");
-    private readonly ConfigValue _specialTokens = files.Json("special_tokens_map.json");
 
     private bool? Lowercase => files.Settings.Text?.Lowercase ?? _config["do_lower_case"].Flag();
 
-    /// <summary>Returns the combined file, and a tokenizer with its vocabulary.</summary>
-    public (string Json, TextTokenizer Tokenizer) Read()
+    /// <summary>Returns the combined file, and its tokenizer.</summary>
+    public (JsonNode File, TextTokenizer Tokenizer) Read()
     {
         if (_config["truncation_side"].Text() is not (null or "right"))
             throw _config["truncation_side"].Invalid("\"right\", the only supported side");
@@ -45,8 +44,9 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
         try
         {
             var file = JsonNode.Parse(json)!;
-            Override(file, tokenizer);
-            return (file.ToJsonString(Compact), tokenizer);
+            Override(file);
+            TemplateOverride.Apply(file, tokenizer, files, notes);
+            return (file, TextTokenizer.Parse(ToJson(file)));
         }
         catch (ArgumentException error)
         {
@@ -57,7 +57,9 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
         }
     }
 
-    private void Override(JsonNode file, TextTokenizer tokenizer)
+    public static string ToJson(JsonNode file) => file.ToJsonString(Compact);
+
+    private void Override(JsonNode file)
     {
         if (file["normalizer"] is { } bert && (string?)bert["type"] == "BertNormalizer")
         {
@@ -87,31 +89,11 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
             };
         }
 
-        if (SpecialToken("pad") is { } pad && tokenizer.IdOf(pad) is { } id)
-            file["padding"] = JsonSerializer.SerializeToNode(
-                new
-                {
-                    strategy = "BatchLongest",
-                    direction = "Right",
-                    pad_id = id,
-                    pad_type_id = 0,
-                    pad_token = pad,
-                }
-            );
-
         static void Set(JsonNode component, string key, bool? value)
         {
             if (value is not null)
                 component[key] = value;
         }
-    }
-
-    private string? SpecialToken(string role)
-    {
-        var token = _config[$"{role}_token"] is { Exists: true } configured
-            ? configured
-            : _specialTokens[$"{role}_token"];
-        return (token.Kind is JsonValueKind.Object ? token["content"] : token).Text();
     }
 
     private string FromVocabulary()
@@ -142,8 +124,8 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
             unknown,
             first,
             last,
-            SpecialToken("pad") ?? (isMPNet ? "<pad>" : "[PAD]"),
-            SpecialToken("mask") ?? (isMPNet ? "<mask>" : "[MASK]"),
+            files.SpecialToken("pad") ?? (isMPNet ? "<pad>" : "[PAD]"),
+            files.SpecialToken("mask") ?? (isMPNet ? "<mask>" : "[MASK]"),
         ];
         var lowercase =
             Lowercase
@@ -200,7 +182,7 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
 
         string Required(string role, string usual)
         {
-            var token = SpecialToken(role) ?? usual;
+            var token = files.SpecialToken(role) ?? usual;
             return vocab.ContainsKey(token)
                 ? token
                 : throw new InvalidInputException(

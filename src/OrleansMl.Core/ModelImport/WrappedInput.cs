@@ -10,4 +10,8 @@ internal sealed record WrappedInput(
     InputPreprocessing Preprocessing,
     long[] TestShape,
     bool IsChannelsLast = true
-);
+)
+{
+    /// <summary>The prompts that a text can begin with.</summary>
+    public IReadOnlyList<PromptTokens> Prompts { get; init; } = [];
+}

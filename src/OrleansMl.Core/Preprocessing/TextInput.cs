@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Preprocessing;
 
@@ -20,6 +22,16 @@ public sealed record TextInput(
 {
     /// <summary>The upper limit of <see cref="MaxTokens"/>.</summary>
     public const int TokenLimit = 32_768;
+
+    /// <summary>The text that is put before every text, if any.</summary>
+    public string? Prompt { get; init; }
+
+    /// <summary>Whether white space is removed from both ends of the prompt and text together.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Strip { get; init; }
+
+    /// <summary>Creates the tokenizer, which also adds the prompt and strips. This is slow for large vocabularies, so keep the result.</summary>
+    public TextTokenizer CreateTokenizer() => TextTokenizer.Parse(Tokenizer, Prompt, Strip);
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Tensors() =>

@@ -102,7 +102,11 @@ internal sealed class GraphModel : IDisposable
             DeviceInput.ImageType => new ImageColumn(input),
             DeviceInput.TextType => new TextColumn(
                 input,
-                TextTokenizer.Parse(File.ReadAllText(PathOf(input.Tokenizer!)))
+                TextTokenizer.Parse(
+                    File.ReadAllText(PathOf(input.Tokenizer!)),
+                    input.Prompt,
+                    input.Strip == true
+                )
             ),
             _ => throw new NotSupportedException(
                 $"The input '{input.Name}' has the type '{input.Type}', which this version of OrleansMl.Devices does not support."

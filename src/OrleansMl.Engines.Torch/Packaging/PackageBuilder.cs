@@ -144,6 +144,7 @@ internal sealed class PackageBuilder
 
         var manifest = new DeviceManifest
         {
+            Format = DeviceManifest.FormatOf(_forward.Columns.Select(column => column.Input)),
             Training = _graphs.Store(training),
             Evaluation = _graphs.Store(evaluation),
             Inference = _graphs.Store(inference),

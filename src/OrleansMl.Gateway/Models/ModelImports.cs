@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.ModelImport;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Tensors;
@@ -20,6 +21,7 @@ internal sealed class ModelImports(
     IInferenceEngine engine,
     IArtifactStore artifacts,
     IGrainFactory grains,
+    IClusterUpgrade upgrade,
     TimeProvider time
 )
 {
@@ -34,9 +36,12 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
+        var isUpgradeOpen =
+            upload.Configuration is not null && await upgrade.IsOpenAsync(cancellationToken);
+
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
         var (read, registration) = await Task.Factory.StartNew(
-            () => Try(model, upload, target, options),
+            () => Try(model, upload, target, options, isUpgradeOpen),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
@@ -82,7 +87,7 @@ internal sealed class ModelImports(
 
         ReadOnlyMemory<byte> Score()
         {
-            var (read, signature) = Read(upload, target, options);
+            var (read, signature) = Read(upload, target, options, isUpgradeOpen: false);
             using var session = engine.Load(read.Path, signature);
             var response = new InferenceResponse
             {
@@ -100,35 +105,42 @@ internal sealed class ModelImports(
     private (ForeignModel Model, ModelSignature Signature) Read(
         ModelUpload upload,
         string target,
-        ModelImportOptions options
+        ModelImportOptions options,
+        bool isUpgradeOpen
     )
     {
         var configuration = upload.Configuration is { } files
             ? new ModelConfiguration(files)
             : null;
         var read = engine.Read(upload.Files, target);
-        if (configuration is not null)
+        IReadOnlyList<string> labels;
+        if (configuration is null)
         {
-            (read, var labels) = new PretrainedImport(engine, File.OpenRead, File.Create).Wrap(
-                read,
-                configuration,
-                options.Task,
-                $"{target}.wrapped"
-            );
-            if (labels.Count > 0 && options.Labels.Count == 0)
-                options = options with
-                {
-                    Labels = labels,
-                    Task = options.Task == "unknown" ? "classification" : options.Task,
-                };
-            else if (
-                !labels.SequenceEqual(options.Labels)
-                && labels.ToHashSet().SetEquals(options.Labels)
-            )
-                throw new InvalidInputException(
-                    "The labels are those of id2label in config.json, but in another order, which would swap the classes. Omit the labels."
-                );
+            using var file = File.OpenRead(read.Path);
+            labels = options.Task == "regression" ? [] : StoredLabels.Read(file);
         }
+        else
+        {
+            var import = new PretrainedImport(engine, File.OpenRead, File.Create)
+            {
+                IsUpgradeOpen = isUpgradeOpen,
+                Labels = options.Labels,
+            };
+            (read, labels) = import.Wrap(read, configuration, options.Task, $"{target}.wrapped");
+        }
+
+        if (labels.Count > 0 && options.Labels.Count == 0)
+            options = options with
+            {
+                Labels = labels,
+                Task = options.Task == "unknown" ? "classification" : options.Task,
+            };
+        else if (
+            !labels.SequenceEqual(options.Labels) && labels.ToHashSet().SetEquals(options.Labels)
+        )
+            throw new InvalidInputException(
+                $"The labels are those of {(configuration is null ? "the ONNX file's metadata" : "id2label in config.json")}, but in another order, which would swap the classes. Omit the labels."
+            );
         return (read, ImportedSignature.Of(read.Measured ?? read.Signature, options));
     }
 
@@ -142,10 +154,11 @@ internal sealed class ModelImports(
         string model,
         ModelUpload upload,
         string target,
-        ModelImportOptions options
+        ModelImportOptions options,
+        bool isUpgradeOpen
     )
     {
-        var (read, signature) = Read(upload, target, options);
+        var (read, signature) = Read(upload, target, options, isUpgradeOpen);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
         List<string> notes = [.. read.Notes];

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
@@ -13,6 +14,14 @@ public sealed class TextTokenizer
     // Words this close to the end of a prefix may be tokenized differently than in the complete text.
     private const int Margin = 1024;
 
+    // Python's str.strip removes these separators as well as Unicode's white space.
+    private static readonly SearchValues<char> Stripped = SearchValues.Create([
+        .. Enumerable
+            .Range(0, '\u3000' + 1)
+            .Select(value => (char)value)
+            .Where(value => char.IsWhiteSpace(value) || value is >= '\u001C' and <= '\u001F'),
+    ]);
+
     private readonly Func<CodePoint[], CodePoint[]> _normalize;
     private readonly PreTokenizers.Splitter _split;
     private readonly AddedTokens _rawTokens;
@@ -20,9 +29,12 @@ public sealed class TextTokenizer
     private readonly SubwordModel _model;
     private readonly TokenTemplate _template;
     private readonly Dictionary<string, int> _added = new(StringComparer.Ordinal);
+    private readonly string _prompt;
+    private readonly bool _strip;
 
-    private TextTokenizer(JsonElement file)
+    private TextTokenizer(JsonElement file, string prompt, bool strip)
     {
+        (_prompt, _strip) = (prompt, strip);
         if (
             file.Optional("truncation")?.Optional("direction")?.GetString()
             is not (null or "Right")
@@ -63,14 +75,26 @@ public sealed class TextTokenizer
     /// <summary>The number of special tokens that are added to every text.</summary>
     public int SpecialTokenCount => _template.Prefix.Count + _template.Suffix.Count;
 
+    /// <summary>The IDs of the special tokens before and after every text.</summary>
+    public (IReadOnlyList<int> Prefix, IReadOnlyList<int> Suffix) Template =>
+        (_template.Prefix, _template.Suffix);
+
     /// <summary>Reads the content of a <c>tokenizer.json</c> file. This is slow for large vocabularies, so keep the result.</summary>
     /// <exception cref="InvalidInputException">The file is malformed or has an unsupported component, which the message names.</exception>
-    public static TextTokenizer Parse(string tokenizerJson)
+    public static TextTokenizer Parse(string tokenizerJson) =>
+        Parse(tokenizerJson, prompt: null, strip: false);
+
+    /// <summary>Reads a <c>tokenizer.json</c> file, and adds the steps that Sentence Transformers applies before the tokenizer.</summary>
+    /// <param name="tokenizerJson">The file's content.</param>
+    /// <param name="prompt">The text to put before every text, if any. Its tokens have empty ranges.</param>
+    /// <param name="strip">Whether white space is then removed from both ends.</param>
+    /// <exception cref="InvalidInputException">The file is malformed or has an unsupported component, which the message names.</exception>
+    public static TextTokenizer Parse(string tokenizerJson, string? prompt, bool strip)
     {
         try
         {
             using var file = JsonDocument.Parse(tokenizerJson);
-            return new TextTokenizer(file.RootElement);
+            return new TextTokenizer(file.RootElement, prompt ?? "", strip);
         }
         catch (Exception error)
             when (error
@@ -105,12 +129,19 @@ public sealed class TextTokenizer
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxTokens, SpecialTokenCount);
         var limit = maxTokens - SpecialTokenCount;
+        var (prepared, shift) = Prepare(text);
         try
         {
             return
             [
                 .. _template.Prefix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
-                .. TokenizePrefix(text, limit).Take(limit),
+                .. TokenizePrefix(prepared, limit)
+                    .Take(limit)
+                    .Select(token => new TextToken(
+                        token.Id,
+                        Math.Max(0, token.Start + shift),
+                        Math.Max(0, token.End + shift)
+                    )),
                 .. _template.Suffix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
             ];
         }
@@ -121,6 +152,24 @@ public sealed class TextTokenizer
                 error
             );
         }
+    }
+
+    /// <summary>Returns the text to tokenize, and what to add to its positions to get those of the original.</summary>
+    private (string Text, int Shift) Prepare(string text)
+    {
+        text = _prompt + text;
+        if (!_strip)
+        {
+            return (text, -_prompt.Length);
+        }
+
+        var start = text.AsSpan().IndexOfAnyExcept(Stripped);
+        return start < 0
+            ? ("", 0)
+            : (
+                text[start..(text.AsSpan().LastIndexOfAnyExcept(Stripped) + 1)],
+                start - _prompt.Length
+            );
     }
 
     /// <summary>Tokenizes growing prefixes, so that the cost of an overlong text depends on the limit instead of its length.</summary>

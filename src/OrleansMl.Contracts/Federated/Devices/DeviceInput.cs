@@ -36,6 +36,12 @@ public sealed record DeviceInput
     /// <summary>For text: a Hugging Face <c>tokenizer.json</c>.</summary>
     public DeviceFile? Tokenizer { get; init; }
 
+    /// <summary>For text: the prompt to put before it, if any. Requires format 2.</summary>
+    public string? Prompt { get; init; }
+
+    /// <summary>For text: true to remove white space from both ends after adding the prompt, as Python's <c>str.strip</c> does. Requires format 2.</summary>
+    public bool? Strip { get; init; }
+
     /// <summary>For text: the length at which it is truncated, including special tokens.</summary>
     public int? MaxTokens { get; init; }
 

@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Federated;
 public sealed record DeviceManifest
 {
     /// <summary>The newest <see cref="Format"/> that this release reads.</summary>
-    public const int CurrentFormat = 1;
+    public const int CurrentFormat = 2;
 
     /// <summary>The name of the output that holds the batch's mean loss.</summary>
     public const string Loss = "loss";
@@ -19,7 +19,7 @@ public sealed record DeviceManifest
     public const string StatisticPrefix = "statistic/";
 
     /// <summary>The version of the manifest's format.</summary>
-    public int Format { get; init; } = CurrentFormat;
+    public int Format { get; init; } = 1;
 
     /// <summary>The graph that computes the loss, the gradients and the new statistics.</summary>
     public required DeviceFile Training { get; init; }
@@ -57,4 +57,8 @@ public sealed record DeviceManifest
                 .OfType<DeviceFile>()
                 .Distinct(),
         ];
+
+    /// <summary>Returns the oldest format that can describe the inputs. Apps that would ignore a prompt must decline the job, but others need no update.</summary>
+    public static int FormatOf(IEnumerable<DeviceInput> inputs) =>
+        inputs.Any(input => input.Prompt is not null || input.Strip == true) ? 2 : 1;
 }

@@ -13,7 +13,7 @@ public sealed class InputSplitter(IReadOnlyList<InputPreprocessing> inputs)
 {
     private readonly Dictionary<string, TextTokenizer> _tokenizers = inputs
         .OfType<TextInput>()
-        .ToDictionary(input => input.Name, input => TextTokenizer.Parse(input.Tokenizer));
+        .ToDictionary(input => input.Name, input => input.CreateTokenizer());
 
     /// <summary>The splitter of a model without preprocessing.</summary>
     public static InputSplitter None { get; } = new([]);

@@ -5,7 +5,6 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Updates.Images;
-using OrleansMl.Updates.Tokenizers;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
@@ -121,7 +120,7 @@ public sealed class ExampleInputs
         }
 
         var text = (TextInput)preprocessing;
-        var tokenizer = TextTokenizer.Parse(text.Tokenizer);
+        var tokenizer = text.CreateTokenizer();
         var length = _served[text.Ids].Shape() is [_, > 0 and var size] ? size : (long?)null;
         var input = new DeviceInput
         {
@@ -131,6 +130,8 @@ public sealed class ExampleInputs
             Optional = isOptional,
             MaxTokens = (int)Math.Min(text.MaxTokens, length ?? long.MaxValue),
             PadId = tokenizer.PadId,
+            Prompt = text.Prompt,
+            Strip = text.Strip ? true : null,
             Ids = Tokens(text.Ids, "ids", tokenizer.PadId),
             Mask = Tokens(text.Mask, "mask", 0),
             TypeIds = Tokens(text.TypeIds, "types", 0),

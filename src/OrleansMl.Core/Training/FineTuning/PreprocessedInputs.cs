@@ -5,7 +5,6 @@ using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -52,7 +51,7 @@ internal static class PreprocessedInputs
         }
 
         var text = (TextInput)preprocessing;
-        var (tokenizer, ids) = (TextTokenizer.Parse(text.Tokenizer), Declare(text.Ids)!);
+        var (tokenizer, ids) = (text.CreateTokenizer(), Declare(text.Ids)!);
         var length =
             ids.Shape[1] > 0 ? (int)Math.Min(ids.Shape[1], text.MaxTokens) : text.MaxTokens;
         return Connect(

@@ -14,7 +14,7 @@ namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 /// <summary>Fills a graph's token inputs from texts.</summary>
 internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, NodeMetadata> graph)
 {
-    private readonly TextTokenizer _tokenizer = TextTokenizer.Parse(input.Tokenizer);
+    private readonly TextTokenizer _tokenizer = input.CreateTokenizer();
 
     /// <summary>The sequence length that the graph requires; negative if it accepts any length.</summary>
     private readonly int _fixedLength = graph[input.Ids].Dimensions[1];

@@ -1,7 +1,6 @@
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Pretrained;
-using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
 
@@ -23,7 +22,7 @@ internal static class TruncatedTexts
         )
             return null;
 
-        var tokenizer = TextTokenizer.Parse(step.Tokenizer);
+        var tokenizer = step.CreateTokenizer();
         var (texts, truncated) = (0L, 0L);
         foreach (var chunk in cells.OfType<string>().Chunk(512))
         {

@@ -109,7 +109,8 @@ class ExampleEncoder:
         if not isinstance(text, str):
             raise InvalidInputError("expected a text")
 
-        encoded = self._tokenizers[column["ids"]].encode(text)
+        text = (column.get("prompt") or "") + text
+        encoded = self._tokenizers[column["ids"]].encode(text.strip() if column.get("strip") else text)
         if encoded.overflowing and name not in self._truncated:
             self._truncated.add(name)
             warn(f"Texts in {name!r} are truncated to the model's limit of {column['maxTokens']} tokens.", DataWarning)

@@ -17,7 +17,7 @@ from ._store import Store
 from ._training import Tensors
 from ._update import local_weights
 
-_MANIFEST_FORMAT = 1
+_MANIFEST_FORMATS = (1, 2)
 _PREDICTION_BATCH = 16
 
 
@@ -97,8 +97,8 @@ class LocalModel:
 
 
 def _files_of(manifest: Json) -> list[Json]:
-    if manifest["format"] != _MANIFEST_FORMAT:
-        raise Declined(f"The model has format {manifest['format']}, expected {_MANIFEST_FORMAT}. Upgrade orleansml.")
+    if manifest["format"] not in _MANIFEST_FORMATS:
+        raise Declined(f"The model has format {manifest['format']}, expected 1 or 2. Upgrade orleansml.")
 
     graphs = [manifest.get(name) for name in ("training", "evaluation", "inference", "features")]
     tokenizers = [column.get("tokenizer") for column in manifest["inputs"]]

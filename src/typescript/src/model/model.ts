@@ -2,6 +2,7 @@ import { bytesOf, concat, fromJson, hashOf, toJson } from "../common/bytes.js";
 import { describe, ExampleError } from "../common/errors.js";
 import type { Manifest, TextInput } from "../protocol/messages.js";
 import type { FileCache } from "../storage/file-cache.js";
+import { strip } from "../text/config.js";
 import { Tokenizer } from "../text/tokenizer.js";
 import { type Example, type Reject, readTarget, readTensor, type Value } from "./examples.js";
 import { readImage, resizeImage } from "./images.js";
@@ -89,8 +90,8 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
 
     return (value, reject) => {
         const text = input.optional && value === null ? "" : value;
-        const ids =
-            typeof text === "string" ? tokenizer.encode(text, input.maxTokens) : reject("a string", describe(value));
+        const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
+        const ids = tokenizer.encode(input.strip ? strip(prompted) : prompted, input.maxTokens);
         const row = new Map([[input.ids, tensor(ids, input.padId)]]);
         if (input.mask) {
             row.set(

@@ -101,6 +101,8 @@ export interface TextInput {
     name: string;
     datatype: string;
     tokenizer: FileInfo;
+    prompt?: string;
+    strip?: boolean;
     maxTokens: number;
     padId: number;
     ids: string;

@@ -25,9 +25,15 @@ export function unsupported(component: string, type: string): never {
 }
 
 /** JavaScript's `trim` has another definition of white space. */
-export function trim(text: string, left: boolean, right: boolean): string {
+export function trim(text: string, left: boolean, right: boolean, space = /\p{White_Space}/u): string {
     let [start, end] = [0, text.length];
-    while (left && start < end && /\p{White_Space}/u.test(text[start])) start++;
-    while (right && start < end && /\p{White_Space}/u.test(text[end - 1])) end--;
+    while (left && start < end && space.test(text[start])) start++;
+    while (right && start < end && space.test(text[end - 1])) end--;
     return text.slice(start, end);
+}
+
+/** Removes what Python's `str.strip` does. */
+export function strip(text: string): string {
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: Python counts these separators as white space.
+    return trim(text, true, true, /[\p{White_Space}\x1c-\x1f]/u);
 }
