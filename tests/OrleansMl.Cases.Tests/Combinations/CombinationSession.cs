@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Cases.Tests.Combinations;
 
-/// <summary>Runs the combination test's commands against the shared silo.</summary>
+/// <summary>Runs the combination test's commands against its silo.</summary>
 internal sealed class CombinationSession(CasesSilo silo)
 {
     private const int InvalidInput = 2;
@@ -31,6 +31,8 @@ internal sealed class CombinationSession(CasesSilo silo)
     /// <summary>Runs <c>oml ARGS --json</c>, whatever its exit code.</summary>
     public Task<OmlRun> TryAsync(params string[] args) => silo.Oml([.. args, "--json"]);
 
+    public string Scratch(string name) => silo.Scratch(name);
+
     /// <summary>Writes a scratch file and returns its path.</summary>
     public async Task<string> WriteAsync(string text, string extension)
     {
@@ -44,7 +46,13 @@ internal sealed class CombinationSession(CasesSilo silo)
         WriteAsync(
             JsonSerializer.Serialize(
                 Tables.Test.Select(row =>
-                    kind.Columns.ToDictionary(column => column, column => row[column])
+                    kind.Columns.ToDictionary(
+                        column => column,
+                        column =>
+                            column == "photo"
+                                ? Convert.ToBase64String(File.ReadAllBytes(Scratch(row[column])))
+                                : row[column]
+                    )
                 )
             ),
             "json"

@@ -1,13 +1,15 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using OrleansMl.Contracts.Erasure;
 
 namespace OrleansMl.Cases.Tests.Combinations;
 
 /// <summary>
 /// Every kind of model meets every consumer of rows. A cell gives the same predictions and metrics for the same rows as JSON rows do,
-/// or is rejected at submission. To add a kind or a consumer, add a line to its list.
+/// or is rejected at submission. To add a kind or a consumer, add a line to its list. The test has a silo of its own, because it
+/// registers encoders and runs an erasure.
 /// </summary>
-public sealed class CombinationTests(CasesSilo silo)
+public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
 {
     private const double Tolerance = 1e-3;
     private const string Numbers =
@@ -17,6 +19,7 @@ public sealed class CombinationTests(CasesSilo silo)
 
     private static readonly Target Fare = new("fare", "fare", IsBinary: false);
     private static readonly Target Late = new("late", "late", IsBinary: true);
+    private static readonly Target Rushed = new("rushed", "rushed", IsBinary: true);
 
     private static readonly ModelKind[] Kinds =
     [
@@ -25,7 +28,7 @@ public sealed class CombinationTests(CasesSilo silo)
             "network",
             ["длина", "вес"],
             [Fare],
-            $"input_features: {{ except: [at, city, km, note, late, wet, rushed] }}, {Network}"
+            $"input_features: {{ except: [at, city, km, note, sticker, photo, email, late, wet, rushed] }}, {Network}"
         ),
         new("trees", ["km", "вес"], [Late], $"{Numbers}, {Trees}"),
         new(
@@ -49,8 +52,20 @@ public sealed class CombinationTests(CasesSilo silo)
         new(
             "text-and-date",
             ["at", "note"],
-            [new("rushed", "rushed", IsBinary: true)],
+            [Rushed],
             $"input_features: [{{ name: note, type: text }}, {{ name: at, type: date }}], {Network}"
+        ),
+        new(
+            "photos",
+            ["photo"],
+            [Rushed],
+            "input_features: [{ name: photo, type: image, encoder: { type: pretrained, model: mix-vision } }]"
+        ),
+        new(
+            "encoded-text",
+            ["sticker", "km"],
+            [Rushed],
+            "input_features: [{ name: sticker, type: text, encoder: { type: pretrained, model: mix-language } }, { name: km, type: number }]"
         ),
         new("several-outputs", ["km", "вес"], [Fare, Late], $"{Numbers}, {Network}"),
         new(
@@ -100,23 +115,26 @@ public sealed class CombinationTests(CasesSilo silo)
         ("batch scoring", ScoringConsumers.BatchAsync, false),
         ("evaluate FILE", ScoringConsumers.EvaluateFileAsync, false),
         ("evaluate --dataset", ScoringConsumers.EvaluateDatasetAsync, false),
+        ("synced rows", ScoringConsumers.EvaluateSyncedAsync, false),
         ("evaluate --check", ScoringConsumers.EvaluateCheckAsync, true),
         ("evaluate task", ScoringConsumers.EvaluateTaskAsync, false),
         ("promote task", ScoringConsumers.PromoteTaskAsync, false),
         ("report", ScoringConsumers.ReportAsync, false),
         ("monitoring", ScoringConsumers.MonitorAsync, false),
-        ("copy, trash and restore", ScoringConsumers.RestoredCopyAsync, false),
+        ("copy, trash and restore", LifecycleConsumers.RestoredCopyAsync, false),
+        ("bundle", LifecycleConsumers.BundleAsync, false),
         ("cross-validation", TrainingConsumers.CrossValidationAsync, true),
         ("search", TrainingConsumers.SearchAsync, true),
         ("rows: new", TrainingConsumers.NewRowsAsync, false),
         ("flow from-run", TrainingConsumers.FlowAsync, true),
     ];
 
-    // docs/concepts/model-inputs.md lists the same cells.
+    // docs/reference/model-inputs.md lists the same cells.
     private static readonly Dictionary<string, string> Rejected = new()
     {
         ["ensemble × rows: new"] = "model_type: ensemble",
         ["kernel × rows: new"] = "kernel model",
+        ["photos × synced rows"] = "photo",
         ["imported × explanations"] = "watch.reference",
         ["imported × predict --file --explain"] = "watch.reference",
         ["converted-classifier × rows: new"] = "because the operator",
@@ -131,14 +149,22 @@ public sealed class CombinationTests(CasesSilo silo)
     public async Task Every_consumer_agrees_on_every_kind_of_model_or_rejects_it()
     {
         await _session.Tables.CreateAsync(_session);
+        await SyncedTable.CreateAsync(_session);
 
-        // A few kinds at a time, so that waiting for one does not idle the silo, and other tests still get the training slot.
+        // A few kinds at a time, so that waiting for one does not idle the silo.
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = 3,
             CancellationToken = CombinationSession.Token,
         };
         await Parallel.ForEachAsync(Kinds, options, async (kind, _) => await RunCellsAsync(kind));
+
+        var receipt = await LifecycleConsumers.EraseAsync(_session);
+        await Parallel.ForEachAsync(
+            Kinds,
+            options,
+            async (kind, _) => await RunErasureCellsAsync(kind, receipt)
+        );
 
         Assert.True(_failures.IsEmpty, string.Join("\n\n", _failures));
         Assert.True(
@@ -189,27 +215,54 @@ public sealed class CombinationTests(CasesSilo silo)
             var consumer in Consumers.Where(consumer => !(consumer.NeedsRun && kind.IsImported))
         )
         {
-            var cell = $"{kind.Name} × {consumer.Name}";
-            try
-            {
-                var outcome = await consumer.Run(_session, kind);
-                await CompareAsync(kind, outcome);
-                crossValidated ??= outcome.CrossValidated;
-                AssertClose(
-                    "cross-validated metrics",
-                    crossValidated ?? [],
-                    outcome.CrossValidated
-                );
-            }
-            catch (RejectedException rejection)
-            {
-                _rejected[cell] = rejection.Message;
-            }
-            // One run reports all wrong cells.
-            catch (Exception error) when (error is not OperationCanceledException)
-            {
-                _failures.Enqueue($"{cell}: {error.Message}");
-            }
+            await RunCellAsync(
+                kind,
+                consumer.Name,
+                async () =>
+                {
+                    var outcome = await consumer.Run(_session, kind);
+                    crossValidated ??= outcome.CrossValidated;
+                    AssertClose(
+                        "cross-validated metrics",
+                        crossValidated ?? [],
+                        outcome.CrossValidated
+                    );
+                    return outcome;
+                }
+            );
+        }
+    }
+
+    private async Task RunErasureCellsAsync(ModelKind kind, ErasureReceipt receipt)
+    {
+        await RunCellAsync(
+            kind,
+            "evaluate after an erasure",
+            () => ScoringConsumers.EvaluateDatasetAsync(_session, kind)
+        );
+        if (!kind.IsImported)
+            await RunCellAsync(
+                kind,
+                "erasure --retrain",
+                () => LifecycleConsumers.ReplacementAsync(_session, kind, receipt)
+            );
+    }
+
+    private async Task RunCellAsync(ModelKind kind, string consumer, Func<Task<Outcome>> run)
+    {
+        var cell = $"{kind.Name} × {consumer}";
+        try
+        {
+            await CompareAsync(kind, await run());
+        }
+        catch (RejectedException rejection)
+        {
+            _rejected[cell] = rejection.Message;
+        }
+        // One run reports all wrong cells.
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            _failures.Enqueue($"{cell}: {error.Message}");
         }
     }
 

@@ -1,8 +1,9 @@
 using System.Globalization;
+using OrleansMl.Testing.Training;
 
 namespace OrleansMl.Cases.Tests.Combinations;
 
-/// <summary>The dataset <c>mix</c>, in two versions, and three feature views: daily weather, a static table, and a window over the dataset itself.</summary>
+/// <summary>The dataset <c>mix</c>, in two versions, an image and a text encoder, and three feature views: daily weather, a static table, and a window over the dataset itself.</summary>
 internal sealed class MixTables
 {
     private const int Days = 120;
@@ -52,6 +53,8 @@ internal sealed class MixTables
     /// <summary>Imports the tables and publishes the views.</summary>
     public async Task CreateAsync(CombinationSession session)
     {
+        await CreatePhotosAndEncodersAsync(session);
+
         var columns = _rows[0].Keys;
         await session.RunAsync(
             "dataset",
@@ -59,7 +62,9 @@ internal sealed class MixTables
             "mix",
             await session.WriteAsync(Csv(First, columns), "csv"),
             "--split-by",
-            "part"
+            "part",
+            "--column",
+            "photo=image"
         );
         await session.RunAsync(
             "dataset",
@@ -102,6 +107,24 @@ internal sealed class MixTables
         }
     }
 
+    private async Task CreatePhotosAndEncodersAsync(CombinationSession session)
+    {
+        foreach (var (index, row) in _rows.Index())
+        {
+            var color = row["note"].StartsWith("urgent", StringComparison.Ordinal) ? 0 : 1;
+            await File.WriteAllBytesAsync(
+                session.Scratch(row["photo"]),
+                RandomEncoders.Photo(color, index),
+                CombinationSession.Token
+            );
+        }
+
+        var vision = RandomEncoders.WriteImageEncoder(session.Scratch("vision.onnx"));
+        await session.RunAsync("model", "import", "mix-vision", vision);
+        var language = RandomEncoders.WriteTextEncoder(session.Scratch("language.onnx"));
+        await session.RunAsync("model", "import", "mix-language", language);
+    }
+
     private void AddDay(int day, string city, Random random)
     {
         var date = new DateTime(2024, 1, 1, 0, 0, 0, DateTimeKind.Utc).AddDays(day);
@@ -121,6 +144,9 @@ internal sealed class MixTables
             ["длина"] = $"{random.Next(1, 10)}",
             ["note"] =
                 $"{(isUrgent ? "urgent" : "ordinary")} parcel for {Cities[random.Next(Cities.Length)]}",
+            ["sticker"] = RandomEncoders.Sentence(isUrgent ? 0 : 1, _rows.Count),
+            ["photo"] = $"parcel-{_rows.Count}.png",
+            ["email"] = $"customer{_rows.Count}@example.com",
             ["fare"] = $"{km + (3 * weight) + random.Next(10)}",
             ["late"] = Noisy(km + (5 * weight) > 75),
             ["wet"] = Noisy(rain == 1),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Microsoft.VisualBasic.FileIO;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
@@ -68,9 +69,7 @@ internal static class ScoringConsumers
             .. explanation,
         ]);
 
-        var lines = (await File.ReadAllLinesAsync(output, Token))
-            .Select(line => line.Split(','))
-            .ToList();
+        var lines = ReadLines(output).ToList();
         if (explanation.Length > 0)
             Assert.All(lines.Skip(1), cells => AssertContributionsAddUp(lines[0], cells));
 
@@ -86,6 +85,13 @@ internal static class ScoringConsumers
         };
     }
 
+    private static IEnumerable<string[]> ReadLines(string path)
+    {
+        using var parser = new TextFieldParser(path) { Delimiters = [","] };
+        while (parser.ReadFields() is { } cells)
+            yield return cells;
+    }
+
     private static void AssertContributionsAddUp(string[] header, string[] cells)
     {
         var explained = Sum("explained_value");
@@ -96,11 +102,13 @@ internal static class ScoringConsumers
         );
         Assert.Contains(header, name => name.StartsWith("contribution_", StringComparison.Ordinal));
 
+        // The cell of an image or an encoded text lists the contributions of its regions or words.
         double Sum(string prefix) =>
             header
                 .Zip(cells)
                 .Where(cell => cell.First.StartsWith(prefix, StringComparison.Ordinal))
-                .Sum(cell => double.Parse(cell.Second, CultureInfo.InvariantCulture));
+                .SelectMany(cell => cell.Second.Trim('[', ']').Split(','))
+                .Sum(number => double.Parse(number, CultureInfo.InvariantCulture));
     }
 
     public static async Task<Outcome> BatchAsync(CombinationSession session, ModelKind kind)
@@ -133,6 +141,9 @@ internal static class ScoringConsumers
 
     public static Task<Outcome> EvaluateDatasetAsync(CombinationSession session, ModelKind kind) =>
         EvaluateAsync(session, kind, "--dataset", "mix@1");
+
+    public static Task<Outcome> EvaluateSyncedAsync(CombinationSession session, ModelKind kind) =>
+        EvaluateAsync(session, kind, "--dataset", SyncedTable.Name);
 
     public static Task<Outcome> EvaluateCheckAsync(CombinationSession session, ModelKind kind) =>
         EvaluateAsync(session, kind, "--dataset", "mix@1", "--check");
@@ -222,19 +233,6 @@ internal static class ScoringConsumers
             await Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System, Token);
         }
         throw new TimeoutException("Monitoring did not count the rows.");
-    }
-
-    /// <summary>The consumers that follow show that purging the copy leaves the original's files alone.</summary>
-    public static async Task<Outcome> RestoredCopyAsync(CombinationSession session, ModelKind kind)
-    {
-        var copy = $"{kind.Model}-bundled";
-        await session.RunAsync("model", "copy", VersionOf(kind), copy);
-        await session.RunAsync("model", "rm", copy, "--force");
-        await session.RunAsync("trash", "restore", "model", copy);
-
-        var restored = await PredictRowsAsync(session, kind, $"{copy}@1");
-        await session.RunAsync("model", "rm", copy, "--force", "--purge");
-        return new Outcome(VersionOf(kind)) { Predictions = restored.Predictions };
     }
 
     private static string VersionOf(ModelKind kind) => $"{kind.Model}@1";

@@ -81,7 +81,7 @@ internal static class TrainingConsumers
         return Tested(kind, version);
     }
 
-    private static Outcome Tested(ModelKind kind, ModelVersionSnapshot version) =>
+    public static Outcome Tested(ModelKind kind, ModelVersionSnapshot version) =>
         new($"{version.Id}") { Metrics = MetricsOf(kind, EvaluationOf(version, "test").Metrics) };
 
     private static Outcome CrossValidated(ModelKind kind, ModelVersionSnapshot version) =>
@@ -90,7 +90,7 @@ internal static class TrainingConsumers
             CrossValidated = MetricsOf(kind, EvaluationOf(version, "cross_validation").Metrics),
         };
 
-    private static Evaluation EvaluationOf(ModelVersionSnapshot version, string split) =>
+    public static Evaluation EvaluationOf(ModelVersionSnapshot version, string split) =>
         version.Evaluations.Single(evaluation => evaluation.Split == split);
 
     private static List<double> MetricsOf(
