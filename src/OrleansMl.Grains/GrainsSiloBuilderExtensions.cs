@@ -99,6 +99,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<TrainingRunOptions>(TrainingRunOptions.Section);
         services.AddCheckedOptions<TrainingPoolOptions>(TrainingPoolOptions.Section);
         services.TryAddSingleton<TrainingStarts>();
+        services.TryAddSingleton<TrainingSlots>();
         services.TryAddSingleton<TrainingEncoders>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();

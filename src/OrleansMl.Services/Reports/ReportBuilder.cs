@@ -14,6 +14,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Reports;
 
@@ -22,6 +23,7 @@ internal sealed partial class ReportBuilder(
     IEnumerable<IReportSection> sections,
     ReportDataLoader loader,
     IGrainFactory grains,
+    TrainingSlots slots,
     ILocalArtifacts artifacts,
     ITrainingMetricsStore curves,
     TimeProvider time,
@@ -218,13 +220,10 @@ internal sealed partial class ReportBuilder(
     }
 
     /// <summary>A cluster that only serves imported models has no worker, and its reports must not wait for one.</summary>
-    private async Task<string?> FindImportObstacleAsync(CancellationToken stop)
-    {
-        var pool = await grains.GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key).GetAsync(stop);
-        return pool.Slots.Count == 0
+    private async Task<string?> FindImportObstacleAsync(CancellationToken stop) =>
+        (await slots.GetPoolAsync(stop)).Slots.Count == 0
             ? "no silo in the cluster has a training slot to compute gradients on"
             : null;
-    }
 
     private async Task<ModelReport> WriteAsync(
         ReportContext context,

@@ -23,6 +23,7 @@ public sealed class ScreeningWork(
     IArtifactStore store,
     CleanedDatasets cleaned,
     TrainingEncoders encoders,
+    TrainingSlots slots,
     IProjects projects,
     TimeProvider time
 ) : IWork<ScreeningDocument, ScreeningResult>, IDerivedWork<ScreeningDocument, ScreeningResult>
@@ -45,10 +46,7 @@ public sealed class ScreeningWork(
             files => Task.FromResult(ScreeningPlan.Create(dataset, job, files)),
             cancellationToken
         );
-        var pool = await grains
-            .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
-            .GetAsync(cancellationToken);
-        if (pool.Slots.Count == 0)
+        if ((await slots.GetPoolAsync(cancellationToken)).Slots.Count == 0)
             throw new ConflictException(
                 "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on at least one silo."
             );

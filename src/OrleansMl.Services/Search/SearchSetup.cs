@@ -15,6 +15,7 @@ namespace OrleansMl.Services.Search;
 /// <summary>Resolves a search's dataset version, search spaces and compute slots.</summary>
 public sealed class SearchSetup(
     IGrainFactory grains,
+    TrainingSlots trainingSlots,
     PastSearches past,
     DataResolver resolver,
     TimeDetection detection,
@@ -37,9 +38,7 @@ public sealed class SearchSetup(
     {
         ArgumentNullException.ThrowIfNull(document);
         ArgumentNullException.ThrowIfNull(madeOf);
-        var pool = await grains
-            .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
-            .GetAsync(cancellationToken);
+        var pool = await trainingSlots.GetPoolAsync(cancellationToken);
         var slots = pool.Slots.Count;
         if (slots == 0)
             throw new InvalidInputException(

@@ -98,6 +98,7 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
             sections,
             loader: null!,
             _cluster.Grains,
+            slots: null!,
             _cluster.Engine,
             _cluster.Metrics,
             _cluster.Time,

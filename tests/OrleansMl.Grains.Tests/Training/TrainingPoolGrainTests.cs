@@ -1,11 +1,27 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Tests.Training;
 
 public sealed class TrainingPoolGrainTests
 {
+    [Fact]
+    public async Task Listing_slots_waits_for_the_reports_to_a_reactivated_pool()
+    {
+        await using var cluster = await GrainCluster.StartAsync();
+        await cluster.ReportAsync();
+        await cluster.DeactivateAsync(cluster.Pool);
+        var slots = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<TrainingSlots>();
+
+        var listed = slots.GetPoolAsync(GrainCluster.Cancel);
+
+        Assert.Empty((await cluster.Pool.GetAsync(GrainCluster.Cancel)).Slots);
+        Assert.Single((await cluster.DriveAsync(listed)).Slots);
+    }
+
     [Fact]
     public async Task Runs_wait_in_their_order_and_say_their_place()
     {

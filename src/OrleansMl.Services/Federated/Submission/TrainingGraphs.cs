@@ -6,12 +6,14 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Federated.Submission;
 
 /// <summary>Gets a job's training graph from a compute slot, and decides when the job starts without one.</summary>
 internal sealed class TrainingGraphs(
     IGrainFactory grains,
+    TrainingSlots trainingSlots,
     IOptions<FederatedOptions> options,
     TimeProvider time,
     IDevicePackages? packages = null
@@ -19,10 +21,6 @@ internal sealed class TrainingGraphs(
 {
     private const string NoSlot =
         "No silo in the cluster can train. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on a silo with the role 'train'.";
-
-    // A pool that has just moved to another silo knows no slots until the next heartbeats arrive.
-    private const int SlotAttempts = 15;
-    private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
 
     private IDevicePackages Packages =>
         packages ?? throw new InvalidInputException("This cluster cannot build training graphs.");
@@ -64,7 +62,7 @@ internal sealed class TrainingGraphs(
         try
         {
             await CheckAsync(spec, linked.Token);
-            return await HasSlotsAsync(linked.Token)
+            return (await trainingSlots.GetPoolAsync(linked.Token)).Slots.Count > 0
                 ? await RunAsync(spec, linked.Token)
                 : Without(NoSlot);
         }
@@ -114,18 +112,6 @@ internal sealed class TrainingGraphs(
             cancellationToken
         );
         return (package, package.Notes);
-    }
-
-    private async Task<bool> HasSlotsAsync(CancellationToken cancellationToken)
-    {
-        for (var attempt = 0; attempt < SlotAttempts; attempt++)
-        {
-            if ((await GetSlotsAsync(cancellationToken)).Count > 0)
-                return true;
-            await Task.Delay(SlotInterval, time, cancellationToken);
-        }
-
-        return false;
     }
 
     private async Task<IReadOnlyList<SlotSnapshot>> GetSlotsAsync(
