@@ -17,13 +17,16 @@ public static class LinkSiloBuilderExtensions
         var services = builder.Services;
         services.AddSingleton<ILinkPeers, LinkPeers>();
 
-        // Orleans creates call filters before the runtime that these two need.
+        // Orleans creates call filters before the runtime that these need.
         // Probes concern a real network, so they take real time even where an application simulates its clock.
         services.AddSingleton(provider => new Lazy<LinkMonitor>(() =>
             ActivatorUtilities.CreateInstance<LinkMonitor>(provider, timeout, TimeProvider.System)
         ));
         services.AddSingleton(provider => new Lazy<DeadSiloFencing>(() =>
             ActivatorUtilities.CreateInstance<DeadSiloFencing>(provider)
+        ));
+        services.AddSingleton(provider => new Lazy<DuplicateActivations>(() =>
+            ActivatorUtilities.CreateInstance<DuplicateActivations>(provider, TimeProvider.System)
         ));
 
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();

@@ -83,7 +83,7 @@ internal static class DatabaseProviders
                 GetServiceId(services)
             );
         return services.GetService<Lazy<DeadSiloFencing>>() is { } fencing
-            ? new FencedGrainStorage(storage, fencing)
+            ? ActivatorUtilities.CreateInstance<FencedGrainStorage>(services, storage, fencing)
             : storage;
     }
 

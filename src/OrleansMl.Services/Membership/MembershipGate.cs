@@ -5,13 +5,14 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Membership;
 
 /// <summary>
-/// Lets a grain run only while its silo is certain to be a member, and after dead silos have been fenced. A silo that was replaced without
-/// knowing it would otherwise respond from outdated state, for example to acknowledge a repeated command.
+/// Lets a grain run only while its silo is certain to be a member, after dead silos have been fenced, and if it is no duplicate. An
+/// activation that was replaced without knowing it would otherwise respond from outdated state, for example to acknowledge a repeated command.
 /// </summary>
 /// <param name="grains">The assembly of the grains to guard. An application's own grains are not affected.</param>
 internal sealed class MembershipGate(
     Lazy<LinkMonitor> monitor,
     Lazy<DeadSiloFencing> fencing,
+    Lazy<DuplicateActivations> duplicates,
     System.Reflection.Assembly grains
 ) : IIncomingGrainCallFilter
 {
@@ -30,14 +31,22 @@ internal sealed class MembershipGate(
             return context.Invoke();
 
         var fenced = fencing.Value.EnsureAsync();
-        return fenced.IsCompletedSuccessfully && monitor.Value.IsConfirmed
+        var verified = duplicates.Value.VerifyAsync(context.TargetContext);
+        return
+            fenced.IsCompletedSuccessfully
+            && verified.IsCompletedSuccessfully
+            && monitor.Value.IsConfirmed
             ? context.Invoke()
-            : WaitAndInvokeAsync(context, fenced);
+            : WaitAndInvokeAsync(context, fenced, verified);
     }
 
-    private async Task WaitAndInvokeAsync(IIncomingGrainCallContext context, Task fenced)
+    private async Task WaitAndInvokeAsync(
+        IIncomingGrainCallContext context,
+        Task fenced,
+        Task verified
+    )
     {
-        await fenced;
+        await Task.WhenAll(fenced, verified);
         await monitor.Value.ConfirmAsync();
         await context.Invoke();
     }

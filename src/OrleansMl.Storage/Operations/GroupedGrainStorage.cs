@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Orleans.Storage;
 
 namespace OrleansMl.Storage.Operations;
@@ -13,13 +12,13 @@ internal sealed class GroupedGrainStorage(
     Database database,
     IGrainStorageSerializer serializer,
     string serviceId
-) : IGrainStorage
+) : IVersionedGrainStorage
 {
     private const string Insert =
-        "INSERT INTO OrleansStorage (ServiceId, GrainTypeHash, GrainIdHash, GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString, PayloadBinary, ModifiedOn, Version) VALUES (@service, @name_hash, @key_hash, @name, 0, 0, @key, @payload, CURRENT_TIMESTAMP, @version) ON CONFLICT DO NOTHING";
+        "INSERT INTO OrleansStorage (ServiceId, GrainTypeHash, GrainIdHash, GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString, PayloadBinary, ModifiedOn, Version) VALUES (@service, @name_hash, @key_hash, @name, @n0, @n1, @key, @payload, CURRENT_TIMESTAMP, @version) ON CONFLICT DO NOTHING";
 
     private const string Update =
-        "UPDATE OrleansStorage SET PayloadBinary = @payload, ModifiedOn = CURRENT_TIMESTAMP, Version = @version WHERE GrainIdHash = @key_hash AND GrainTypeHash = @name_hash AND ServiceId = @service AND GrainTypeString = @name AND GrainIdN0 = 0 AND GrainIdN1 = 0 AND COALESCE(GrainIdExtensionString, '') = @key AND Version = @version - 1";
+        $"UPDATE OrleansStorage SET PayloadBinary = @payload, ModifiedOn = CURRENT_TIMESTAMP, Version = @version WHERE {GrainStateRow.Condition} AND Version = @version - 1";
 
     private readonly NumericGrainKeys _numericKeys = new(provider, database);
 
@@ -54,6 +53,24 @@ internal sealed class GroupedGrainStorage(
             await provider.WriteStateAsync(stateName, stored, grainState, CancellationToken.None);
     }
 
+    public async Task<string?> ReadETagAsync<T>(
+        string stateName,
+        GrainId grainId,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
+        var version = await database.ScalarAsync(
+            "read the ETag of a grain's state",
+            $"SELECT Version FROM OrleansStorage WHERE {GrainStateRow.Condition}",
+            cancellationToken,
+            GrainStateRow.Identify(serviceId, stateName, stored)
+        );
+        return version is IFormattable number
+            ? number.ToString(null, CultureInfo.InvariantCulture)
+            : null;
+    }
+
     // Orleans stores a key that looks like a number or a GUID in other columns, and shortens a name that looks like a generic type.
     private static bool IsPlain(string stateName, GrainId grainId) =>
         !grainId.TryGetGuidKey(out _, out _)
@@ -66,24 +83,16 @@ internal sealed class GroupedGrainStorage(
         IGrainState<T> grainState
     )
     {
-        var key = grainId.Key.ToString();
-        // Orleans hashes a key's bytes in reverse order on little-endian machines.
-        var keyBytes = Encoding.UTF8.GetBytes(key);
-        if (BitConverter.IsLittleEndian)
-            Array.Reverse(keyBytes);
-
         var isNew = string.IsNullOrWhiteSpace(grainState.ETag);
         var version = isNew ? 1 : int.Parse(grainState.ETag!, CultureInfo.InvariantCulture) + 1;
         var changed = await database.Grouped.TryRunAsync(
             isNew ? Insert : Update,
             CancellationToken.None,
-            ("service", serviceId),
-            ("name", stateName),
-            ("name_hash", (int)StableHash.ComputeHash(Encoding.UTF8.GetBytes(stateName))),
-            ("key", key),
-            ("key_hash", (int)StableHash.ComputeHash(keyBytes)),
-            ("payload", serializer.Serialize(grainState.State).ToArray()),
-            ("version", version)
+            [
+                .. GrainStateRow.Identify(serviceId, stateName, grainId),
+                ("payload", serializer.Serialize(grainState.State).ToArray()),
+                ("version", version),
+            ]
         );
         if (changed != 1)
             return false;

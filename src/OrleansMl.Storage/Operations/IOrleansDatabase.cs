@@ -16,7 +16,7 @@ public interface IOrleansDatabase
     DbDataSource MembershipDataSource { get; }
 
     /// <summary>Wraps Orleans' ADO.NET grain storage so that the writes of concurrent grains are committed together. The rows stay the same.</summary>
-    IGrainStorage GroupWrites(
+    IVersionedGrainStorage GroupWrites(
         IGrainStorage provider,
         IGrainStorageSerializer serializer,
         string serviceId

@@ -15,7 +15,7 @@ internal sealed class OrleansDatabase(Database database, DatabaseRetry retry)
     public DbDataSource MembershipDataSource { get; } =
         new RetryingDataSource(database.Reserved, retry);
 
-    public IGrainStorage GroupWrites(
+    public IVersionedGrainStorage GroupWrites(
         IGrainStorage provider,
         IGrainStorageSerializer serializer,
         string serviceId

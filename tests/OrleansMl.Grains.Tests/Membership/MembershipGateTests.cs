@@ -14,6 +14,7 @@ public sealed class MembershipGateTests
         var gate = new MembershipGate(
             new(() => throw new UnavailableException("The silo is cut off.")),
             new(() => throw new UnavailableException("The silo is cut off.")),
+            new(() => throw new UnavailableException("The silo is cut off.")),
             typeof(TickingGrain).Assembly
         );
         var builder = new InProcessTestClusterBuilder(1);

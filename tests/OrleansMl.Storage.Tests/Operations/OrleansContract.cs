@@ -198,6 +198,9 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
             // On PostgreSQL, the read claims the state.
             var claimed = Db.Options.Database.Provider == DatabaseProvider.PostgreSql ? "4" : "3";
             Assert.Equal((key, claimed, "3"), (read.State?.Value, read.ETag, state.ETag));
+            var versioned = (IVersionedGrainStorage)withFallback;
+            Assert.Equal(claimed, await versioned.ReadETagAsync<ProbeState>("probe", id, Token));
+            Assert.Null(await versioned.ReadETagAsync<ProbeState>("other", id, Token));
         }
     }
 

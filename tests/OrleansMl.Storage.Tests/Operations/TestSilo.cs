@@ -54,7 +54,7 @@ public sealed class TestSilo : IAsyncDisposable
                             )
                     )
             );
-            silo.Services.AddKeyedSingleton(
+            silo.Services.AddKeyedSingleton<IGrainStorage>(
                 "oml",
                 (services, _) =>
                     services
