@@ -51,6 +51,7 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IDatasetExporter, DatasetExporter>();
         services.TryAddSingleton<ITableReader, TableReader>();
         services.TryAddSingleton<IParquetCells, ParquetCellSearch>();
+        services.TryAddSingleton<ICellParser, CellParser>();
         services.TryAddSingleton<IFeatureFiles, FeatureFiles>();
         return services;
     }

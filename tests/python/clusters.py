@@ -36,18 +36,23 @@ def documented_configuration(name, database_port):
     return json.dumps(configuration)
 
 
+def start_machine(machine, settings=()):
+    """Starts the silo that is configured in a folder, or starts it again."""
+    command = re.search(r"`oml (up [^`]+)`", SECTION)[1].split()
+    ready = json.loads(Silo("http://127.0.0.1:0", KEY).oml(*command, "--json", "--", *settings, cwd=machine).stdout)
+    return Silo(ready["url"], KEY, machine / "oml-data", ready["processId"])
+
+
 @pytest.fixture
 def three_silos(tmp_path, database_port, request):
     """An indirect parameter gives further settings."""
     settings = [text for name, value in getattr(request, "param", {}).items() for text in (f"--{name}", value)]
-    command = re.search(r"`oml (up [^`]+)`", SECTION)[1].split()
     started = []
     for name in ("silo-1", "silo-2", "silo-3"):
         machine = tmp_path / name
         machine.mkdir()
         (machine / "silo.json").write_text(documented_configuration(name, database_port))
 
-        ready = json.loads(Silo("http://127.0.0.1:0", KEY).oml(*command, "--json", "--", *settings, cwd=machine).stdout)
-        started.append(Silo(ready["url"], KEY, machine / "oml-data", ready["processId"]))
+        started.append(start_machine(machine, settings))
         request.addfinalizer(started[-1].stop)
     return started

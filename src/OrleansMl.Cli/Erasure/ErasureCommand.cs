@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Erasure;
 using OrleansMl.Core.Operations;
@@ -226,12 +227,17 @@ internal static class ErasureCommand
             "--delete-models",
             "Permanently delete the affected model versions that are not in use."
         );
+        var retired = command.Option<string[]>(
+            "--retired-silo NAME",
+            "A stopped silo that will not return, so that the erasure does not wait for it. Repeatable."
+        );
         return session =>
             new()
             {
                 DryRun = session.Get(dryRun),
                 Retrain = session.Get(retrain),
                 DeleteModels = session.Get(delete),
+                RetiredSilos = session.Get(retired) is [_, ..] silos ? silos : null,
             };
     }
 
@@ -267,6 +273,10 @@ internal static class ErasureCommand
             session.Note(
                 $"running as task {submitted.Id}, which continues if you interrupt this command"
             );
+
+        // The task of a finished erasure may have expired.
+        if (submitted.FinishedAt is null)
+            await WorkFollower.ShowProgressAsync(session, submitted.Id, session.Note);
         return await session.Client.Erasures.WaitAsync(submitted.Id, session.Stopping);
     }
 

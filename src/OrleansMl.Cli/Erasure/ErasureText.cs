@@ -55,6 +55,8 @@ internal static class ErasureText
             { IsComplete: true } => "complete: a final search found nothing",
             _ when receipt.Models.Any(model => !model.IsDeleted) =>
                 $"incomplete: to replace the models, run: oml erasure apply {receipt.Id} --retrain --delete-models",
+            _ when receipt.Remaining.All(place => place.Kind is "silo") =>
+                $"incomplete until the stopped silos return; then see: oml erasure show {receipt.Id}",
             _ => $"incomplete: resolve what remains, then run: oml erasure apply {receipt.Id}",
         };
 }

@@ -12,16 +12,29 @@ internal static class WorkFollower
     /// <returns>0 if the task succeeded; otherwise 1.</returns>
     public static async Task<int> FollowAsync(CliSession session, string id)
     {
-        var last = session.Live
+        var last = await ShowProgressAsync(session, id, session.Line);
+        session.Result(last, () => WorkText.Show(session, last));
+        return last.Phase is WorkPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
+    }
+
+    /// <summary>Returns the task's final state without printing it.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="id">The task.</param>
+    /// <param name="print">Prints a line of progress outside a terminal.</param>
+    public static async Task<WorkSnapshot> ShowProgressAsync(
+        CliSession session,
+        string id,
+        Action<string> print
+    )
+    {
+        return session.Live
             ? await session
                 .Console.Status()
                 .StartAsync(
                     $"task {Markup.Escape(id)}",
                     status => WatchAsync(work => status.Status(Markup.Escape(WorkText.Line(work))))
                 )
-            : await WatchAsync(Lines(session));
-        session.Result(last, () => WorkText.Show(session, last));
-        return last.Phase is WorkPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
+            : await WatchAsync(Lines(session, print));
 
         async Task<WorkSnapshot> WatchAsync(Action<WorkSnapshot> report)
         {
@@ -32,7 +45,7 @@ internal static class WorkFollower
         }
     }
 
-    private static Action<WorkSnapshot> Lines(CliSession session)
+    private static Action<WorkSnapshot> Lines(CliSession session, Action<string> print)
     {
         var time = session.Environment.TimeProvider;
         (WorkPhase Phase, int Attempt)? reported = null;
@@ -46,7 +59,7 @@ internal static class WorkFollower
             if (session.Json || (state == reported && time.GetElapsedTime(toldAt) < Pause))
                 return;
             (reported, toldAt) = (state, time.GetTimestamp());
-            session.Line(WorkText.Line(work));
+            print(WorkText.Line(work));
         };
     }
 }

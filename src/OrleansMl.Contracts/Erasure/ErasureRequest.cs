@@ -32,4 +32,9 @@ public sealed record ErasureRequest
 
     /// <summary>Whether to permanently delete the affected model versions that are not in use.</summary>
     public bool DeleteModels { get; init; }
+
+    /// <summary>
+    /// The stopped silos that will not return, at most 1,000. Any other stopped silo keeps the erasure incomplete until it is started again.
+    /// </summary>
+    public IReadOnlyList<string>? RetiredSilos { get; init; }
 }

@@ -1,6 +1,9 @@
+using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Erasure;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Erasure;
 
@@ -52,27 +55,32 @@ public sealed partial class ErasedValues
     }
 
     /// <summary>Returns whether an erasure names a column.</summary>
-    public bool Names(string column) => _columns.Contains(column);
+    public bool Names(string column) => _columns.Contains(LookupKeys.ColumnOf(column));
 
     /// <summary>
     /// Returns whether a cell makes its row one of an erased entity. In a table without the named columns, any column may hold the
     /// identifier.
     /// </summary>
-    public bool Identifies(string? cell, string column, IEnumerable<string> tableColumns)
+    public bool Identifies(
+        string? cell,
+        string column,
+        IEnumerable<string> tableColumns,
+        ColumnKind kind = ColumnKind.Text
+    )
     {
-        Span<byte> bytes = stackalloc byte[ValueHasher.MaxValueBytes];
-        if (cell is null || !Encoding.UTF8.TryGetBytes(cell.AsSpan().Trim(), bytes, out var length))
+        if (cell is null)
             return false;
+        if (Matches(cell, column, tableColumns))
+            return true;
+        if (kind is not ColumnKind.Text)
+            return Matches(new TypedValue(kind, cell).Tagged, column, tableColumns);
 
-        foreach (var entry in Find(bytes[..length], bytes))
-        {
-            if (
-                entry.Names(column)
-                || (entry.Hash.SearchLength > 0 && !tableColumns.Any(entry.Names))
-            )
-                return true;
-        }
-        return false;
+        return (
+                cell.Length <= ValueHasher.MaxValueBytes
+                && Spellings.Canonical(cell) is var canonical
+                && canonical != cell
+                && Matches(canonical, column, tableColumns)
+            ) || (Names(column) && HasAddress(cell, column));
     }
 
     /// <summary>
@@ -88,7 +96,7 @@ public sealed partial class ErasedValues
 
         StringBuilder? redacted = null;
         var next = 0;
-        while (Search(bytes, next, bytes.Length, column) is var (start, end))
+        while (SearchText(bytes, next, bytes.Length, column) is var (start, end))
         {
             (redacted ??= new())
                 .Append(Encoding.UTF8.GetString(bytes[next..start]))
@@ -104,26 +112,26 @@ public sealed partial class ErasedValues
     /// <summary>Returns whether bytes contain a value, literally or with JSON escapes.</summary>
     public bool OccursIn(ReadOnlySpan<byte> bytes) => OccursIn(bytes, 0, 0);
 
-    /// <summary>Searches a stream of any length. Blocks.</summary>
-    public bool OccursIn(Stream content, CancellationToken cancellationToken)
+    /// <summary>Searches a stream of any length from its position. Blocks.</summary>
+    public bool OccursIn(Stream content, CancellationToken cancellationToken) =>
+        OccursIn(content, long.MaxValue, cancellationToken);
+
+    /// <summary>Searches the next bytes of a stream. Blocks.</summary>
+    public bool OccursIn(Stream content, long bytes, CancellationToken cancellationToken)
     {
-        var buffer = new byte[ChunkBytes];
+        var buffer = new byte[Math.Min(ChunkBytes - 1, bytes) + 1];
         for (var kept = 0; ; kept = OverlapBytes)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var length =
-                kept
-                + content.ReadAtLeast(
-                    buffer.AsSpan(kept),
-                    ChunkBytes - kept,
-                    throwOnEndOfStream: false
-                );
-            var isLast = length < ChunkBytes;
+            var free = buffer.AsSpan(kept, (int)Math.Min(ChunkBytes - kept, bytes));
+            var read = content.ReadAtLeast(free, free.Length, throwOnEndOfStream: false);
+            bytes -= read;
+            var isLast = kept + read < ChunkBytes;
 
             // The edge of a chunk is not the edge of a word.
             if (
                 OccursIn(
-                    buffer.AsSpan(0, length),
+                    buffer.AsSpan(0, kept + read),
                     kept == 0 ? 0 : WordEdges.Context,
                     isLast ? 0 : WordEdges.Context
                 )
@@ -136,42 +144,114 @@ public sealed partial class ErasedValues
         }
     }
 
-    private bool OccursIn(ReadOnlySpan<byte> bytes, int leftMargin, int rightMargin)
+    private bool HasAddress(string cell, string column)
     {
-        if (Search(bytes, leftMargin, bytes.Length - rightMargin, column: null) is not null)
-            return true;
-        if (!bytes.Contains((byte)'\\'))
-            return false;
-
-        var unescaped = Encoding.UTF8.GetBytes(
-            Escape().Replace(Encoding.UTF8.GetString(bytes), Unescape)
-        );
-        return Search(unescaped, leftMargin, unescaped.Length - rightMargin, column: null)
-            is not null;
+        foreach (var address in Spellings.Addresses(cell))
+        {
+            if (Matches(address, column, [column]))
+                return true;
+        }
+        return false;
     }
 
-    private (int Start, int End)? Search(ReadOnlySpan<byte> bytes, int from, int to, string? column)
+    private bool Matches(string cell, string column, IEnumerable<string> tableColumns)
+    {
+        Span<byte> bytes = stackalloc byte[ValueHasher.MaxValueBytes];
+        if (!Encoding.UTF8.TryGetBytes(cell.AsSpan().Trim(), bytes, out var length))
+            return false;
+
+        foreach (var entry in Find(bytes[..length], bytes))
+        {
+            if (
+                entry.Names(column)
+                || (entry.Hash.SearchLength > 0 && !tableColumns.Any(entry.Names))
+            )
+                return true;
+        }
+        return false;
+    }
+
+    private bool OccursIn(ReadOnlySpan<byte> bytes, int leftMargin, int rightMargin)
+    {
+        var to = bytes.Length - rightMargin;
+        for (var next = 0; FindText(bytes, next) is var (start, end); next = end)
+        {
+            if (SearchText(bytes, Math.Max(start, leftMargin), Math.Min(end, to), null) is not null)
+                return true;
+            if (!bytes[start..end].Contains((byte)'\\'))
+                continue;
+
+            var unescaped = Encoding.UTF8.GetBytes(
+                Escape().Replace(Encoding.UTF8.GetString(bytes[start..end]), Unescape)
+            );
+            if (
+                SearchText(
+                    unescaped,
+                    Math.Max(0, leftMargin - start),
+                    unescaped.Length - Math.Max(0, end - to),
+                    column: null
+                )
+                is not null
+            )
+                return true;
+        }
+        return false;
+    }
+
+    /// <summary>Finds the next text that is long enough to hold a value. Control characters and invalid UTF-8 rule out most binary data.</summary>
+    private (int Start, int End)? FindText(ReadOnlySpan<byte> bytes, int from)
+    {
+        if (_lengths is not [var shortest, ..])
+            return null;
+
+        for (var start = from; start + shortest <= bytes.Length; )
+        {
+            var end = start;
+            while (end < bytes.Length && bytes[end] >= ' ')
+            {
+                var size = 1;
+                if (
+                    bytes[end] >= 0x80
+                    && Rune.DecodeFromUtf8(bytes[end..], out _, out size)
+                        is not OperationStatus.Done
+                )
+                    break;
+                end += size;
+            }
+
+            if (end - start >= shortest)
+                return (start, end);
+            start = end + 1;
+        }
+        return null;
+    }
+
+    private (int Start, int End)? SearchText(
+        ReadOnlySpan<byte> bytes,
+        int from,
+        int to,
+        string? column
+    )
     {
         Span<byte> buffer = stackalloc byte[ValueHasher.MaxValueBytes];
-        var printableEnd = from;
         for (var start = from; start < to; start++)
         {
-            // Values contain no control characters, which rules out most positions in binary data.
-            if (printableEnd <= start)
-                printableEnd = bytes[start..to].IndexOfAnyInRange((byte)0, (byte)0x1f)
-                    is >= 0
-                        and var control
-                    ? start + control
-                    : to;
+            if (bytes[start] is >= 0x80 and < 0xC0)
+                continue;
 
+            var opens = WordEdges.Opens(bytes, start);
             foreach (var length in _lengths)
             {
-                if (start + length > printableEnd)
+                if (start + length > to)
                     break;
+                if (!opens && bytes[start - 1] != length)
+                    continue;
+
+                var isField = WordEdges.FollowsItsLength(bytes, start, length);
                 if (
-                    WordEdges.Enclose(bytes, start, length)
+                    (isField || (opens && WordEdges.Closes(bytes, start + length)))
                     && IsSearched(bytes.Slice(start, length), column, buffer)
-                    && !WordEdges.IsJoined(bytes, start, length)
+                    && (isField || !WordEdges.IsJoined(bytes, start, length))
                 )
                     return (start, start + length);
             }
@@ -191,7 +271,15 @@ public sealed partial class ErasedValues
 
     private Entry[] Find(ReadOnlySpan<byte> value, Span<byte> buffer)
     {
-        var normalized = ValueHasher.Normalize(value, buffer);
+        var found = LookUp(ValueHasher.Normalize(value, buffer));
+        var isFolded = Ascii.IsValid(value) && !value.Contains((byte)'%');
+        return isFolded || !Spellings.IsAddress(value)
+            ? found
+            : [.. found, .. LookUp(Spellings.FoldAddress(value))];
+    }
+
+    private Entry[] LookUp(ReadOnlySpan<byte> normalized)
+    {
         Entry[] found = [];
         foreach (var (hasher, entries) in _keys)
         {
@@ -224,6 +312,6 @@ public sealed partial class ErasedValues
     private sealed record Entry(ValueHash Hash, IReadOnlyList<string> Columns)
     {
         public bool Names(string column) =>
-            Columns.Contains(column, StringComparer.OrdinalIgnoreCase);
+            Columns.Contains(LookupKeys.ColumnOf(column), StringComparer.OrdinalIgnoreCase);
     }
 }

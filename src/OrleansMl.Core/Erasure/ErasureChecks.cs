@@ -7,13 +7,26 @@ namespace OrleansMl.Core.Erasure;
 /// <summary>Validates erasure requests. No message quotes a value, because errors are logged.</summary>
 public static class ErasureChecks
 {
+    /// <summary>The maximum number of hashes in a record.</summary>
+    public const int MaxHashes = 200_000;
+
     private const int MaxColumns = 20;
-    private const int MaxColumnLength = 200;
-    private const int MaxHashes = 200_000;
+    private const int MaxRetiredSilos = 1_000;
+    private const int MaxNameLength = 200;
 
     /// <exception cref="InvalidInputException">The request is invalid.</exception>
     public static void Check(ErasureRequest request)
     {
+        Require(
+            request.RetiredSilos is null
+                || (
+                    request.RetiredSilos.Count <= MaxRetiredSilos
+                    && request.RetiredSilos.All(name =>
+                        name is { Length: > 0 and <= MaxNameLength }
+                    )
+                ),
+            $"retiredSilos: expected at most {MaxRetiredSilos} names of 1 to {MaxNameLength} characters."
+        );
         if (request.Record is { } record)
         {
             Require(
@@ -83,8 +96,8 @@ public static class ErasureChecks
             $"columns: expected 1 to {MaxColumns} names, got {columns?.Count ?? 0}."
         );
         Require(
-            columns!.All(name => name is { Length: > 0 and <= MaxColumnLength }),
-            $"columns: expected names of 1 to {MaxColumnLength} characters."
+            columns!.All(name => name is { Length: > 0 and <= MaxNameLength }),
+            $"columns: expected names of 1 to {MaxNameLength} characters."
         );
     }
 

@@ -11,6 +11,12 @@ namespace OrleansMl.Core.Erasure;
 /// <param name="DeleteModels">Whether affected models are deleted.</param>
 public sealed record ErasureState(ErasureReceipt Receipt, bool Retrain, bool DeleteModels)
 {
+    /// <summary>The stopped silos that the receipt does not wait for.</summary>
+    public IReadOnlyList<string> RetiredSilos { get; init; } = [];
+
+    /// <summary>The silos whose caches and unreferenced files are gone. Any other silo deletes them when it starts.</summary>
+    public IReadOnlyList<string> CleanedSilos { get; init; } = [];
+
     /// <summary>The places whose erasure has begun.</summary>
     public IReadOnlyList<ErasurePlace> Begun { get; init; } = [];
 

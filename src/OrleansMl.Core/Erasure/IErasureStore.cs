@@ -11,6 +11,16 @@ public interface IErasureStore
     /// <summary>Replaces an erasure's state.</summary>
     Task SaveAsync(ErasureState state, CancellationToken cancellationToken);
 
+    /// <summary>Changes an erasure's state atomically, unless the erasure was revoked. The function may run more than once.</summary>
+    Task UpdateAsync(
+        string id,
+        Func<ErasureState, ErasureState> change,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lists the states of all erasures except dry runs.</summary>
+    Task<IReadOnlyList<ErasureState>> ListStatesAsync(CancellationToken cancellationToken);
+
     /// <summary>Returns the erasure with an ID, or else the newest that applied the record with that ID, or else null.</summary>
     Task<(ErasureRecord Record, ErasureState State)?> FindAsync(
         string id,

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Reports.Robustness;
 
@@ -40,7 +41,7 @@ public static class JsonEraser
     public static bool Concerns(ErasedValues values, JsonElement document) =>
         Cells(document, "")
             .Any(cell =>
-                values.Identifies(cell.Text, cell.Field, [])
+                values.Identifies(cell.Text, cell.Field, [], cell.Kind)
                 || values.Redact(cell.Text, cell.Field) != cell.Text
             );
 
@@ -116,7 +117,7 @@ public static class JsonEraser
         return changed;
     }
 
-    private static IEnumerable<(string Field, string Text)> Cells(
+    private static IEnumerable<(string Field, string Text, ColumnKind Kind)> Cells(
         JsonElement element,
         string field
     ) =>
@@ -125,15 +126,19 @@ public static class JsonEraser
             JsonValueKind.Object => element
                 .EnumerateObject()
                 .SelectMany(member =>
-                    Cells(member.Value, FieldOf(element, member)).Append(("", member.Name))
+                    Cells(member.Value, FieldOf(element, member))
+                        .Append(("", member.Name, ColumnKind.Text))
                 ),
             JsonValueKind.Array => element.EnumerateArray().SelectMany(item => Cells(item, field)),
             JsonValueKind.Number
                 when element.TryGetDecimal(out var number) && decimal.IsInteger(number) =>
             [
-                (field, number.ToString("0", CultureInfo.InvariantCulture)),
+                (field, number.ToString("0", CultureInfo.InvariantCulture), ColumnKind.Integer),
             ],
-            JsonValueKind.Number or JsonValueKind.String => [(field, element.ToString())],
+            JsonValueKind.Number or JsonValueKind.String =>
+            [
+                (field, element.ToString(), ColumnKind.Text),
+            ],
             _ => [],
         };
 

@@ -39,7 +39,12 @@ public sealed class RowEraser(ErasedValues values, IReadOnlyList<DatasetColumn> 
             {
                 if (
                     (checksAll || IsLongInteger(column, cells, row))
-                    && values.Identifies(RowId.TextOf(column, cells, row), column.Name, _names)
+                    && values.Identifies(
+                        RowId.TextOf(column, cells, row),
+                        column.Name,
+                        _names,
+                        column.Kind
+                    )
                 )
                 {
                     found[row] = true;

@@ -42,11 +42,17 @@ public sealed class ValueHasher(byte[] key)
     public ValueHash Hash(string value, ErasureMatch match)
     {
         value = value.Trim();
-        var bytes = Normalize(Encoding.UTF8.GetBytes(value), new byte[MaxValueBytes]);
+        var bytes = Encoding.UTF8.GetBytes(value);
 
         var isSearched =
             match is ErasureMatch.Auto ? IsDistinctive(value) : match is ErasureMatch.Everywhere;
-        return new(Digest(bytes), Filter(bytes), isSearched ? bytes.Length : 0);
+        return Hash(bytes, isSearched ? bytes.Length : 0);
+    }
+
+    internal ValueHash Hash(ReadOnlySpan<byte> value, int searchLength)
+    {
+        var normalized = Normalize(value, new byte[value.Length]);
+        return new(Digest(normalized), Filter(normalized), searchLength);
     }
 
     // Other identifiers keep their case, because two of them may differ in nothing else.

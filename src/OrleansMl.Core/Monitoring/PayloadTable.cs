@@ -2,12 +2,13 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>
-/// Collects captured calls as dataset rows. Inputs keep their names so that a model can be trained on them, and outputs get the prefix
+/// Collects captured calls as dataset rows. Inputs and lookup keys keep their names so that a model can be trained on them, and outputs get the prefix
 /// <c>output_</c>. The metadata columns are <c>call_id</c>, <c>call_row</c>, <c>call_time</c> (milliseconds since 1970), <c>call_version</c>,
 /// <c>call_reference</c> and optionally <c>call_caller</c>. Not thread-safe.
 /// </summary>
@@ -62,7 +63,7 @@ public sealed class PayloadTable
         [
             .. _about.Select(c => c.Column),
             .. _policy.Caller ? [_caller.Column] : Array.Empty<DatasetColumn>(),
-            .. _tensors.Select(t => t.Column.Column),
+            .. _tensors.Where(t => !IsExcluded(t.Tensor)).Select(t => t.Column.Column),
         ];
 
     /// <summary>Estimates a call's size in bytes.</summary>
@@ -70,7 +71,9 @@ public sealed class PayloadTable
     {
         ArgumentNullException.ThrowIfNull(call);
         return (RowsOf(call) * (long)RowBytes)
-            + call.Inputs.Concat(call.Outputs).Sum(tensor => (long)tensor.Data.Length);
+            + call.Inputs.Concat(call.Keys)
+                .Concat(call.Outputs)
+                .Sum(tensor => (long)tensor.Data.Length);
     }
 
     /// <summary>Adds a call's rows. Returns false and adds nothing if its tensors do not match the first call's.</summary>
@@ -82,7 +85,9 @@ public sealed class PayloadTable
         for (var i = 0; i < tensors.Length; i++)
         {
             var (name, isOutput, column) = _tensors[i];
-            var found = (isOutput ? call.Outputs : call.Inputs).FirstOrDefault(t => t.Name == name);
+            var found = (isOutput ? call.Outputs : call.Inputs.Concat(call.Keys)).FirstOrDefault(
+                t => t.Name == name
+            );
             if (found is null || !column.Fits(found) || found.Shape[0] != rows)
                 return false;
             tensors[i] = found;
@@ -105,25 +110,44 @@ public sealed class PayloadTable
         return true;
     }
 
-    public DatasetBatch ToBatch() =>
-        new(
+    /// <summary>Returns the rows in the columns of <see cref="Schema"/>.</summary>
+    /// <param name="createFilter">Creates a filter, which also sees the excluded columns that may say whose row it is.</param>
+    public DatasetBatch ToBatch(Func<IReadOnlyList<DatasetColumn>, IRowFilter>? createFilter = null)
+    {
+        var logged = Schema;
+        var byExclusion = _tensors.ToLookup(t => IsExcluded(t.Tensor), t => t.Column);
+        var batch = new DatasetBatch(
             Rows,
             [.. _splits],
             [
                 .. _about.Select(c => c.ToBatch()),
                 .. _policy.Caller ? [_caller.ToBatch()] : Array.Empty<ColumnBatch>(),
-                .. _tensors.Select(t => t.Column.ToBatch()),
+                .. byExclusion[false].Concat(byExclusion[true]).Select(c => c.ToBatch()),
             ]
         );
+        if (createFilter is not null)
+            batch = createFilter([.. logged, .. byExclusion[true].Select(c => c.Column)])
+                .Apply(batch);
+        return batch with { Columns = [.. batch.Columns.Take(logged.Count)] };
+    }
+
+    private bool IsExcluded(string tensor) => _policy.Exclude.Contains(LookupKeys.ColumnOf(tensor));
 
     private IEnumerable<(InferenceTensor Tensor, bool IsOutput)> Wanted(WatchedCall call) =>
         call
-            .Inputs.Select(tensor => (tensor, false))
-            .Concat(call.Outputs.Select(tensor => (tensor, true)))
+            .Inputs.Concat(call.Keys)
+            .Select(tensor => (tensor, isOutput: false))
+            .Concat(call.Outputs.Select(tensor => (tensor, isOutput: true)))
             .Where(t =>
-                !_policy.Exclude.Contains(t.tensor.Name)
-                && PayloadColumn.For("", t.tensor) is not null
+                PayloadColumn.For("", t.tensor) is { Column.Kind: var kind }
                 && t.tensor.Shape[0] == RowsOf(call)
+                && (
+                    !IsExcluded(t.tensor.Name)
+                    || (
+                        !t.isOutput
+                        && kind is ColumnKind.Text or ColumnKind.Integer or ColumnKind.Number
+                    )
+                )
             );
 
     private static int RowsOf(WatchedCall call) =>

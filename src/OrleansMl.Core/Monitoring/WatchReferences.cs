@@ -34,6 +34,7 @@ public static class WatchReferences
         List<string> logged =
         [
             .. names.Union(signatures.SelectMany(each => each.Inputs).Select(input => input.Name)),
+            .. monitored.SelectMany(input => input.Feature?.Keys ?? []).Except(names),
         ];
 
         string?[] warnings =

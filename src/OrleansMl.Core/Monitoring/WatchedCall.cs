@@ -23,6 +23,9 @@ public sealed record WatchedCall
 
     public required IReadOnlyList<InferenceTensor> Inputs { get; init; }
 
+    /// <summary>The <see cref="LookupKeys"/> of the rows, by which an erasure finds them in the log.</summary>
+    public IReadOnlyList<InferenceTensor> Keys { get; init; } = [];
+
     /// <summary>The cells of the inputs that hold an imputed value, and are counted as missing; null if there are none.</summary>
     public IReadOnlyList<CellNote>? Imputed { get; init; }
 

@@ -38,10 +38,14 @@ public sealed class InputBatch
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             )
-            : Task.FromResult(_mapping.Read(_columns, rows, Images));
+            : Task.FromResult(Read(rows));
 
     /// <summary>Converts some rows, given by their positions in the batch, to tensors.</summary>
-    public InputRows Read(int[] rows) => _mapping.Read(_columns, rows, Images);
+    public InputRows Read(int[] rows)
+    {
+        var read = _mapping.Read(_columns, rows, Images);
+        return _features is null ? read : read with { Keys = _features.KeysOf(read.Rows) };
+    }
 
     /// <summary>Describes how some rows got their features; null if the model uses no feature view.</summary>
     public FeatureJoinSummary? Summarize(int[] rows) => _features?.Summarize(rows);

@@ -17,6 +17,9 @@ public sealed record InputRows(
     /// <summary>Missing cells that were imputed, each with the value that the model receives.</summary>
     public IReadOnlyList<CellNote> Imputed { get; init; } = [];
 
+    /// <summary>The <see cref="LookupKeys"/> of the rows in <see cref="Tensors"/>.</summary>
+    public IReadOnlyList<InferenceTensor> Keys { get; init; } = [];
+
     /// <summary>Returns the imputed cells by their row in <see cref="Tensors"/>; null if there are none.</summary>
     public IReadOnlyList<CellNote>? GetImputedInTensors()
     {

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -18,6 +19,7 @@ internal sealed class ProtectedSource : IRowSource
     private readonly ColumnScreen?[] _screens;
     private readonly Pseudonymizer? _pseudonymizer;
     private readonly Dictionary<string, long> _redacted = [];
+    private readonly Dictionary<string, long> _respelled = [];
 
     public ProtectedSource(IRowSource source, DatasetImportRequest request)
     {
@@ -72,6 +74,9 @@ internal sealed class ProtectedSource : IRowSource
         [
             .. _plan.ProtectsAny ? _source.Reading.Select(PersonalText.Redact) : _source.Reading,
             .. PersonalDataNotes.Of(Columns, _redacted),
+            .. _respelled.Select(column =>
+                PersonalDataNotes.OfSpellings(column.Key, column.Value, _plan.HashesAsWritten)
+            ),
             .. _rows.Notes(),
         ];
 
@@ -118,15 +123,34 @@ internal sealed class ProtectedSource : IRowSource
     private void Protect(string column, Span<string?> values)
     {
         var isRedacted = _plan.ActionOf(column) is PersonalDataAction.Redact;
+        var decimalMark = FindDecimalMark();
         foreach (ref var value in values)
         {
             if (value is not { } original)
                 continue;
 
-            value = isRedacted ? PersonalText.Redact(original) : _pseudonymizer!.Replace(original);
+            value = isRedacted
+                ? PersonalText.Redact(original)
+                : Pseudonymize(column, original, decimalMark);
             if (isRedacted && !ReferenceEquals(value, original))
                 _redacted[column] = _redacted.GetValueOrDefault(column) + 1;
         }
+    }
+
+    private string Pseudonymize(string column, string value, char? decimalMark)
+    {
+        var normalized = IdentifierText.Normalize(value, decimalMark);
+        if (!value.AsSpan().Trim().SequenceEqual(normalized))
+            _respelled[column] = _respelled.GetValueOrDefault(column) + 1;
+        return _pseudonymizer!.Replace(_plan.HashesAsWritten ? value : normalized);
+    }
+
+    // As for other columns, a comma-separated file implies a decimal point.
+    private char? FindDecimalMark()
+    {
+        if (_source.Form?.DecimalMark is [var mark])
+            return mark;
+        return _source.Layout?.Separator == SeparatorFinder.ToWords(',') ? '.' : null;
     }
 
     private PersonalColumn? Treated(string name)
@@ -141,6 +165,7 @@ internal sealed class ProtectedSource : IRowSource
         {
             Action = action,
             KeyProject = action is PersonalDataAction.Pseudonymize ? _plan.KeyProject : null,
+            IsNormalized = action is PersonalDataAction.Pseudonymize && !_plan.HashesAsWritten,
         };
     }
 }

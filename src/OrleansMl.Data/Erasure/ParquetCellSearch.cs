@@ -5,7 +5,7 @@ using ParquetSharp;
 
 namespace OrleansMl.Data.Erasure;
 
-/// <summary>Decompresses the string and integer columns of any Parquet file, including nested ones.</summary>
+/// <summary>Decompresses the string and numeric columns of any Parquet file, including nested ones.</summary>
 internal sealed class ParquetCellSearch : IParquetCells
 {
     private const int BatchSize = 1_024;
@@ -48,6 +48,11 @@ internal sealed class ParquetCellSearch : IParquetCells
             ColumnReader<int> integers => Read(
                 integers,
                 value => value.ToString(CultureInfo.InvariantCulture)
+            ),
+            // pandas stores integers this way if one is missing.
+            ColumnReader<double> numbers => Read(
+                numbers,
+                value => value.ToString("R", CultureInfo.InvariantCulture)
             ),
             _ => [],
         };

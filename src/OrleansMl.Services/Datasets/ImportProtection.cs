@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Datasets;
@@ -12,7 +13,8 @@ public sealed class ImportProtection(
     IGrainFactory grains,
     IProjects projects,
     IArtifactStore store,
-    IArtifactReferences references
+    IArtifactReferences references,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Warns if an import starts to protect a column that earlier versions still contain.</summary>
@@ -53,7 +55,12 @@ public sealed class ImportProtection(
                 .FirstOrDefault()
             ?? projects.OwnerOf(import.Dataset);
         var key = await grains.GetGrain<IPseudonymKeyGrain>(project).GetAsync(cancellationToken);
-        return plan with { Key = key, KeyProject = project };
+        return plan with
+        {
+            Key = key,
+            KeyProject = project,
+            HashesAsWritten = await HashesAsWrittenAsync(import, parent, cancellationToken),
+        };
     }
 
     /// <summary>Deletes the files that were joined from uploaded chunks. They are not task inputs, so they would outlive the task.</summary>
@@ -77,6 +84,30 @@ public sealed class ImportProtection(
 
         foreach (var file in await references.FindUnreferencedAsync(files, CancellationToken.None))
             await expiry.DeleteOlderAsync(file, joinedAt, CancellationToken.None);
+    }
+
+    // A dataset keeps its pseudonyms even if all rows are replaced, because labels, feature views and models know rows by them.
+    private async Task<bool> HashesAsWrittenAsync(
+        ImportSpec import,
+        DatasetManifest? parent,
+        CancellationToken cancellationToken
+    )
+    {
+        var earlier =
+            parent
+            ?? (
+                await grains.GetGrain<IDatasetGrain>(import.Dataset).GetAsync(cancellationToken)
+            )?.Latest;
+        if (
+            earlier?.PersonalData?.FirstOrDefault(column =>
+                column.Action is PersonalDataAction.Pseudonymize
+            ) is
+            { } pseudonymized
+        )
+            return !pseudonymized.IsNormalized;
+
+        // A silo of the previous release would append other pseudonyms.
+        return upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
     }
 
     private async Task<PersonalDataPlan> ResolveAsync(

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Security;
 
@@ -14,14 +15,19 @@ internal sealed class ErasureAttempt(
     ErasureRecord record,
     ErasureState state,
     IProjects projects,
-    Func<ErasureState, Task> save
+    Func<WorkProgress, Task> report,
+    Func<ErasureState, WorkProgress, Task> save
 )
 {
+    private int _pass;
+
     public ErasureRecord Record => record;
 
     public ErasureState State { get; private set; } = state;
 
     public ErasedValues Values { get; } = new([record]);
+
+    public WorkProgress Progress { get; private set; } = new() { Done = 0 };
 
     /// <summary>Whether the current pass only searches.</summary>
     public bool IsReadOnly { get; private set; }
@@ -46,6 +52,7 @@ internal sealed class ErasureAttempt(
 
     public void BeginPass(bool isReadOnly)
     {
+        _pass++;
         IsReadOnly = isReadOnly;
         Found.Clear();
         Unerasable.Clear();
@@ -55,7 +62,22 @@ internal sealed class ErasureAttempt(
     public bool Includes(string? name) =>
         record.Project is null || (name is not null && projects.OwnerOf(name) == record.Project);
 
-    public Task SaveAsync() => save(State);
+    public Task SaveAsync() => save(State, Progress);
+
+    /// <summary>Reports the progress of the current step. Frequent calls are cheap.</summary>
+    public Task ReportProgressAsync(long done, long total, string unit) =>
+        report(
+            Progress = new()
+            {
+                Done = done,
+                Total = total,
+                Unit = $"{unit} in pass {_pass}",
+            }
+        );
+
+    /// <summary>Records the silos whose caches and unreferenced files are gone.</summary>
+    public void SetCleanedSilos(IReadOnlyList<string> silos) =>
+        State = State with { CleanedSilos = silos };
 
     /// <summary>Records that a dataset version or topic holds the values until <see cref="CloseSourcesAsync"/> is called.</summary>
     public void AddSource(string source) => State.Sources[source] = DateTimeOffset.MaxValue;

@@ -1,19 +1,23 @@
 using OrleansMl.Contracts.Erasure;
+using OrleansMl.Core.Erasure;
 
 namespace OrleansMl.Services.Erasure;
 
 /// <summary>Writes the receipt from the findings of an attempt's last pass.</summary>
 internal static class ErasureReceipts
 {
+    /// <summary>The kind of the place that stands for an offline silo.</summary>
+    public const string SiloKind = "silo";
+
     private static readonly string[] AlwaysOutOfReach =
     [
         "Backups, exports, downloads, import folders, and whatever was sent to devices, brokers, webhooks or consumers.",
         "The databases and buckets of connections, including the tables and prefixes that scoring jobs wrote to, and the encrypted object keys that a synced dataset remembers until its versions are deleted.",
         "Files that users' code wrote outside the cluster's storage, and the temporary files of running work.",
         "Log files and telemetry, whose error messages can quote a cell.",
-        "Disks of silos that are offline, old object versions in S3, and freed disk blocks.",
-        "Values that are spelled differently, part of a longer identifier, in a numeric cell of someone else's row, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, and compression other than one level of gzip, ZIP or Parquet.",
-        "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and outputs that carry no identifier, such as logged outcomes.",
+        "Disks of silos that the cluster no longer lists, until they start again; old object versions in S3, and freed disk blocks.",
+        "Values that are misspelled or in an unusual format, part of a longer identifier, in a numeric cell of someone else's row, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, such as weights, and compression other than one level of gzip, ZIP or Parquet.",
+        "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and records that carry no identifier, such as logged outcomes, monitoring's examples of outliers, and requests without a key.",
         "The state of stateful models and cached responses, until they expire; manual labels of a labeling in the trash.",
         "What models learned from data that the cluster does not hold: imported and federated models, and expired events.",
     ];
@@ -53,6 +57,42 @@ internal static class ErasureReceipts
                 .. attempt.OutOfReach.Select(note => attempt.Values.Redact(note)),
                 .. AlwaysOutOfReach,
             ],
+        };
+    }
+
+    /// <summary>Records that a silo which missed an erasure has cleaned its disk. The receipt may then be complete.</summary>
+    public static ErasureState AddCleanedSilo(
+        ErasureState state,
+        string silo,
+        string nameInReceipts
+    )
+    {
+        state = state with { CleanedSilos = [.. state.CleanedSilos.Union([silo])] };
+        var receipt = state.Receipt;
+        if (
+            receipt.Remaining.FirstOrDefault(each =>
+                (each.Kind, each.Name) == (SiloKind, nameInReceipts)
+            )
+            is not { } place
+        )
+            return state;
+
+        List<ErasurePlace> remaining = [.. receipt.Remaining.Where(each => each != place)];
+        return state with
+        {
+            Receipt = receipt with
+            {
+                IsComplete = remaining.Count == 0 && receipt.Models.All(model => model.IsDeleted),
+                Erased =
+                [
+                    .. receipt.Erased,
+                    place with
+                    {
+                        Detail = "its caches and unreferenced files, after it returned",
+                    },
+                ],
+                Remaining = remaining,
+            },
         };
     }
 

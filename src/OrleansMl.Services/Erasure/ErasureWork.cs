@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Erasure.Datasets;
@@ -30,7 +31,6 @@ internal sealed class ErasureWork(
 
     // Work that runs concurrently can copy rows after a pass has moved on.
     private const int MaxPasses = 3;
-    private const int Stages = 4;
 
     public async Task<Reference> RunAsync(
         WorkContext<Reference, Reference> work,
@@ -43,41 +43,43 @@ internal sealed class ErasureWork(
         if (state.Receipt.FinishedAt is not null)
             return work.Document;
 
-        var stage = 0;
-        var attempt = new ErasureAttempt(record, state, projects, SaveAsync);
+        var attempt = new ErasureAttempt(
+            record,
+            state,
+            projects,
+            progress => work.ReportAsync(progress),
+            SaveAsync
+        );
         await InheritAsync(attempt, stop);
 
         if (state.Receipt.IsDryRun)
+        {
             await SearchAsync(attempt, isReadOnly: true, stop);
+            cleanup.ReportOfflineSilos(attempt);
+        }
         else
         {
             await Task.Delay(Suppressions.MaxAge, time, stop);
             await SearchAsync(attempt, isReadOnly: false, stop);
-
-            await work.ReportAsync(++stage, Stages, "stages");
             await replacement.RunAsync(attempt, stop);
-
-            await work.ReportAsync(++stage, Stages, "stages");
             await VerifyAsync(attempt, stop);
-
-            await work.ReportAsync(++stage, Stages, "stages");
             await cleanup.RunAsync(attempt, stop);
         }
 
-        stage = Stages;
         await SaveAsync(
             attempt.State with
             {
                 Receipt = ErasureReceipts.Create(attempt, time.GetUtcNow()),
                 Begun = [],
-            }
+            },
+            attempt.Progress
         );
         return work.Document;
 
-        async Task SaveAsync(ErasureState next)
+        async Task SaveAsync(ErasureState next, WorkProgress progress)
         {
             // A checkpoint is rejected if a newer attempt has taken over.
-            await work.ReportAsync(stage, Stages, "stages", work.Document);
+            await work.ReportAsync(progress, work.Document);
             await store.SaveAsync(next, stop);
         }
     }

@@ -18,6 +18,7 @@ public sealed class Erasures(
     IDatabaseSearch database,
     IGrainFactory grains,
     IProjects projects,
+    ICellParser parser,
     TimeProvider time
 )
 {
@@ -60,7 +61,10 @@ public sealed class Erasures(
         };
         await store.AddAsync(
             record,
-            new(receipt, request.Retrain, request.DeleteModels),
+            new(receipt, request.Retrain, request.DeleteModels)
+            {
+                RetiredSilos = request.RetiredSilos ?? [],
+            },
             cancellationToken
         );
 
@@ -126,31 +130,24 @@ public sealed class Erasures(
                 ?.Key
             ?? RandomNumberGenerator.GetHexString(2 * ValueHasher.KeyBytes, lowercase: true);
         var hasher = new ValueHasher(Convert.FromHexString(key));
-        var hashes = request.Values.Select(value => hasher.Hash(value, request.Match)).ToList();
+        var subjects = ErasureSubject.Of(request, parser);
+        var hashes = subjects.SelectMany(subject => subject.Hash(hasher)).ToList();
 
-        foreach (
-            var project in request.Project is { } one
-                ? await ListKeyProjectsAsync(one, cancellationToken)
-                : projects.Names
-        )
+        foreach (var (project, isUsed) in await ListKeysAsync(request.Project, cancellationToken))
         {
             using var pseudonyms = new Pseudonymizer(
                 await grains.GetGrain<IPseudonymKeyGrain>(project).GetAsync(cancellationToken)
             );
-
-            // The pseudonym of 42 looks distinctive, but customer 42 and order 42 share it.
             hashes.AddRange(
-                request.Values.Select(
-                    (value, i) =>
-                        hasher.Hash(
-                            pseudonyms.Replace(value),
-                            hashes[i].SearchLength > 0
-                                ? ErasureMatch.Everywhere
-                                : ErasureMatch.Columns
-                        )
-                )
+                subjects.SelectMany(subject => subject.HashPseudonyms(hasher, pseudonyms, isUsed))
             );
         }
+
+        hashes = [.. hashes.Distinct()];
+        if (hashes.Count > ErasureChecks.MaxHashes)
+            throw new InvalidInputException(
+                $"values: expected at most {ErasureChecks.MaxHashes:N0} spellings and pseudonyms in all projects, got {hashes.Count:N0}. Erase fewer values at a time, or name a project."
+            );
 
         return new()
         {
@@ -158,29 +155,40 @@ public sealed class Erasures(
             Project = request.Project,
             Columns = request.Columns,
             Key = key,
-            Hashes = [.. hashes.Distinct()],
+            Hashes = hashes,
         };
     }
 
-    // A dataset that is older than its project keeps the default project's pseudonyms. Without one, their hashes would let the
-    // project's administrator test guesses against datasets that are merely shared.
-    private async Task<IReadOnlyList<string>> ListKeyProjectsAsync(
-        string project,
+    /// <summary>Lists the projects whose pseudonyms are erased, and whether a dataset in the erasure's scope uses their key.</summary>
+    private async Task<IEnumerable<(string Project, bool IsUsed)>> ListKeysAsync(
+        string? scope,
         CancellationToken cancellationToken
     )
     {
-        var usesDefault = false;
+        HashSet<string> used = [];
         await database.ReadStatesAsync(
             state =>
-                usesDefault |=
+            {
+                if (
                     state.Type is "dataset-version"
-                    && projects.OwnerOf(state.Key) == project
-                    && state.Json.Contains(
-                        $"\"keyProject\":\"{ProjectSnapshot.DefaultName}\"",
-                        StringComparison.Ordinal
-                    ),
+                    && (scope is null || projects.OwnerOf(state.Key) == scope)
+                )
+                    used.UnionWith(
+                        new[] { projects.OwnerOf(state.Key), ProjectSnapshot.DefaultName }.Where(
+                            project =>
+                                state.Json.Contains(
+                                    $"\"keyProject\":\"{project}\"",
+                                    StringComparison.Ordinal
+                                )
+                        )
+                    );
+            },
             cancellationToken
         );
-        return usesDefault ? [project, ProjectSnapshot.DefaultName] : [project];
+
+        // A dataset that is older than its project keeps the default project's pseudonyms. Without one, their hashes would let the
+        // project's administrator test guesses against datasets that are merely shared.
+        IEnumerable<string> names = scope is null ? projects.Names : used.Prepend(scope).Distinct();
+        return names.Select(project => (project, used.Contains(project)));
     }
 }

@@ -14,6 +14,8 @@ internal sealed class FileSearch(
     ITrackedFiles tracked
 )
 {
+    private static readonly char[] Digits = [.. "0123456789"];
+
     // Files are immutable, so later passes read only new ones.
     private readonly Dictionary<ArtifactId, bool> _searched = [];
 
@@ -23,12 +25,13 @@ internal sealed class FileSearch(
         CancellationToken cancellationToken
     )
     {
-        foreach (var file in await database.ListFilesAsync(cancellationToken))
+        var files = (await database.ListFilesAsync(cancellationToken))
+            .Where(file => attempt.Includes(ResourceOf(file).Name))
+            .ToList();
+        foreach (var (done, file) in files.Index())
         {
+            await attempt.ReportProgressAsync(done, files.Count, "files");
             var (type, name) = ResourceOf(file);
-            if (!attempt.Includes(name))
-                continue;
-
             var place = type is "file" ? $"{file.Root}/{file.Path}" : name;
             try
             {
@@ -63,6 +66,7 @@ internal sealed class FileSearch(
             else
                 mentions.Add(type, name);
         }
+        await attempt.ReportProgressAsync(files.Count, files.Count, "files");
     }
 
     private static (string Type, string Name) ResourceOf(StoredFile file)
@@ -95,13 +99,32 @@ internal sealed class FileSearch(
         );
     }
 
+    private static bool ContainsOutsideWeights(
+        Stream content,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    )
+    {
+        var next = 0L;
+        foreach (var (start, end) in WeightRanges.Find(content))
+        {
+            content.Position = next;
+            if (start > next && values.OccursIn(content, start - next, cancellationToken))
+                return true;
+            next = Math.Max(next, end);
+        }
+
+        content.Position = next;
+        return values.OccursIn(content, cancellationToken);
+    }
+
     private bool Contains(
         IArtifactLease file,
         ErasedValues values,
         CancellationToken cancellationToken
     )
     {
-        using var content = file.OpenRead();
+        using var content = new BufferedStream(file.OpenRead());
         Span<byte> magic = stackalloc byte[4];
         _ = content.ReadAtLeast(magic, magic.Length, throwOnEndOfStream: false);
         content.Position = 0;
@@ -114,15 +137,24 @@ internal sealed class FileSearch(
         if (magic is [0x1f, 0x8b, 0x08, _])
             return Search(new GZipStream(content, CompressionMode.Decompress));
         if (magic is not [0x50, 0x4b, 0x03, 0x04])
-            return values.OccursIn(content, cancellationToken);
+            return ContainsOutsideWeights(content, values, cancellationToken);
 
         using var archive = new ZipArchive(content);
+
+        // torch.save puts each tensor into a file of its own.
+        var tensors = archive
+            .Entries.Where(entry => entry.Name == "data.pkl")
+            .Select(entry => $"{entry.FullName[..^".pkl".Length]}/")
+            .ToHashSet();
         return archive.Entries.Any(entry =>
             values.OccursIn(entry.FullName)
-            || Search(
-                entry.IsEncrypted
-                    ? throw new InvalidDataException("The ZIP file is encrypted.")
-                    : entry.Open()
+            || (
+                !tensors.Contains(entry.FullName.TrimEnd(Digits))
+                && Search(
+                    entry.IsEncrypted
+                        ? throw new InvalidDataException("The ZIP file is encrypted.")
+                        : entry.Open()
+                )
             )
         );
 

@@ -141,6 +141,7 @@ internal sealed partial class CallWatcher(
                     CallId = id,
                     Caller = route.Call.Caller,
                     Inputs = request.Inputs,
+                    Keys = route.Call.Keys ?? [],
                     Imputed = route.Call.Imputed,
                     Outputs = response.Outputs,
                 },

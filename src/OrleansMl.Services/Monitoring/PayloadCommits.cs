@@ -18,6 +18,9 @@ internal sealed class PayloadCommits(
     Suppressions? suppressions = null
 )
 {
+    /// <summary>Precedes the model's name in the source of a log's versions.</summary>
+    public const string SourcePrefix = "calls of model ";
+
     // A manifest lists every shard and must fit in a message.
     private const int MaxShards = 1_000;
 
@@ -32,12 +35,12 @@ internal sealed class PayloadCommits(
             );
         using var writes = new ArtifactWriteScope();
 
-        var rows = part.Table.ToBatch();
-        if (
-            suppressions is not null
-            && await suppressions.FindAsync(part.Dataset, cancellationToken) is { } erased
-        )
-            rows = new RowEraser(erased, part.Table.Schema).Apply(rows);
+        var erased = suppressions is null
+            ? null
+            : await suppressions.FindAsync(part.Dataset, cancellationToken);
+        var rows = part.Table.ToBatch(
+            erased is null ? null : schema => new RowEraser(erased, schema)
+        );
         if (rows.Rows == 0)
             return;
 
@@ -96,7 +99,7 @@ internal sealed class PayloadCommits(
                     written.Statistics,
                     new StatisticsLimits()
                 ),
-            Source = $"calls of model {part.Model}",
+            Source = SourcePrefix + part.Model,
         };
     }
 

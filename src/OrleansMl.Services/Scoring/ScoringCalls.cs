@@ -71,8 +71,13 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         InputRows rows,
         bool hasScored,
         CancellationToken cancellationToken
-    ) =>
-        PredictedBatch.ScoreAsync(
+    )
+    {
+        // The predictor takes the keys out again, and passes them to the payload log.
+        if (Model is null && !IsUnmonitored && rows.Keys.Count > 0)
+            rows = rows with { Tensors = [.. rows.Tensors, .. rows.Keys] };
+
+        return PredictedBatch.ScoreAsync(
             rows,
             inputs =>
                 CallAsync(
@@ -84,6 +89,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                 ),
             hasScored
         );
+    }
 
     private async Task<IReadOnlyList<InferenceTensor>> CallAsync(
         ModelVersionId model,

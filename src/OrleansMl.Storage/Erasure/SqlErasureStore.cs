@@ -41,6 +41,46 @@ internal sealed class SqlErasureStore(Database database) : IErasureStore
             ("state", DatabaseText.Json(state))
         );
 
+    public async Task UpdateAsync(
+        string id,
+        Func<ErasureState, ErasureState> change,
+        CancellationToken cancellationToken
+    )
+    {
+        while (
+            await database.QueryAsync(
+                "read an erasure",
+                "SELECT state FROM oml_erasure WHERE id = @id",
+                row => row.GetString(0),
+                cancellationToken,
+                ("id", id)
+            )
+                is [var stored]
+        )
+        {
+            var updated = await database.RunAsync(
+                "update an erasure",
+                "UPDATE oml_erasure SET state = @new WHERE id = @id AND state = @old",
+                cancellationToken,
+                ("id", id),
+                ("old", stored),
+                ("new", DatabaseText.Json(change(DatabaseText.Parse<ErasureState>(stored))))
+            );
+            if (updated > 0)
+                return;
+        }
+    }
+
+    public async Task<IReadOnlyList<ErasureState>> ListStatesAsync(
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "list erasures",
+            "SELECT state FROM oml_erasure WHERE is_dry_run = 0",
+            row => DatabaseText.Parse<ErasureState>(row.GetString(0)),
+            cancellationToken
+        );
+
     public async Task<(ErasureRecord Record, ErasureState State)?> FindAsync(
         string id,
         CancellationToken cancellationToken

@@ -1,9 +1,12 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Data.Erasure;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
@@ -169,6 +172,112 @@ public sealed class PersonalDataTests : IDisposable
 
         Assert.StartsWith("Cannot drop column 'email', which was not found.", error);
     }
+
+    [Theory]
+    [InlineData(",", "68213.0|68213|68,213|6.8213e4|+68213", "0|0|0|0|0")]
+    [InlineData(",", "7|007|7.5|12e3|12000|+447700900123|447700900123", "0|1|2|3|4|5|6")]
+    [InlineData(";", "68.000|68|68000|1.234.567|1234567,0", "0|1|0|3|3")]
+    public async Task The_spellings_of_an_integer_share_a_pseudonym(
+        string separator,
+        string ids,
+        string firstWithSamePseudonym
+    )
+    {
+        var lines = ids.Split('|').Select(id => $"\"{id}\"{separator}a");
+        var table = string.Join('\n', lines.Prepend($"email{separator}note"));
+
+        var result = await _import.RunAsync(
+            Request(table, ForEmail(PersonalDataAction.Pseudonymize))
+        );
+
+        var pseudonyms = _import.Rows(result).Select(row => row[0]).ToList();
+        Assert.Equal(
+            firstWithSamePseudonym,
+            string.Join('|', pseudonyms.Select(each => pseudonyms.IndexOf(each)))
+        );
+    }
+
+    [Fact]
+    public async Task A_dataset_of_an_earlier_release_keeps_its_pseudonyms_with_a_warning()
+    {
+        var request = Request("email,age\n68213.0,31", ForEmail(PersonalDataAction.Pseudonymize));
+
+        var result = await _import.RunAsync(
+            request with
+            {
+                PersonalData = request.PersonalData with { HashesAsWritten = true },
+            }
+        );
+
+        var hash = HMACSHA256.HashData("secret"u8, "68213.0"u8);
+        Assert.Equal($"ps_{Convert.ToHexStringLower(hash, 0, 12)}", _import.Rows(result)[0][0]);
+        Assert.False(result.PersonalData[0].IsNormalized);
+        Assert.Contains(
+            result.Reading,
+            note => note.StartsWith("warning: 'email' has 1 value", StringComparison.Ordinal)
+        );
+    }
+
+    [Theory]
+    [InlineData(ColumnKind.Integer, "+447700900123", "+447700900124")]
+    [InlineData(ColumnKind.Integer, "02345", "23450")]
+    [InlineData(ColumnKind.Integer, "1.234.567", "1.234.568")]
+    [InlineData(ColumnKind.Integer, "9007199254740993", "9007199254740992")]
+    [InlineData(ColumnKind.Number, "9007199254740993001", "9007199254750993001")]
+    [InlineData(ColumnKind.Number, "12,50", "1250")]
+    [InlineData(ColumnKind.Date, "15.01.1980", "16.01.1980")]
+    public async Task An_erased_value_matches_the_number_or_date_that_its_import_stores(
+        ColumnKind kind,
+        string value,
+        string neighbor
+    )
+    {
+        var request = Request($"id;note\n{value};erased\n{neighbor};kept", new());
+
+        var result = await _import.RunAsync(
+            request with
+            {
+                ColumnKinds = new Dictionary<string, ColumnKind> { ["id"] = kind },
+                CreateFilter = schema => new RowEraser(Erase(value), schema),
+            }
+        );
+
+        Assert.Equal("kept", Assert.Single(_import.Rows(result))[1]);
+    }
+
+    [Theory]
+    [InlineData("68.000", "68000", "68")]
+    [InlineData("03/04/2025", "2025-04-03", "2025-03-04")]
+    public void An_ambiguous_value_is_erased_only_with_its_meaning(
+        string value,
+        string meant,
+        string other
+    )
+    {
+        Assert.Throws<InvalidInputException>(() => Erase(value));
+
+        var values = Erase(value, meant);
+
+        Assert.True(values.Identifies(value, "id", []));
+        foreach (var kind in new[] { ColumnKind.Integer, ColumnKind.Number, ColumnKind.Date })
+            Assert.False(values.Identifies(other, "id", [], kind));
+    }
+
+    private static ErasedValues Erase(params string[] values) =>
+        new([
+            new()
+            {
+                Id = "test",
+                Columns = ["id"],
+                Key = new string('0', 64),
+                Hashes =
+                [
+                    .. ErasureSubject
+                        .Of(new() { Values = values }, new CellParser())
+                        .SelectMany(subject => subject.Hash(new(new byte[32]))),
+                ],
+            },
+        ]);
 
     private static DatasetImportOptions ForEmail(PersonalDataAction action) =>
         new() { PersonalColumns = PersonalDataPlan.Add(null, "email", action) };

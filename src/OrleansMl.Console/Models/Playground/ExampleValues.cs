@@ -4,18 +4,23 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Console.Models.Playground;
 
-/// <summary>Prefills the form with each column's median or most frequent value, which shows no single row.</summary>
+/// <summary>Prefills the form with each column's median or most frequent value. Keys, free text and rare categories would show a person's row.</summary>
 internal static class ExampleValues
 {
     private const int MaxElements = 4_096;
     private const int MaxTextLength = 500;
+    private const int MinCategoryRows = 5;
 
     /// <summary>Returns a field's initial text.</summary>
     /// <param name="field">The field.</param>
     /// <param name="dataset">The training data; null if the viewer may not read it.</param>
     public static string Of(InputField field, DatasetManifest? dataset)
     {
-        if (field.IsLookedUp || field.Kind is FieldKind.Image or FieldKind.ImageFile)
+        if (
+            field.IsLookedUp
+            || field.IsKey
+            || field.Kind is FieldKind.Text or FieldKind.Image or FieldKind.ImageFile
+        )
             return "";
 
         var isPersonal = dataset?.PersonalData?.Any(column => column.Column == field.Name) == true;
@@ -26,7 +31,10 @@ internal static class ExampleValues
                 ?.Columns.FirstOrDefault(column => column.Column == field.Name);
         if (field.Kind is FieldKind.Tensor)
             return Template(field, Median(statistics) ?? 0);
-        if (statistics is null)
+        if (
+            statistics is null
+            || PersonalValues.AreIn(field.Name, statistics.Values.Select(each => each.Value))
+        )
             return "";
 
         var frequent = statistics.Values is [{ Value: { Length: <= MaxTextLength } value }, ..]
@@ -40,13 +48,13 @@ internal static class ExampleValues
                 "1" => "true",
                 _ => frequent,
             },
+            (FieldKind.Category, _) when statistics.Values is [{ Count: < MinCategoryRows }, ..] =>
+                "",
             (FieldKind.Category, _) when !field.Input.Values.Contains(frequent) => field
                 .Input
                 .Values[0],
             (FieldKind.Date, { } median) => DatasetDates.Format((long)median),
-            (FieldKind.Number or FieldKind.Integral, { } median) when !field.IsKey => Format(
-                median
-            ),
+            (FieldKind.Number or FieldKind.Integral, { } median) => Format(median),
             _ => frequent,
         };
     }

@@ -109,7 +109,10 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
             { Datatype: "BOOL" } or { Kind: ColumnKind.Boolean, Datatype: not "BYTES" } =>
                 FieldKind.Boolean,
             { Kind: ColumnKind.Date } => FieldKind.Date,
-            { Values.Count: > 0 } => FieldKind.Category,
+            // A list of categories would show everyone's address.
+            { Values.Count: > 0 }
+                when !PersonalValues.AreIn(input.Column ?? input.Name, input.Values) =>
+                FieldKind.Category,
             { Datatype: "BYTES" } => FieldKind.Text,
             _ when input.Datatype.Contains("INT", StringComparison.Ordinal) => FieldKind.Integral,
             _ => FieldKind.Number,

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets.PersonalData;
 
 /// <summary>A column that looks like personal data, or that you marked as personal when importing it.</summary>
@@ -31,4 +33,12 @@ public sealed record PersonalColumn
     /// </summary>
     [Id(4)]
     public string? KeyProject { get; init; }
+
+    /// <summary>
+    /// Whether the spellings of an integer, such as <c>68213</c> and <c>68213.0</c>, and both Unicode forms of an accent share a pseudonym.
+    /// It is false in datasets that release 0.4.0 or an earlier one pseudonymized, whose values are hashed as they are written.
+    /// </summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNormalized { get; init; }
 }

@@ -83,6 +83,13 @@ internal static class Accents
         .SelectMany(m => m.Letters.Zip(m.Joined, (l, j) => KeyValuePair.Create((l, m.Mark), j)))
         .ToFrozenDictionary();
 
+    private static readonly FrozenDictionary<char, (char Letter, char Mark)> Parts = Pairs
+        .DistinctBy(pair => pair.Value)
+        .ToFrozenDictionary(pair => pair.Value, pair => pair.Key);
+
+    /// <summary>Decomposes the characters that <see cref="Join(string)"/> composes.</summary>
+    public static string Split(string text) => string.Concat(text.Select(Split));
+
     /// <summary>Composes each combining mark with its base letter.</summary>
     public static string Join(string text)
     {
@@ -94,6 +101,19 @@ internal static class Accents
             else
                 joined[length++] = letter;
         return length == text.Length ? text : new string(joined[..length]);
+    }
+
+    private static string Split(char letter)
+    {
+        var syllable = letter - FirstSyllable;
+        if (syllable is not (>= 0 and < Leads * Vowels * Tails))
+            return Parts.TryGetValue(letter, out var parts)
+                ? Split(parts.Letter) + parts.Mark
+                : $"{letter}";
+
+        var (open, tail) = Math.DivRem(syllable, Tails);
+        return $"{(char)(FirstLead + (open / Vowels))}{(char)(FirstVowel + (open % Vowels))}"
+            + (tail == 0 ? "" : $"{(char)(FirstTail + tail)}");
     }
 
     private static char Join(char letter, char mark)

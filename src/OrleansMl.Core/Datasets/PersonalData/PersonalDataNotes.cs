@@ -40,6 +40,19 @@ public static class PersonalDataNotes
         return notes;
     }
 
+    /// <summary>Explains why the pseudonyms of values that are not in their normal spelling may not join with others.</summary>
+    /// <param name="column">The pseudonymized column.</param>
+    /// <param name="values">The number of such values.</param>
+    /// <param name="areHashedAsWritten">Whether they were hashed without being normalized.</param>
+    public static string OfSpellings(string column, long values, bool areHashedAsWritten)
+    {
+        var found =
+            $"'{column}' has {Plurals.Count(values, "value")} with a number format or with decomposed accents";
+        return areHashedAsWritten
+            ? $"warning: {found}. This dataset hashes values as they are written, like release 0.4.0, so 1.0 and 1 get different pseudonyms. To give them one, import all rows under a new name once any upgrade is finished"
+            : $"{found}. They were normalized, so 1.0 and 1 get one pseudonym. A dataset that release 0.4.0 or earlier pseudonymized from such values joins with this one only after you import it under a new name";
+    }
+
     private static string List(IEnumerable<PersonalColumn> columns)
     {
         var all = columns.Select(Describe).ToList();

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Prediction;
@@ -17,6 +18,9 @@ public readonly record struct InferenceCall(
 
     /// <summary>The cells that were missing before a value was imputed, by their row in the request; null if there are none.</summary>
     public IReadOnlyList<CellNote>? Imputed { get; init; }
+
+    /// <summary>The <see cref="LookupKeys"/> of the rows, for the payload log; null if the model has no feature view or no log.</summary>
+    public IReadOnlyList<InferenceTensor>? Keys { get; init; }
 
     /// <summary>Whether the call only tries or evaluates the model, so that monitoring and the payload log must not count the call.</summary>
     public bool IsUnmonitored { get; init; }

@@ -20,6 +20,7 @@ internal sealed class DatasetErasure(
     ShardErasure shards,
     ImagePruning images,
     LabelErasure labels,
+    RequestLogCheck requestLogs,
     IDeletions deletions,
     IArtifactReferences references,
     TimeProvider time
@@ -49,6 +50,7 @@ internal sealed class DatasetErasure(
                 break;
 
             // Scored rows are matched to their inputs by position, so they come first.
+            var done = 0;
             foreach (var isScored in new[] { true, false })
             foreach (var id in ids)
             {
@@ -58,22 +60,15 @@ internal sealed class DatasetErasure(
                 )
                     continue;
 
-                listed.UnionWith(version.Shards.Select(shard => shard.Artifact));
-                listed.UnionWith(
-                    (version.ImagePacks ?? []).SelectMany(pack =>
-                        new[] { pack.Content, pack.Index }
-                    )
-                );
-                if (version.Sync is { } sync)
-                    listed.Add(sync.Position);
-                if (
-                    version.Origin?.Source is { } source
-                    && version.Schema.Any(column => attempt.Values.Names(column.Name))
-                )
+                await attempt.ReportProgressAsync(done++, ids.Count, "dataset versions");
+                listed.UnionWith(FilesOf(version));
+                var isNamed = version.Schema.Any(column => attempt.Values.Names(column.Name));
+                if (isNamed && version.Origin?.Source is { } source)
                     attempt.OutOfReach.Add(
                         $"The original data behind connection '{source.Connection}', and the encrypted row hashes and cursor values that syncs keep of it."
                     );
-                hasColumn |= version.Schema.Any(column => attempt.Values.Names(column.Name));
+                hasColumn |= isNamed;
+                await requestLogs.RunAsync(attempt, version, cancellationToken);
                 await TryEraseAsync(attempt, version, cancellationToken);
             }
         }
@@ -91,6 +86,13 @@ internal sealed class DatasetErasure(
                 )
             );
     }
+
+    private static ArtifactId[] FilesOf(DatasetManifest version) =>
+        [
+            .. version.Shards.Select(shard => shard.Artifact),
+            .. (version.ImagePacks ?? []).SelectMany(pack => new[] { pack.Content, pack.Index }),
+            .. version.Sync is { } sync ? [sync.Position] : Array.Empty<ArtifactId>(),
+        ];
 
     // An import that crashed just before its commit leaves references to files that no version lists.
     private async Task ReleaseUnlistedAsync(

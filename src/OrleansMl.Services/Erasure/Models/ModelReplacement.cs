@@ -34,13 +34,17 @@ internal sealed class ModelReplacement(
             .State.Models.Values.Where(model => !model.IsDeleted)
             .Select(model => model.Version)
             .ToList();
-        foreach (var version in attempt.State.Retrain ? versions : [])
+        foreach (var (done, version) in (attempt.State.Retrain ? versions : []).Index())
+        {
+            await attempt.ReportProgressAsync(done, versions.Count, "models to replace");
+            await attempt.SaveAsync();
             await TryAsync(
                 attempt,
                 version,
                 "not replaced",
                 () => ReplaceAsync(attempt, version, cancellationToken)
             );
+        }
 
         foreach (var version in attempt.State.DeleteModels ? Enumerable.Reverse(versions) : [])
             await TryAsync(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Features.Inputs;
 
@@ -106,7 +107,7 @@ internal sealed class CallerSignatures
         new()
         {
             Name = inputs.Exists(input => input.Name == column || ColumnOf(input) == column)
-                ? column + RequestJoin.KeySuffix
+                ? column + LookupKeys.Suffix
                 : column,
             Datatype = datatype,
             Shape = [-1, 1],

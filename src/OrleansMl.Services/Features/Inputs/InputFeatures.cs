@@ -105,7 +105,7 @@ internal sealed class InputFeatures(
                 .OfType<InferenceTensor>(),
             .. request.Inputs.Where(tensor =>
                 !callers.Accepted.Contains(tensor.Name)
-                && !tensor.Name.EndsWith(RequestJoin.KeySuffix, StringComparison.Ordinal)
+                && !tensor.Name.EndsWith(LookupKeys.Suffix, StringComparison.Ordinal)
             ),
         ];
         return (request with { Inputs = inputs }, snapshot, join.Summarize(), join.Imputed);

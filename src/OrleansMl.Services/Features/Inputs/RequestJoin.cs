@@ -19,9 +19,6 @@ internal sealed class RequestJoin(
     long now
 )
 {
-    /// <summary>Ends the name of a key's tensor when an input of the key's own name cannot hold every key.</summary>
-    public const string KeySuffix = " (key)";
-
     private readonly List<(TensorSignature Input, bool[] Missing)> _filled = [];
     private ColumnBatch? _times;
     private int _timedRows;
@@ -210,7 +207,7 @@ internal sealed class RequestJoin(
 
     // The input that was trained on the column comes before the column's name, which may be another input's.
     private InferenceTensor? Find(string column) =>
-        tensors.GetValueOrDefault(column + KeySuffix)
+        tensors.GetValueOrDefault(column + LookupKeys.Suffix)
         ?? (InputOf(column) is { } input ? tensors.GetValueOrDefault(input.Name) : null)
         ?? tensors.GetValueOrDefault(column);
 

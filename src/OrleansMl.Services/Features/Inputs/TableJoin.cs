@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Tensors;
 
@@ -18,6 +19,9 @@ internal sealed class TableJoin : IFeatureJoin
 
     /// <summary>For each feature column that the table has itself, its place in <see cref="Read"/>.</summary>
     public required IReadOnlyDictionary<string, int> Present { get; init; }
+
+    /// <summary>For each key of the model's views that the table has, its place in <see cref="Read"/>.</summary>
+    public required IReadOnlyDictionary<string, int> Keys { get; init; }
 
     /// <summary>The model's time column; null: it has none.</summary>
     public required string? TimeColumn { get; init; }
@@ -53,7 +57,11 @@ internal sealed class TableJoin : IFeatureJoin
         }
 
         ColumnBatch[] joined = [.. Features.Select(feature => values[feature.Name])];
-        return new JoinedFeatures(joined, some => Summarize(joined, times, some));
+        return new JoinedFeatures(
+            joined,
+            some => Summarize(joined, times, some),
+            some => KeysOf(columns, some)
+        );
     }
 
     public void Dispose()
@@ -74,6 +82,19 @@ internal sealed class TableJoin : IFeatureJoin
             texts[row] = FeatureCells.TextOf(plain, values, row);
         return texts;
     }
+
+    private InferenceTensor[] KeysOf(IReadOnlyList<ColumnBatch> columns, int[] rows) =>
+        [
+            .. Keys.Select(key =>
+                LookupKeys.ToTensor(
+                    key.Key + LookupKeys.Suffix,
+                    Array.ConvertAll(
+                        rows,
+                        row => FeatureCells.TextOf(Read[key.Value], columns[key.Value], row)
+                    )
+                )
+            ),
+        ];
 
     private FeatureJoinSummary Summarize(ColumnBatch[] joined, ColumnBatch times, int[] rows)
     {

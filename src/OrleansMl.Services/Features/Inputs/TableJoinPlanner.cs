@@ -30,6 +30,7 @@ internal sealed class TableJoinPlanner(
     private readonly List<string> _sources = [];
     private readonly List<ViewLookup> _lookups = [];
     private readonly Dictionary<string, int> _present = [];
+    private readonly Dictionary<string, int> _keys = [];
 
     /// <summary>Plans the join; null if no input is looked up in a view. It opens nothing yet.</summary>
     /// <exception cref="InvalidInputException">The table lacks a key column, or its time column does not hold dates.</exception>
@@ -49,6 +50,17 @@ internal sealed class TableJoinPlanner(
         foreach (var view in features.GroupBy(input => FeatureGroups.KeyOf(input.Feature!)))
             await AddViewAsync([.. view], cancellationToken);
 
+        // Rows that supply their features need no key, but the payload log records it.
+        foreach (var key in features.SelectMany(feature => feature.Feature!.Keys))
+        {
+            if (
+                !_keys.ContainsKey(key)
+                && Find(key) is { } column
+                && FeatureColumns.Holds(column.Kind)
+            )
+                AddKey(key, ColumnKind.Text);
+        }
+
         return new TableJoin
         {
             Time = AddDate(requirement.Time),
@@ -59,6 +71,7 @@ internal sealed class TableJoinPlanner(
             Sources = _sources,
             Lookups = _lookups,
             Present = _present,
+            Keys = _keys,
         };
     }
 
@@ -172,10 +185,10 @@ internal sealed class TableJoinPlanner(
         var key = Find(name)!;
         RequireSingleValues(key);
         if (!table.IsFile)
-            return Add(key);
+            return _keys[name] = Add(key);
 
         // Text keeps leading zeros; dates need the file's own date order.
-        return Add(
+        return _keys[name] = Add(
             key with
             {
                 Kind = kindInView is ColumnKind.Date ? ColumnKind.Date : ColumnKind.Text,

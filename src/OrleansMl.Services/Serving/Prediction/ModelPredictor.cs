@@ -177,6 +177,17 @@ public sealed class ModelPredictor(
         );
         if (imputed is not null)
             route = route with { Call = route.Call with { Imputed = imputed } };
+        if (
+            route.Snapshot.Serving.Policy.Watch?.Payloads is not null
+            && completedRequest.Inputs is [var first, ..]
+        )
+        {
+            // The shape is not validated yet, but a row takes at least one byte.
+            var rows = Math.Clamp(TensorElement.Rows(first), 0, first.Data.Length);
+            var callers = await signatures.OfCallersAsync(route.Version, cancellationToken);
+            var keys = LookupKeys.Copy(signature, callers, request.Inputs, rows);
+            route = route with { Call = route.Call with { Keys = keys } };
+        }
 
         var response = await PredictCoreAsync(route, completedRequest, cancellationToken);
         if (snapshot is null)

@@ -23,10 +23,12 @@ class ErasureCalls:
         retrain: bool = False,
         delete_models: bool = False,
         erasure_id: str | None = None,
+        retired_silos: Sequence[str] = (),
     ) -> ErasureReceipt:
         """Permanently erases the rows with some identifiers, as `oml erasure run` does, and waits for the receipt.
 
         Check the receipt's `complete`: affected models stay unless you pass `retrain` and `delete_models`.
+        A stopped silo keeps it incomplete until the silo returns, unless it is in `retired_silos`.
         """
         identifiers = [values] if isinstance(values, str | bytes) or not isinstance(values, Iterable) else list(values)
         for value in identifiers:
@@ -36,13 +38,19 @@ class ErasureCalls:
 
         texts = [str(value) for value in identifiers]
         subject = given(id=erasure_id, columns=listed(column), values=texts, project=project, match=match)
-        return self._erase(**subject, dryRun=dry_run, retrain=retrain, deleteModels=delete_models)
+        return self._erase(retired_silos, **subject, dryRun=dry_run, retrain=retrain, deleteModels=delete_models)
 
     def apply_erasure(
-        self, record: Json, *, dry_run: bool = False, retrain: bool = False, delete_models: bool = False
+        self,
+        record: Json,
+        *,
+        dry_run: bool = False,
+        retrain: bool = False,
+        delete_models: bool = False,
+        retired_silos: Sequence[str] = (),
     ) -> ErasureReceipt:
         """Applies a record from `list_erasures` again, for example to a restored backup."""
-        return self._erase(record=record, dryRun=dry_run, retrain=retrain, deleteModels=delete_models)
+        return self._erase(retired_silos, record=record, dryRun=dry_run, retrain=retrain, deleteModels=delete_models)
 
     def list_erasures(self) -> list[Json]:
         """Returns the keyed hashes of all erasures, in the format of `oml erasure export`."""
@@ -55,7 +63,9 @@ class ErasureCalls:
         """Deletes an erasure's hashes and receipts, so that its values can be imported again."""
         self._transport.send("DELETE", api("erasures", erasure_id))
 
-    def _erase(self, **request: object) -> ErasureReceipt:
+    def _erase(self, retired_silos: Sequence[str], **request: object) -> ErasureReceipt:
+        if retired_silos:
+            request["retiredSilos"] = listed(retired_silos)
         receipt = self._transport.send("POST", api("erasures"), json_body({"id": f"erasure-{new_id()}", **request}))
         Task(self._transport, self._transport.get(api("work", receipt["id"]))).wait()
         return self.get_erasure(receipt["id"])

@@ -6,11 +6,15 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 
-namespace OrleansMl.Services.Features.Inputs;
+namespace OrleansMl.Core.Tensors;
 
 /// <summary>Formats tensor elements as entity key strings.</summary>
 internal static class ElementTexts
 {
+    /// <summary>Returns whether a tensor's datatype can be used as a key.</summary>
+    public static bool CanRead(InferenceTensor tensor) =>
+        tensor.Datatype is "BYTES" or "INT64" or "INT32" or "FP32" or "FP64" or "BOOL";
+
     /// <summary>Returns each element as a string, or null for a missing value.</summary>
     /// <exception cref="InvalidInputException">The datatype cannot be used as a key.</exception>
     public static string?[] Of(InferenceTensor tensor, bool areDates)
