@@ -86,9 +86,12 @@ def deployed(client):
     module.body[1].running_mean.normal_()
     state = copy.deepcopy(module.state_dict())
 
-    with pytest.warns(orleansml.DeploymentWarning, match=r"runs Dropout2d \('stem.2'\) in evaluation mode"):
+    with pytest.warns(orleansml.DeploymentWarning) as warnings:
         version = client.deploy(module, "py.torch-network", torch.randn(4, 3, 6, 6), classes=["a", "b", "c"])
 
+    frozen, dropout = (str(each.message) for each in warnings if each.category is orleansml.DeploymentWarning)
+    assert "runs 'stem.1' in evaluation mode, because their parameters are frozen" in frozen
+    assert "runs Dropout2d ('stem.2') in evaluation mode" in dropout
     assert all(child.training for child in module.modules())
     torch.testing.assert_close(module.state_dict(), state, rtol=0, atol=0)
     return module, version

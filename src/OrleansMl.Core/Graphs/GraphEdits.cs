@@ -22,6 +22,26 @@ public static class GraphEdits
         graph.Output.RemoveWhere(value => !tensors.Contains(value.Name));
     }
 
+    /// <summary>
+    /// Passes the input of each cubic <c>Resize</c> through a reshape. ONNX Runtime would otherwise move a transposition across the node,
+    /// and then reject it, because its kernel needs channels first. The nodes must be sorted afterwards.
+    /// </summary>
+    public static void PinResizeLayouts(this GraphProto graph)
+    {
+        var writer = new GraphWriter(graph);
+        foreach (var node in graph.Node.Where(IsCubic).ToList())
+        {
+            var (flat, shape) = (
+                writer.Node("Flatten", [node.Input[0]]),
+                writer.Node("Shape", [node.Input[0]])
+            );
+            node.Input[0] = writer.Node("Reshape", [flat, shape]);
+        }
+
+        static bool IsCubic(NodeProto node) =>
+            node.OpType == "Resize" && node.Find("mode")?.S.ToStringUtf8() == "cubic";
+    }
+
     /// <summary>Renames a tensor that a node computes, wherever it is mentioned.</summary>
     public static void Rename(this GraphProto graph, string tensor, string name)
     {

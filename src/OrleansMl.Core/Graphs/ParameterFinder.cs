@@ -13,6 +13,9 @@ internal sealed class ParameterFinder
 
     private const int InspectedElements = 1 << 16;
 
+    /// <summary>Smaller constants are usually the means and deviations of an image's channels.</summary>
+    private const int MinDoubtfulElements = 5;
+
     /// <summary>Bounds the time that a graph can cost in which many constants share a long path.</summary>
     private const int MaxVisits = 20_000_000;
 
@@ -70,9 +73,9 @@ internal sealed class ParameterFinder
         }
     }
 
-    /// <summary>Returns the parameters in the order of the initializers.</summary>
+    /// <summary>Returns the parameters in the order of the initializers, and the other constants that might be parameters.</summary>
     /// <param name="declared">Whether each weight is trainable, by name; null if the file does not list its weights.</param>
-    public static List<GraphParameter> Find(
+    public static (List<GraphParameter> Parameters, List<string> Doubtful) Find(
         OnnxModel model,
         IReadOnlyDictionary<string, bool>? declared
     )
@@ -89,12 +92,28 @@ internal sealed class ParameterFinder
         )
             candidates.RemoveAll(tensor => model.Literals.Contains(tensor.Name));
 
-        return
-        [
-            .. candidates
-                .Select(tensor => finder.Classify(tensor, declared))
-                .OfType<GraphParameter>(),
-        ];
+        var found = candidates
+            .Select(tensor => finder.Classify(tensor, declared))
+            .OfType<GraphParameter>()
+            .ToList();
+        if (declared is not null)
+            return (found, []);
+
+        HashSet<string> names = [.. found.Select(parameter => parameter.Name)];
+        return (
+            found.ConvertAll(parameter =>
+                parameter with
+                {
+                    IsStandalone =
+                        parameter.StatisticOf is { } scale && finder.IsOnes(scale, names),
+                }
+            ),
+            [
+                .. candidates
+                    .Where(tensor => !names.Contains(tensor.Name) && finder.IsDoubtful(tensor))
+                    .Select(tensor => tensor.Name),
+            ]
+        );
     }
 
     private static bool HasParameterName(string name) =>
@@ -148,7 +167,18 @@ internal sealed class ParameterFinder
             [.. tensor.Dims]
         );
         if (uses.TrueForAll(use => use is ({ OpType: "BatchNormalization" }, 3 or 4)))
-            return parameter with { StatisticOf = uses[0].Node.Input[1] };
+        {
+            bool? isUpdated =
+                declared is not null && declared.TryGetValue(tensor.Name, out var flag)
+                    ? flag
+                    : null;
+            return parameter with
+            {
+                StatisticOf = uses[0].Node.Input[1],
+                IsFrozen = isUpdated == false,
+                IsStandalone = isUpdated == true,
+            };
+        }
 
         if (declared is not null)
             return declared.TryGetValue(tensor.Name, out var isTrainable)
@@ -222,6 +252,10 @@ internal sealed class ParameterFinder
                 && !(node.OpType is "MatMul" or "Einsum" && IsFrequencies(tensor));
         }
 
+        // A constant that is normalized is a standardized kernel.
+        if (IsNormalization(node) && input == 0)
+            return !IsBuffer(tensor) && !IsGeneratedFill(tensor);
+
         // A normalization without parameters is exported with ones and zeros, under generated names.
         if (IsNormalization(node))
             return input is 1 or 2 && !IsGeneratedFill(tensor) && !IsGroupPlaceholder(tensor, node);
@@ -252,6 +286,19 @@ internal sealed class ParameterFinder
             && node.Input.Any(_hidden.Contains)
             && !IsGeneratedFill(tensor);
     }
+
+    /// <summary>Recognizes the scale that stands in for none.</summary>
+    private bool IsOnes(string scale, HashSet<string> parameters) =>
+        !parameters.Contains(scale)
+        && _index.InitializerOf(scale) is { } tensor
+        && tensor.Type().IsFloat()
+        && Array.TrueForAll(_model.ReadFloats(tensor, InspectedElements), value => value == 1);
+
+    private bool IsDoubtful(TensorProto tensor) =>
+        tensor.Elements() >= MinDoubtfulElements
+        && !IsBuffer(tensor)
+        && !IsFrequencies(tensor)
+        && !IsUniform(_model.ReadFloats(tensor, InspectedElements));
 
     private bool IsGeneratedFill(TensorProto tensor) =>
         _keepsNames

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Graphs;
 /// </summary>
 public sealed class TrainableGraph
 {
-    /// <summary>The metadata key of a JSON object that lists every weight by initializer name, with whether it is trainable.</summary>
+    /// <summary>The metadata key of a JSON object that lists every weight by initializer name, with whether it is trainable. It may list a running statistic, with whether it is updated.</summary>
     public const string ParametersKey = "orleansml.parameters";
 
     /// <summary>The most nodes of a trainable graph, not counting constants.</summary>
@@ -24,6 +24,8 @@ public sealed class TrainableGraph
 
     /// <summary>Each output costs a pass over the graph.</summary>
     private const int MaxInspectedOutputs = 64;
+
+    private readonly List<string> _doubtful;
 
     private TrainableGraph(OnnxModel model)
     {
@@ -39,6 +41,8 @@ public sealed class TrainableGraph
         model.Proto.IrVersion = Math.Max(model.Proto.IrVersion, MinIrVersion);
         WasHalfPrecision = WidenHalves(model);
 
+        StandardizedWeights.Rewrite(model);
+
         var declared = ReadDeclared(model);
         if (declared is null)
         {
@@ -46,7 +50,7 @@ public sealed class TrainableGraph
             MergedInitializers.Separate(model);
             TiedWeights.Reunite(model);
         }
-        Parameters = ParameterFinder.Find(model, declared);
+        (Parameters, _doubtful) = ParameterFinder.Find(model, declared);
         NarrowDoubles(model, Parameters);
         (Model, Index) = (model, new GraphIndex(graph));
     }
@@ -123,7 +127,7 @@ public sealed class TrainableGraph
     public IDictionary<string, bool> ListWeights() =>
         ReadDeclared(Model)
         ?? Parameters
-            .Where(parameter => parameter.StatisticOf is null)
+            .Where(parameter => parameter.StatisticOf is null || parameter.IsStandalone)
             .ToDictionary(parameter => parameter.Name, _ => true);
 
     /// <summary>Returns the parameters that some tensors depend on.</summary>
@@ -132,6 +136,10 @@ public sealed class TrainableGraph
         var read = ReadBy(tensors);
         return [.. Parameters.Where(parameter => read.Contains(parameter.Name))];
     }
+
+    /// <summary>Returns the constants behind some tensors that are neither known to be parameters, nor recognized as masks or tables.</summary>
+    public IReadOnlyList<TensorProto> FindDoubtful(IReadOnlyList<string> tensors) =>
+        [.. _doubtful.Where(ReadBy(tensors).Contains).Select(name => Index.InitializerOf(name)!)];
 
     /// <summary>Returns the graph inputs that some tensors depend on.</summary>
     public IReadOnlyList<ValueInfoProto> InputsOf(IReadOnlyList<string> tensors)

@@ -51,10 +51,18 @@ internal sealed class CompiledGraph : IDisposable
 
     /// <summary>Computes the outputs, which belong to the caller's dispose scope.</summary>
     /// <param name="inputs">One tensor for each compiled input.</param>
-    /// <param name="training">Whether dropout is active, and batch normalization with a trainable scale uses and records batch statistics.</param>
+    /// <param name="training">Whether dropout is active, and batch normalization that is not frozen uses and records batch statistics.</param>
     /// <exception cref="InvalidInputException">An operator rejected its inputs. The message names the node.</exception>
     public IReadOnlyList<torch.Tensor> Run(IReadOnlyList<torch.Tensor> inputs, bool training) =>
-        Run(inputs, _mode with { IsTraining = training, IsMixed = training && _mixedPrecision });
+        Run(
+            inputs,
+            _mode with
+            {
+                IsTraining = training,
+                IsMixed = training && _mixedPrecision,
+                IgnoresStops = !training && inputs.Any(input => input.requires_grad),
+            }
+        );
 
     /// <summary>Estimates the bytes that autograd keeps for one training pass. It changes neither statistics nor the random generator.</summary>
     /// <exception cref="InvalidInputException">An operator rejected its inputs. The message names the node.</exception>

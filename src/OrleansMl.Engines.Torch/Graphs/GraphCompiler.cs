@@ -141,7 +141,10 @@ internal sealed class GraphCompiler : IDisposable
             ),
         ];
         var run = OperatorTable.Functions[source.OpType];
-        return new GraphNode(source, source.OpType, [.. source.Input, .. captured], outputs, run)
+
+        // Under another name, no fusion rule looks through the node.
+        var kind = source.StopsGradient() ? GraphNode.StopKind : source.OpType;
+        return new GraphNode(source, kind, [.. source.Input, .. captured], outputs, run)
         {
             Subgraphs = source
                 .Attribute.Where(attribute => attribute.G is not null)

@@ -17,6 +17,9 @@ internal sealed record GraphNode(
     Func<NodeCall, GraphValue[]> Run
 )
 {
+    /// <summary>The kind of an <c>Identity</c> that passes no gradient.</summary>
+    public const string StopKind = "StopGradient";
+
     /// <summary>The compiled subgraphs by attribute name.</summary>
     public IReadOnlyDictionary<string, GraphProgram> Subgraphs { get; init; } =
         ReadOnlyDictionary<string, GraphProgram>.Empty;

@@ -14,6 +14,9 @@ internal sealed record RunMode(OnnxModel Model, torch.Device Device)
     /// <summary>Whether matrix products, convolutions and attention compute in BF16.</summary>
     public bool IsMixed { get; init; }
 
+    /// <summary>Whether gradients pass <c>detach</c> and <c>no_grad</c>, which say how to train the model and not how it responds to its inputs.</summary>
+    public bool IgnoresStops { get; init; }
+
     /// <summary>Observes each step if the pass only measures memory; otherwise null.</summary>
     public ActivationEstimate? Estimate { get; init; }
 }

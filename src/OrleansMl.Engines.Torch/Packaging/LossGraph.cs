@@ -31,6 +31,7 @@ internal sealed class LossGraph
         GraphAssembly.AddAdapters(Model.Graph, ServedTensors.Adapters(plan.Model));
         OpsetUpgrade.Apply(Model, MinOpset);
         Model.Proto.IrVersion = Math.Max(Model.Proto.IrVersion, MinIrVersion);
+        Model.Graph.PinResizeLayouts();
 
         Columns = ExampleInputs.Bind(Model, plan.Model);
         (Loss, _accuracy) = new LossExporter(Model).Write(plan.Model.Heads, served.Scores);
@@ -46,7 +47,7 @@ internal sealed class LossGraph
         Model.Proto.MetadataProps.Clear();
         Model.Graph.ValueInfo.Clear();
         foreach (var node in Model.Graph.Node.SelectMany(OnnxNodes.WithNested))
-            node.MetadataProps.Clear();
+            node.KeepOnlyMarks();
     }
 
     /// <summary>The graph.</summary>

@@ -126,6 +126,7 @@ internal static class ModelEndpoints
             )
             .Accepts<Stream>("multipart/form-data", "*/*")
             .Produces<PredictionResponse>();
+        TrainingStepEndpoint.Map(models);
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")

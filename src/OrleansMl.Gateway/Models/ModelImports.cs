@@ -72,12 +72,7 @@ internal sealed class ModelImports(
         CancellationToken cancellationToken
     )
     {
-        var sample =
-            upload.Sample
-            ?? throw RequestException.Invalid(
-                "Expected a multipart part named 'sample' with the rows to score, such as {\"instances\": […]}."
-            );
-
+        var sample = RequireSample(upload);
         return await Task.Factory.StartNew(
             Score,
             cancellationToken,
@@ -101,6 +96,36 @@ internal sealed class ModelImports(
             return json.WrittenMemory;
         }
     }
+
+    /// <summary>Derives the graph of one training step for the upload's sample, and stores nothing.</summary>
+    /// <returns>An ONNX file; null if the model cannot be fine-tuned.</returns>
+    public Task<byte[]?> DeriveTrainingStepAsync(
+        string model,
+        ModelUpload upload,
+        ModelImportOptions options,
+        TrainingStepRequest step,
+        CancellationToken cancellationToken
+    )
+    {
+        var sample = RequireSample(upload);
+        return Task.Factory.StartNew(
+            () =>
+            {
+                var (read, signature) = Read(upload, step.Folder.NextFile(), options);
+                var inputs = InSample(() => CheckSample(model, signature, sample));
+                return step.Derive(read.Path, inputs, cancellationToken);
+            },
+            cancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+    }
+
+    private static byte[] RequireSample(ModelUpload upload) =>
+        upload.Sample
+        ?? throw RequestException.Invalid(
+            "Expected a multipart part named 'sample' with the rows to score, such as {\"instances\": […]}."
+        );
 
     private (ForeignModel Model, ModelSignature Signature) Read(
         ModelUpload upload,
@@ -206,17 +231,29 @@ internal sealed class ModelImports(
     private static (
         IReadOnlyList<InferenceTensor> Inputs,
         IReadOnlyList<InferenceTensor> Outputs
-    ) RunSample(string model, IInferenceSession session, byte[] json)
+    ) RunSample(string model, IInferenceSession session, byte[] json) =>
+        InSample(() =>
+        {
+            var inputs = CheckSample(model, session.Signature, json);
+            return (inputs, session.Run(inputs, []));
+        });
+
+    private static IReadOnlyList<InferenceTensor> CheckSample(
+        string model,
+        ModelSignature signature,
+        byte[] json
+    ) =>
+        TensorValidation.Check(
+            new ModelVersionId(model, 1),
+            signature,
+            new InferenceRequest { Inputs = ReadSample(signature, json) }
+        );
+
+    private static T InSample<T>(Func<T> read)
     {
         try
         {
-            var inputs = ReadSample(session.Signature, json);
-            var checkedInputs = TensorValidation.Check(
-                new ModelVersionId(model, 1),
-                session.Signature,
-                new InferenceRequest { Inputs = inputs }
-            );
-            return (checkedInputs, session.Run(checkedInputs, []));
+            return read();
         }
         catch (Exception error) when (error is InvalidInputException or JsonException)
         {

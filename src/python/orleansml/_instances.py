@@ -25,6 +25,8 @@ _TIMES = (np.datetime64, np.timedelta64, datetime.datetime, datetime.timedelta)
 def to_numpy(values: Any) -> npt.NDArray[Any]:
     if hasattr(values, "detach"):
         values = values.detach().cpu()
+        # NumPy has no bfloat16.
+        values = values.float() if str(values.dtype) == "torch.bfloat16" else values
     elif hasattr(values, "toarray"):
         values = values.toarray()
     elif isinstance(values, list) and any(isinstance(value, str) for value in values):

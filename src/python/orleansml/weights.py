@@ -11,9 +11,13 @@ from .errors import DeploymentWarning, InvalidInputError
 PARAMETERS_KEY = "orleansml.parameters"
 """The ONNX metadata that maps each parameter's initializer to its `requires_grad`."""
 
+LABELS_KEY = "orleansml.labels"
+"""The ONNX metadata that names the scores of a module that was deployed without `classes`."""
+
 ESCAPE = "_oml/own/"
 """The prefix of a tensor whose own name is that of an input or output."""
 
+_PLAN_KEY = "orleansml.plan"
 _HEADS = "heads."
 _NAMES_SHOWN = 8
 
@@ -30,6 +34,8 @@ class LoadedWeights:
     """The version's parameters that the module lacks, other than `heads`."""
     heads: dict[str, Any] = field(repr=False)
     """The tensors of the heads that fine-tuning added, such as `heads.label.0.weight` and `heads.label.0.bias`."""
+    classes: dict[str, list[str]] = field(default_factory=dict)
+    """The classes of each fine-tuned output, in the order of its scores."""
 
 
 def load(version: str, file: bytes, module: Any, strict: bool) -> LoadedWeights:
@@ -76,11 +82,57 @@ def load(version: str, file: bytes, module: Any, strict: bool) -> LoadedWeights:
 
     if heads:
         differences.insert(0, f"It has a new head, which the result's `heads` holds: {_quote(heads)}.")
+    outputs = _outputs_of(metadata)
+    classes = {output["name"]: output["classes"] for output, _ in outputs if output["classes"]}
+    if not heads:
+        differences += _compare_labels(labels_of(module), classes)
     if differences:
         warn(f"The module does not compute the same as {version}. {' '.join(differences)}", DeploymentWarning)
 
     like = next((tensor for tensor in own.values() if tensor.is_floating_point()), torch.zeros(()))
-    return LoadedWeights(list(sources), missing, unexpected, {name: read(name).to(like) for name in heads})
+    added = _in_target_units({name: read(name).double() for name in heads}, outputs)
+    return LoadedWeights(list(sources), missing, unexpected, {n: value.to(like) for n, value in added.items()}, classes)
+
+
+def labels_of(module: Any) -> list[str]:
+    """Returns the `id2label` of a Hugging Face classifier, also inside a wrapper, unless it is a placeholder."""
+    for child in module.modules():
+        # A backbone keeps the labels of its checkpoint, whatever head follows it.
+        if child is module or type(child).__name__.endswith("Classification"):
+            names = getattr(getattr(child, "config", None), "id2label", None)
+            if isinstance(names, dict) and len(names) > 1:
+                labels = [str(names[key]) for key in sorted(names, key=int)]
+                is_named = labels != [f"LABEL_{i}" for i in range(len(labels))]
+                return labels if is_named and len(set(labels)) == len(labels) else []
+    return []
+
+
+def _outputs_of(metadata: dict[str, str]) -> list[tuple[dict[str, Any], str]]:
+    """Returns each fine-tuned output, with the prefix of its added layer if it has one."""
+    plan = json.loads(metadata.get(_PLAN_KEY, "{}"))
+    return [
+        (head, _HEADS + head["name"] if head["layers"] else source["readout"]["tensor"].removesuffix(".scores"))
+        for head, source in zip(plan.get("heads", []), plan.get("graph", {}).get("heads", []), strict=False)
+    ]
+
+
+def _in_target_units(heads: dict[str, Any], outputs: list[tuple[dict[str, Any], str]]) -> dict[str, Any]:
+    """A new regression head is trained on a standardized target, whose scaling the version applies after it."""
+    for output, layer in outputs:
+        weight, bias = f"{layer}.0.weight", f"{layer}.0.bias"
+        if weight in heads and bias in heads:
+            scale, shift = float(output["targetScale"]), output["targetShift"] + output.get("targetOffset", 0)
+            heads[weight], heads[bias] = heads[weight] * scale, heads[bias] * scale + shift
+    return heads
+
+
+def _compare_labels(labels: list[str], classes: dict[str, list[str]]) -> list[str]:
+    own = [label.lower() for label in labels]
+    return [
+        f"Its scores for {name!r} belong to the classes {_quote(order)}, but the module's id2label has {_quote(labels)}."
+        for name, order in classes.items()
+        if (lowered := [label.lower() for label in order]) != own and sorted(lowered) == sorted(own)
+    ]
 
 
 def _tensors_of(module: Any) -> dict[str, Any]:

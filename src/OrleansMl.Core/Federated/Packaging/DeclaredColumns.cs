@@ -25,12 +25,13 @@ internal sealed class DeclaredColumns
         (DatasetColumn Column, IReadOnlyList<string> Values)
     > _columns = [];
     private readonly PlanReading _reading;
+    private readonly IReadOnlyList<string> _labels;
 
     /// <summary>Reads a job's declarations, and reports those that do not fit the version.</summary>
     public DeclaredColumns(ModelStart start, ModelTuning tuning, PlanReading reading)
     {
         _reading = reading;
-        Signature = start.Graph!.Signature;
+        (Signature, _labels) = (start.Graph!.Signature, start.Graph.Labels);
         if (start.Plan.Graph is null)
             AddImportedInputs(tuning.Inputs);
         foreach (var input in start.Plan.Inputs)
@@ -40,7 +41,7 @@ internal sealed class DeclaredColumns
             AddOutput(output, $"output_features[{i}]");
 
         // Scores without labels belong to the classes in the order in which the job lists them.
-        if (Signature.ClassLabels.Count == 0 && tuning.Outputs is [var only])
+        if (_labels.Count == 0 && tuning.Outputs is [var only])
             Signature = Signature with { ClassLabels = only.Classes };
     }
 
@@ -219,7 +220,7 @@ internal sealed class DeclaredColumns
         {
             FeatureType.Number => [],
             FeatureType.Binary => ["false", "true"],
-            _ => output.Classes.Count > 0 ? output.Classes : Signature.ClassLabels,
+            _ => output.Classes.Count > 0 ? output.Classes : _labels,
         };
         if (FindProblem(type, classes) is { } problem)
             _reading.ReportKey(path, "classes", problem);

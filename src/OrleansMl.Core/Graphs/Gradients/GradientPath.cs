@@ -77,6 +77,7 @@ internal sealed class GradientPath
         {
             var type when PiecewiseConstant.Contains(type) => [],
             "Cast" when !((DataType)node.Integer("to")).IsFloat() => [],
+            "Identity" when node.StopsGradient() => [],
             "CastLike" => node.Input.Take(1),
             _ => node.Input.Concat(
                 node.Subgraphs()

@@ -24,11 +24,32 @@ public static class GraphGradients
         IReadOnlyList<string> parameters
     ) => GradientSupport.FindObstacle(new GradientPath(model.Graph, outputs, parameters));
 
+    /// <summary>Returns the weights behind some tensors that <c>detach</c> or <c>no_grad</c> keeps from getting a gradient.</summary>
+    public static IReadOnlySet<string> FindDetached(
+        this TrainableGraph source,
+        IReadOnlyList<string> tensors
+    )
+    {
+        var graph = source.Model.Graph;
+        if (!graph.Node.SelectMany(OnnxNodes.WithNested).Any(GradientMarks.StopsGradient))
+            return new HashSet<string>();
+
+        List<string> weights =
+        [
+            .. source
+                .ParametersOf(tensors)
+                .Where(parameter => parameter.StatisticOf is null)
+                .Select(parameter => parameter.Name),
+        ];
+        var path = new GradientPath(graph, tensors, weights);
+        return weights.Except(path.Nodes.SelectMany(GradientPath.DifferentiableInputs)).ToHashSet();
+    }
+
     /// <summary>Switches a forward graph to training mode, and adds an output for each gradient and each new statistic. Dynamic sizes stay dynamic.</summary>
     /// <param name="model">The model, which is edited in place. It keeps its inputs and outputs.</param>
     /// <param name="loss">The tensor to differentiate. If it is not a scalar, its sum is differentiated.</param>
     /// <param name="parameters">The FP32 initializers or inputs that are trained.</param>
-    /// <param name="statistics">The running means and variances. Batch normalization updates them if its scale is trained.</param>
+    /// <param name="statistics">The running means and variances. Their layers use the batch's statistics and update them.</param>
     /// <param name="probe">Finds the ranks and element types, which most files do not declare.</param>
     /// <param name="dropout">Whether dropout is active.</param>
     /// <exception cref="InvalidDataException">The graph cannot be differentiated. The message is a clause that names the operator.</exception>

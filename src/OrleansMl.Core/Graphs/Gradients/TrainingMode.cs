@@ -37,7 +37,7 @@ internal static class TrainingMode
         op.ReplaceWith(drops ? x * (mask.Cast(x.Type) / (1 - ratio.Cast(x.Type))) : x);
     }
 
-    /// <summary>Makes each batch normalization with a trained scale use the batch's statistics, and returns the new running statistics.</summary>
+    /// <summary>Makes each batch normalization whose statistics are listed use the batch's statistics, and returns the new running statistics.</summary>
     public static Dictionary<string, Symbol> UseBatchStatistics(
         ForwardGraph forward,
         IReadOnlyList<string> statistics
@@ -53,9 +53,8 @@ internal static class TrainingMode
                 node
                     is not {
                         OpType: "BatchNormalization",
-                        Input: [_, var scale, _, var meanName, var varianceName]
+                        Input: [_, _, _, var meanName, var varianceName]
                     }
-                || !forward.Path.IsActive(scale)
                 || !running.TryGetValue(meanName, out var oldMean)
                 || !running.TryGetValue(varianceName, out var oldVariance)
             )

@@ -45,6 +45,26 @@ public sealed record FinalLayer(
     }
 
     /// <summary>
+    /// Returns the parameters of the last layer before some scores. Unlike <see cref="Find"/>, it looks behind what follows that layer, such
+    /// as a decoder's choice of the last token, pooling or a temperature.
+    /// </summary>
+    public static IEnumerable<string> ParametersBehind(GraphIndex index, string scores)
+    {
+        while (true)
+        {
+            if (Find(index, scores) is { } layer)
+                return new[] { layer.Weight, layer.Bias }.OfType<string>();
+
+            var node = Skip(index, scores);
+            if (node?.OpType == "Conv")
+                return node.Input.Skip(1);
+            if (node is not { Input: [var source, ..] } || !FollowsLayer(index, node))
+                return [];
+            scores = source;
+        }
+    }
+
+    /// <summary>
     /// Returns the logits behind a tensor that a softmax or sigmoid computes; any other tensor is its own result. A loss needs logits, and
     /// a second softmax would flatten the predictions.
     /// </summary>
@@ -98,6 +118,17 @@ public sealed record FinalLayer(
     /// <summary>Returns the bias, or zeros.</summary>
     public float[] ReadBias(TrainableGraph graph) =>
         Bias is null ? new float[Outputs] : Read(graph, Bias);
+
+    private static bool FollowsLayer(GraphIndex index, NodeProto node) =>
+        node.OpType switch
+        {
+            "Mul" or "Div" => node.Input.Skip(1).All(name => index.InitializerOf(name) is not null),
+            "Gather" or "GatherElements" or "GatherND" or "Slice" or "Transpose" => true,
+            "ReduceMax" or "ReduceMean" or "ReduceSum" => true,
+            "AveragePool" or "GlobalAveragePool" or "GlobalMaxPool" or "MaxPool" => true,
+            "Exp" or "Relu" or "Sigmoid" or "Softplus" or "Tanh" => true,
+            _ => false,
+        };
 
     private static float[] Read(TrainableGraph graph, string initializer) =>
         graph.Model.ReadFloats(graph.Index.InitializerOf(initializer)!);

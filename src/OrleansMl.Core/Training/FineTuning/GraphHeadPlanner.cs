@@ -97,21 +97,21 @@ internal sealed class GraphHeadPlanner(
         if (readouts.Scores(logits, tensor) is not { } scores)
             return [];
 
-        var labels =
-            Graph.Signature.ClassLabels.Count == Math.Max(2, scores.Width)
-                ? Graph.Signature.ClassLabels
-                : [];
+        var labels = Graph.Labels.Count == Math.Max(2, scores.Width) ? Graph.Labels : [];
         if (output.Type is not FeatureType.Tags)
             return Offer(heads[0], scores, labels) is { } offer
                 ? new() { [heads[0].Name] = offer }
                 : [];
 
-        List<string> tags =
+        List<string> present =
         [
-            .. labels.Count > 0
-                ? labels
-                : heads.Select(head => head.Tag!.Value).Order(StringComparer.Ordinal).ToList(),
+            .. heads.Select(head => head.Tag!.Value).Order(StringComparer.Ordinal),
         ];
+        var tags = labels.Count > 0 ? ScoreLabels.SpelledAs(labels, present) : present;
+        if (labels.Count == 0 && tags.Count == scores.Width)
+            notes.Add(
+                $"{start.Version} has no labels, so its scores are assigned to the tags {GraphText.Names(tags)} in this order."
+            );
         return heads
             .Where(head => tags.Count == scores.Width && tags.Contains(head.Tag!.Value))
             .ToDictionary(
@@ -137,13 +137,7 @@ internal sealed class GraphHeadPlanner(
         };
         if (head.Type is FeatureType.Binary && scores.Width == 2)
         {
-            var isFirstTrue =
-                labels.Count > 0
-                && labels[0]
-                    .Equals(
-                        Datasets.CategoryText.Of(head.Source, true),
-                        StringComparison.OrdinalIgnoreCase
-                    );
+            var isFirstTrue = ScoreLabels.IsFirstTrue(labels, head);
             return (
                 then,
                 GraphHead.Of(scores with { Width = 1, LogOddsSign = isFirstTrue ? -1 : 1 })
@@ -152,11 +146,9 @@ internal sealed class GraphHeadPlanner(
         if (head.Type is not FeatureType.Category)
             return scores.Width == 1 ? (then, GraphHead.Of(scores)) : null;
 
-        // Integer targets are class indices if the model's labels are names.
-        var areIndices = head.IntegerClasses && !labels.All(label => long.TryParse(label, out _));
-        var classes = labels.Count == 0 || areIndices ? head.Classes : labels;
         if (scores.Width == 1)
             scores = scores with { Width = 2, LogOddsSign = 1 };
+        var classes = ScoreLabels.ClassesOf(head, labels, scores.Width);
         return classes.Count == scores.Width
             ? (
                 then with
@@ -219,9 +211,8 @@ internal sealed class GraphHeadPlanner(
                 : null;
 
         // A few labels in common with an imported model may be chance, as with ImageNet's thousand classes.
-        var isRelated = start.Plan.Graph is null
-            ? !then.Classes.Except(head.Classes).Any()
-            : then.Classes.Intersect(head.Classes).Any();
+        var common = then.Classes.Intersect(head.Classes).Count();
+        var isRelated = start.Plan.Graph is null ? 2 * common > then.Classes.Count : common > 0;
         if (
             !isRelated
             || FinalLayer.Find(Graph.Source.Index, scores.Readout.Tensor) is not { } layer

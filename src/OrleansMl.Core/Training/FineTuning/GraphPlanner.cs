@@ -76,6 +76,9 @@ internal static class GraphPlanner
             heads,
             reading
         );
+        if (heads.TrueForAll(head => head.Head.Layers.Count == 0))
+            CheckOwnHeads(config, start, weights, reading, notes);
+
         var model = new ModelPlan(
             bound.Features,
             [],
@@ -202,6 +205,25 @@ internal static class GraphPlanner
         return !reading.Failed;
     }
 
+    private static void CheckOwnHeads(
+        TrainingConfig config,
+        ModelStart start,
+        GraphWeightPlanner weights,
+        PlanReading reading,
+        List<string> notes
+    )
+    {
+        if (weights.IsDetached)
+            reading.ReportKey(
+                "start_from",
+                $"no gradient reaches any parameter of {start.Version}, because its module runs under no_grad or detaches its result. Deploy it without that, or train a new head with start_from.take: trunk."
+            );
+        if (config.Lora is not null && !weights.HasFinalLayer)
+            notes.Add(
+                "No final layer was found in the graph, so only the adapters are trained. If its classifier is untrained, name the classifier's input in start_from.cut."
+            );
+    }
+
     private static GraphPlan WithWeights(
         GraphPlan graph,
         GraphWeightPlanner planner,
@@ -211,11 +233,12 @@ internal static class GraphPlanner
     )
     {
         var trained = planner.Trained();
+        notes.AddRange(planner.DescribeFixed());
 
         // A pretrained image model keeps its statistics, as it does when it is an input's encoder.
         var statistics = graph.Inputs.Any(input => input.Preprocessing is not null)
             ? []
-            : planner.StatisticsOf(trained);
+            : planner.Statistics();
         if (config.Privacy is not null && statistics is [var first, ..])
             reading.ReportKey(
                 "privacy",

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -12,6 +13,15 @@ namespace OrleansMl.Core.Training.FineTuning;
 /// <param name="Signature">The version's signature, which has the class labels and column names that the file lacks.</param>
 public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
 {
+    /// <summary>The metadata key of a JSON array that names the scores of a version which serves them as plain numbers.</summary>
+    public const string LabelsKey = "orleansml.labels";
+
+    /// <summary>The classes or tags of the graph's scores, in their order; empty if they are unknown.</summary>
+    public IReadOnlyList<string> Labels =>
+        Signature.ClassLabels.Count > 0 ? Signature.ClassLabels : FileLabels;
+
+    private string[] FileLabels { get; init; } = [];
+
     /// <summary>
     /// Runs the graph and returns the dimensions of one row of a tensor. Only a worker can do that. Without it, a plan assumes a width of
     /// 1 where the file declares none.
@@ -34,7 +44,13 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
             var plan = PlanFile.Find(file) is { Graph: not null } earlier
                 ? earlier
                 : new ModelPlan([], [], 0, []);
-            return new ModelStart(version, plan, dataset) { Graph = new(source, signature) };
+            return new ModelStart(version, plan, dataset)
+            {
+                Graph = new(source, signature)
+                {
+                    FileLabels = plan.Graph is null ? ReadLabels(source.Model) : [],
+                },
+            };
         }
         catch (InvalidDataException error)
         {
@@ -42,6 +58,25 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
                 $"{version} cannot be trained, because {error.Message}",
                 error
             );
+        }
+    }
+
+    private static string[] ReadLabels(OnnxModel model)
+    {
+        const string problem =
+            $"its metadata '{LabelsKey}' is not a JSON array of distinct strings.";
+        try
+        {
+            return
+                JsonSerializer.Deserialize<string[]>(model.FindMetadata(LabelsKey) ?? "[]")
+                    is { } labels
+                && labels.OfType<string>().ToHashSet().Count == labels.Length
+                ? labels
+                : throw new InvalidDataException(problem);
+        }
+        catch (JsonException error)
+        {
+            throw new InvalidDataException(problem, error);
         }
     }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.WarmStart;
@@ -14,7 +15,12 @@ internal sealed class GraphWeightPlanner
     private readonly PlanReading _reading;
     private readonly IReadOnlyList<GraphParameter> _parameters;
     private readonly List<GraphWeight> _weights;
+    private readonly IReadOnlyList<string> _tensors;
+    private readonly IReadOnlySet<string> _detached;
     private readonly LearningRateMultipliers _rates;
+
+    /// <summary>The weights and the statistics that a multiplier can address.</summary>
+    private readonly List<GraphWeight> _addressable;
 
     /// <summary>Looks at the parameters that some tensors depend on.</summary>
     public GraphWeightPlanner(
@@ -26,11 +32,13 @@ internal sealed class GraphWeightPlanner
     )
     {
         (_config, _graph, _reading) = (config, graph, reading);
-        _parameters = graph.ParametersOf(tensors);
+        (_tensors, _parameters) = (tensors, graph.ParametersOf(tensors));
+        _detached = graph.FindDetached(tensors);
         var final = heads
             .Where(head => head.Head.Layers.Count == 0)
-            .Select(head => FinalLayer.Find(graph.Index, head.Source.Readout.Tensor))
-            .SelectMany(layer => new[] { layer?.Weight, layer?.Bias })
+            .SelectMany(head =>
+                FinalLayer.ParametersBehind(graph.Index, head.Source.Readout.Tensor)
+            )
             .ToHashSet();
         _weights =
         [
@@ -43,7 +51,12 @@ internal sealed class GraphWeightPlanner
                     }
                 ),
         ];
-        _rates = new LearningRateMultipliers(config.StartFrom!, _weights);
+        _addressable =
+        [
+            .. _weights,
+            .. _parameters.Where(parameter => parameter.IsStandalone).Select(ToWeight),
+        ];
+        _rates = new LearningRateMultipliers(config.StartFrom!, _addressable);
         CheckParts([
             .. heads
                 .SelectMany(head =>
@@ -56,8 +69,45 @@ internal sealed class GraphWeightPlanner
     /// <summary>The number of the graph's weights that the heads depend on, trained or not.</summary>
     public long Total => _weights.Sum(weight => weight.ToSpec().Elements);
 
+    /// <summary>Whether any weight belongs to a final layer of the graph.</summary>
+    public bool HasFinalLayer => _weights.Exists(weight => weight.IsHead);
+
+    /// <summary>Whether <c>no_grad</c> or <c>detach</c> leaves every weight without a gradient.</summary>
+    public bool IsDetached => _weights.Count > 0 && _detached.Count == _weights.Count;
+
     /// <summary>Returns the weights that are trained directly.</summary>
-    public List<GraphWeight> Trained()
+    public List<GraphWeight> Trained() =>
+        Unfrozen().FindAll(weight => !_detached.Contains(weight.Name));
+
+    /// <summary>Returns the running statistics of the batch normalization layers that are not frozen. They need no gradient.</summary>
+    public List<GraphWeight> Statistics()
+    {
+        HashSet<string> unfrozen = [.. Unfrozen().Select(weight => weight.Name)];
+        return
+        [
+            .. _parameters
+                .Where(parameter =>
+                    parameter.IsUpdatedWith(unfrozen)
+                    && (
+                        !parameter.IsStandalone
+                        || (_config.Lora is null && HasRate(ToWeight(parameter)))
+                    )
+                )
+                .Select(parameter => ToWeight(parameter) with { IsStatistic = true }),
+        ];
+    }
+
+    /// <summary>Returns a note for each kind of tensor that stays fixed although the configuration does not freeze it.</summary>
+    public IEnumerable<string> DescribeFixed()
+    {
+        if (_weights.FindAll(weight => _detached.Contains(weight.Name)) is [_, ..] detached)
+            yield return $"No gradient reaches {GraphText.Names(detached.Select(weight => weight.Path))}, because the module uses no_grad or detach. These parameters stay fixed.";
+
+        if (_graph.FindDoubtful(_tensors) is [_, ..] doubtful)
+            yield return $"The constants {GraphText.Names(doubtful.Select(tensor => tensor.Name))} ({doubtful.Sum(tensor => tensor.Elements()):N0} values) were not recognized as parameters, and stay fixed. If they are parameters of a PyTorch module, register it with orleansml.deploy.";
+    }
+
+    private List<GraphWeight> Unfrozen()
     {
         HashSet<string> frozen =
         [
@@ -82,18 +132,6 @@ internal sealed class GraphWeightPlanner
             && !frozen.Contains(weight.Name)
             && HasRate(weight)
         );
-    }
-
-    /// <summary>Returns the running statistics of the batch normalization layers among some weights.</summary>
-    public List<GraphWeight> StatisticsOf(IEnumerable<GraphWeight> trained)
-    {
-        HashSet<string?> scales = [.. trained.Select(weight => weight.Name)];
-        return
-        [
-            .. _parameters
-                .Where(parameter => scales.Contains(parameter.StatisticOf))
-                .Select(parameter => ToWeight(parameter) with { IsStatistic = true }),
-        ];
     }
 
     /// <summary>Returns the adapters that the configuration asks for.</summary>
@@ -137,6 +175,7 @@ internal sealed class GraphWeightPlanner
 
         return all.FindAll(adapter =>
             HasRate(adapter.Matrix)
+            && !_detached.Contains(adapter.Matrix.Name)
             && (lora.Targets.Count == 0 || lora.Targets.Any(target => IsTarget(adapter, target)))
         );
     }
@@ -157,7 +196,7 @@ internal sealed class GraphWeightPlanner
         foreach (var part in _config.StartFrom!.Rates.Keys)
         {
             if (
-                _weights.Exists(weight => LearningRateMultipliers.Covers(part, weight))
+                _addressable.Exists(weight => LearningRateMultipliers.Covers(part, weight))
                 || newHeads.Exists(name => LearningRateMultipliers.Covers(part, name))
             )
                 continue;

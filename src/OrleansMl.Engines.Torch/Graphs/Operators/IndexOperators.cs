@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Graphs;
 using TorchSharp;
 using static TorchSharp.torch;
 
@@ -11,12 +12,15 @@ internal static class IndexOperators
     {
         var (x, axis) = (op[0], op.Axis(0));
         var shape = x.shape;
-        if (op.IsNumber(1) && op.Value(1).Tensor.ndim == 0)
+        var padding = x.requires_grad ? op.Node.Source.PaddingIndex() : null;
+        if (padding is null && op.IsNumber(1) && op.Value(1).Tensor.ndim == 0)
             return x.select(axis, op.Integers(1)[0]);
 
         var indices = Resolve(op, op.Value(1).Tensor, shape[axis]);
-        return x.index_select(axis, indices.reshape(-1))
-            .reshape([.. shape[..axis], .. indices.shape, .. shape[(axis + 1)..]]);
+        var rows = x.index_select(axis, indices.reshape(-1));
+        if (padding is { } row)
+            rows = where(indices.reshape(-1).eq(row).Along(rows, 0), rows.detach(), rows);
+        return rows.reshape([.. shape[..axis], .. indices.shape, .. shape[(axis + 1)..]]);
     }
 
     public static Tensor GatherElements(NodeCall op) =>

@@ -13,26 +13,25 @@ internal static class NormalizationOperators
         var (x, scale, mean, variance) = (op[0], op[1], op[3], op[4]);
         RequireChannels(x, op.All[1..]);
 
-        // One value per channel has no variance.
+        // LibTorch's kernel does not differentiate statistics that the graph computes itself.
+        if (mean.requires_grad || variance.requires_grad)
+        {
+            var factor = scale * (variance + Epsilon(op)).rsqrt();
+            var centered = x.Widened() - mean.Along(x, 1);
+            return [Transform(centered, factor.Along(x, 1), op[2].Along(x, 1)), mean, variance];
+        }
+
+        // A scale that is frozen for now freezes the statistics too. One value per channel has no variance.
         var isTraining =
             op.Mode.IsTraining
-            && scale.requires_grad
+            && (scale.requires_grad || !op.Value(1).IsParameter)
             && op.Value(3).IsParameter
             && op.Value(4).IsParameter
             && x.numel() > x.shape[1];
         var momentum = 1 - op.Float("momentum", 0.9);
         return
         [
-            F.batch_norm(
-                x,
-                mean.requires_grad ? mean.detach() : mean,
-                variance.requires_grad ? variance.detach() : variance,
-                scale,
-                op[2],
-                isTraining,
-                momentum,
-                Epsilon(op)
-            ),
+            F.batch_norm(x, mean, variance, scale, op[2], isTraining, momentum, Epsilon(op)),
             mean,
             variance,
         ];

@@ -8,7 +8,10 @@ namespace OrleansMl.Engines.Torch.Graphs.Operators;
 /// <summary>Operators that read shapes, or rearrange elements by position.</summary>
 internal static class ShapeOperators
 {
-    public static GraphValue[] Identity(NodeCall op) => [op.Value(0).Share()];
+    public static GraphValue[] Identity(NodeCall op) =>
+        op.Node.Kind == GraphNode.StopKind && !op.Mode.IgnoresStops
+            ? [new GraphValue(op.Value(0).Tensor.detach())]
+            : [op.Value(0).Share()];
 
     public static Tensor Shape(NodeCall op)
     {

@@ -14,6 +14,7 @@ from .models import Model, ModelCalls
 
 if TYPE_CHECKING:
     from ..conversion.converter import Converted
+    from ..conversion.torch_step import TrainingCheck
 
 
 class DeploymentCalls(ModelCalls):
@@ -30,6 +31,7 @@ class DeploymentCalls(ModelCalls):
         alias: str | None = None,
         tolerance: float = 1e-5,
         dynamic_length: bool | None = None,
+        check_training: bool = True,
     ) -> ModelVersion:
         """Registers a fitted scikit-learn, LightGBM, XGBoost, CatBoost or PyTorch model as the next version of `name`.
 
@@ -44,10 +46,11 @@ class DeploymentCalls(ModelCalls):
         true, yes, y, 1 or positive, or else the rarer class in the evaluated data.
         `alias`, such as "champion", is pointed at the new version.
 
-        A PyTorch module can be fine-tuned on the cluster: it keeps its parameter names, `requires_grad`, dropout and
-        batch normalization. Its sample may also be a tuple or dict of `forward`'s arguments. `dynamic_length` lets
-        the version accept sequences of any length that the module does; it is the default for a tuple, and for a
-        dict with `input_ids`.
+        A PyTorch module can be fine-tuned on the cluster: it keeps its parameter names, `requires_grad`, dropout, batch
+        normalization, `padding_idx`, `no_grad`, `detach` and `id2label`. Unless `check_training` is False, one training
+        step of the module is compared with the cluster's, and a DeploymentWarning names each tensor that differs.
+        The sample may also be a tuple or dict of `forward`'s arguments. `dynamic_length` lets the version accept
+        sequences of any length that the module does; it is the default for a tuple, and for a dict with `input_ids`.
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
@@ -68,9 +71,15 @@ class DeploymentCalls(ModelCalls):
         summary = _require_same_predictions(converted, checked["predictions"], tolerance)
         for caveat in converted.caveats:
             warn(caveat, DeploymentWarning)
+        if (
+            check_training
+            and converted.training
+            and (problem := self._compare_step(name, converted, converted.training))
+        ):
+            warn(problem, DeploymentWarning)
 
         registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
-        version = ModelVersion(self._transport, registered, summary)
+        version = ModelVersion(self._transport, registered, " ".join([summary, *converted.remarks]))
         if alias is not None:
             self.set_alias(version, alias, reason="deployed from Python")
         elif (champion := self.get_aliases(name).get("champion", version.version)) != version.version:
@@ -82,6 +91,22 @@ class DeploymentCalls(ModelCalls):
                 DeploymentWarning,
             )
         return version
+
+    def _compare_step(self, name: str, converted: "Converted", check: "TrainingCheck") -> str | None:
+        """Returns a warning. A version is useful without fine-tuning, so nothing here prevents its registration."""
+        inputs = {key: values[check.rows] for key, values in converted.inputs.items()}
+        body = multipart({"sample": {"instances": _instances.of(inputs)}}, {"model.onnx": converted.onnx})
+        path, query = api("models", name, "import", "training-step"), {"tensor": list(check.outputs.values())}
+        try:
+            step = self._transport.call(
+                "POST", path, lambda response: response.read(), query=query, body=body, timeout=TRANSFER_TIMEOUT
+            )
+            # The response is empty for a graph that the cluster rejects for training anyway.
+            return check.compare(converted.onnx, step, inputs) if step else None
+        except Exception as error:  # noqa: BLE001 (a module's backward pass and ONNX Runtime raise any exception)
+            return (
+                f"A training step could not be compared, so fine-tuning on the cluster may differ from PyTorch: {error}"
+            )
 
     def import_model(
         self,
@@ -120,7 +145,7 @@ class DeploymentCalls(ModelCalls):
 
         The module keeps its dtype, device and mode. If a shape differs, or with `strict` a name, InvalidInputError is
         raised and the module is unchanged. If fine-tuning replaced the final layer, a warning names the tensors that
-        were not loaded, and the result's `heads` holds the new layer.
+        were not loaded, and the result's `heads` holds the new layer, which computes in the target's own units.
         """
         version = self.get_model(model)
         path = api("models", version.name, "versions", version.version, "onnx")

@@ -4,7 +4,7 @@ import sys
 import warnings
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import pandas as pd
@@ -16,6 +16,9 @@ from . import libraries
 from .graph import BOOL, DOUBLE, INT64, STRING, Graph
 from .outputs import Outputs
 from .sample import Sample
+
+if TYPE_CHECKING:
+    from .torch_step import TrainingCheck
 
 PROBABILITIES = "_probabilities"
 
@@ -32,6 +35,8 @@ class Converted:
     expected: _instances.Arrays
     """The original's predictions for `inputs`, by output name."""
     caveats: list[str]
+    remarks: list[str]
+    training: "TrainingCheck | None"
 
 
 def convert(
@@ -55,14 +60,14 @@ def convert(
 def _convert(
     model: Any, library: str, rows: Any, target: str, classes: Sequence[Any] | None, dynamic_length: bool | None
 ) -> Converted:
-    graph = Graph()
+    graph, training = Graph(), None
     if library == "torch":
         from . import torch_models
 
         rows, is_dynamic = torch_models.prepare(model, rows, dynamic_length)
         sample = Sample(rows)
         reserved = [target, target + PROBABILITIES]
-        outputs, original = torch_models.convert(model, sample, graph, classes, reserved, is_dynamic)
+        outputs, original, training = torch_models.convert(model, sample, graph, classes, reserved, is_dynamic)
     else:
         sample = Sample(rows, _training_columns(model))
         outputs, original = _convert_estimator(model, sample, graph)
@@ -86,6 +91,8 @@ def _convert(
         inputs,
         expected,
         list(dict.fromkeys(graph.caveats)),
+        list(dict.fromkeys(graph.remarks)),
+        training,
     )
 
 

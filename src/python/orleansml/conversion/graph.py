@@ -36,6 +36,8 @@ class Graph:
         self._numbers = count()
         self.caveats: list[str] = []
         """What the user is warned of, such as a known difference on rows that the sample may lack."""
+        self.remarks: list[str] = []
+        """What the user is told without a warning."""
         self.may_be_undefined = False
         """Whether a step so far can turn valid numbers into NaN or infinity, as a logarithm does."""
 

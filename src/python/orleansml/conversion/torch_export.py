@@ -15,6 +15,8 @@ from onnx import helper, numpy_helper
 from ..errors import ConversionError
 from ..weights import ESCAPE
 from .graph import BOOL, OPSETS
+from .torch_heads import select_before_final_layer
+from .torch_marks import MARKER, Stops, mark_stops
 
 Axes = Collection[tuple[int, int]]
 """Pairs of an input's position and one of its axes."""
@@ -32,9 +34,32 @@ class Call(torch.nn.Module):  # type: ignore[misc]
         self.module = module
         self.keywords = keywords
         self.training = False
+        self.has_stops = False
+        """Whether the module uses `detach` or `no_grad`, and computes the same with their results marked."""
+        self.marks_stops = False
+        self.register_buffer(MARKER, torch.tensor(True))
 
     def forward(self, *tensors: Any) -> tuple[Any, ...]:
-        return tuple(self.named(*tensors).values())
+        return self._with_stops(tensors)[0] if self.marks_stops else tuple(self.named(*tensors).values())
+
+    def find_stops(self, tensors: Sequence[Any]) -> None:
+        try:
+            with torch.enable_grad():
+                marked, count = self._with_stops([tensor.clone() for tensor in tensors])
+        except RuntimeError:
+            # Some modules run only without gradients, for example because they overwrite a parameter.
+            return
+
+        if count:
+            with torch.no_grad():
+                pairs = zip(marked, self(*tensors), strict=True)
+                self.has_stops = all(torch.allclose(a, b, 1e-3, 1e-5, equal_nan=True) for a, b in pairs)
+
+    def _with_stops(self, tensors: Sequence[Any]) -> tuple[tuple[Any, ...], int]:
+        stops = Stops(getattr(self, MARKER))
+        with stops:
+            outputs = self.named(*tensors).values()
+        return tuple(map(stops.resolve, outputs)), len(stops.replacements)
 
     def named(self, *tensors: Any) -> dict[str, Any]:
         """Returns the outputs by name. The empty name stands for the only one."""
@@ -66,12 +91,13 @@ class Exported:
 def export(call: Call, example: Sequence[Any], dynamic: Axes) -> Exported:
     """Exports the module in its current mode, as a graph for inference."""
     names = [f"{ESCAPE}input_{i}" for i in range(len(example))]
-    exported = _trace(call, example, names, dynamic)
+    exported = _trace_with_stops(call, example, names, dynamic) or _trace(call, example, names, dynamic)
 
     state = _state_of(call.module)
     _name_state(exported.model.graph, call.module, state)
     model = _optimize(exported.model, state)
     model.graph.initializer.extend(numpy_helper.from_array(tensor.numpy(), name) for name, tensor in state.items())
+    select_before_final_layer(model.graph)
     return Exported(model, exported.untraced_lengths)
 
 
@@ -87,6 +113,20 @@ def rename(graph: onnx.GraphProto, names: Mapping[str, str]) -> None:
         for attribute in node.attribute:
             if attribute.HasField("g"):
                 rename(attribute.g, names)
+
+
+def _trace_with_stops(call: Call, example: Sequence[Any], names: list[str], dynamic: Axes) -> Exported | None:
+    """Returns None if there are no stops, or if they prevent the export. The comparison of a step then shows that."""
+    if not call.has_stops:
+        return None
+    try:
+        with torch.enable_grad():
+            call.marks_stops = True
+            return _trace(call, example, names, dynamic)
+    except RuntimeError:
+        return None
+    finally:
+        call.marks_stops = False
 
 
 def _trace(call: Call, example: Sequence[Any], names: list[str], dynamic: Axes) -> Exported:
@@ -178,10 +218,12 @@ def _name_state(graph: onnx.GraphProto, module: Any, state: Mapping[str, Any]) -
 
 
 def _optimize(model: onnx.ModelProto, state: Mapping[str, Any]) -> onnx.ModelProto:
-    """The optimizer folds and merges constants, and removes dropout, so both are presented to it as graph inputs."""
+    """The optimizer folds and merges constants, and removes dropout, so these and the marker become graph inputs."""
     import onnxscript.optimizer
 
     count = len(model.graph.input)
+    _keep(model.graph.initializer, [tensor for tensor in model.graph.initializer if tensor.name != MARKER])
+    model.graph.input.append(helper.make_tensor_value_info(MARKER, BOOL, []))
     for name, tensor in state.items():
         dtype = helper.np_dtype_to_tensor_dtype(np.dtype(tensor.numpy().dtype))
         model.graph.input.append(helper.make_tensor_value_info(name, dtype, tensor.shape))
@@ -195,6 +237,7 @@ def _optimize(model: onnx.ModelProto, state: Mapping[str, Any]) -> onnx.ModelPro
     del optimized.graph.input[count:]
     for node in _dropouts(optimized.graph):
         del node.input[2:]
+    mark_stops(optimized.graph)
     return optimized
 
 

@@ -12,14 +12,19 @@ import pandas as pd
 import torch
 
 from ..errors import InvalidInputError
-from ..weights import ESCAPE, PARAMETERS_KEY
+from ..weights import ESCAPE, LABELS_KEY, PARAMETERS_KEY
 from . import torch_lengths
 from .graph import DOUBLE, Graph
 from .outputs import Outputs, binary_probabilities, classifier, logit_probabilities
 from .sample import Sample
 from .torch_export import Axes, Call, Exported, export, rename
+from .torch_heads import find_labels
 from .torch_lengths import Shapes
-from .torch_training import enable_dropout
+from .torch_marks import Layers, mark_padding
+from .torch_step import TrainingCheck
+from .torch_training import enable_dropout, find_layers, find_trained
+
+_HALVES = (torch.float16, torch.bfloat16)
 
 
 def prepare(module: Any, rows: Any, dynamic_length: bool | None) -> tuple[Any, bool]:
@@ -38,12 +43,13 @@ def prepare(module: Any, rows: Any, dynamic_length: bool | None) -> tuple[Any, b
 
 def convert(
     model: Any, sample: Sample, graph: Graph, classes: Sequence[Any] | None, reserved: Collection[str], is_dynamic: bool
-) -> tuple[Outputs[str], Outputs[Any]]:
-    """Returns the graph's outputs and the module's own. The caller's module keeps its mode and device.
+) -> tuple[Outputs[str], Outputs[Any], TrainingCheck | None]:
+    """Returns the graph's outputs, the module's own, and a check if it has anything to train. The module is unchanged.
 
     `reserved` holds the names that the caller may give to outputs.
     """
-    module = copy.deepcopy(model).cpu().eval()
+    module = _copy(model, graph.remarks)
+    trained = find_trained(module)
     float_type = next((p.dtype for p in module.parameters() if p.is_floating_point()), torch.float32)
     tensors, keywords = _arguments(module, sample, float_type)
     call = Call(module, keywords)
@@ -53,21 +59,63 @@ def convert(
 
     # The exporter would fix the batch size if the example had a single row.
     example = [torch.cat([tensor[:1], tensor[-1:]]) for tensor in tensors.values()]
-    exported, axes, shapes = _export(call, example, is_dynamic, graph.caveats)
+    layers = find_layers(module, lambda: call(*example), trained, graph.caveats)
+    sequences = torch_lengths.find_sequences(call, example) if is_dynamic else []
+    call.find_stops(example)
+    graph.caveats += enable_dropout(module, lambda: call(*example), trained)
+    modes = {child: child.training for child in module.modules()}
+
+    exported, axes, shapes = _export(call, example, sequences, modes, graph.caveats)
+    mark_padding(exported.model.graph, layers.padding)
 
     if isinstance(sample.original, pd.DataFrame):
         inputs = [sample.declare(graph).matrix(_onnx_type(tensors["input"]))]
     else:
         inputs = _declare_inputs(graph, tensors, axes, exported.model)
-    results = _add(graph, module, exported.model, inputs, {*reserved, *sample.arrays, *expected})
+    results = _add(graph, module, layers, exported.model, inputs, {*reserved, *sample.arrays, *expected})
     outputs = dict(zip(expected, results, strict=True))
+
+    first = next(iter(expected))
+    if labels := find_labels(module, expected[first], classes):
+        graph.metadata[LABELS_KEY] = json.dumps(labels)
+
+    # A classifier returns only its first output.
+    scores = {name: outputs[name] for name in (expected if classes is None else [first])}
+    scores = {name: tensor for name, tensor in scores.items() if expected[name].is_floating_point()}
+    is_trained = scores and _has_gradients(call, example)
+    check = TrainingCheck(call, list(tensors.values()), scores, modes) if is_trained else None
 
     if classes is None:
         values = {name: value.numpy() for name, value in expected.items()}
-        return Outputs(values=outputs, shapes=shapes), Outputs(values=values)
+        return Outputs(values=outputs, shapes=shapes), Outputs(values=values), check
     if None in next(iter(shapes.values()), []):
         raise InvalidInputError("classes: the number of the module's scores varies with the sequence length.")
-    return _as_classifier(graph, next(iter(outputs.values())), next(iter(expected.values())).double(), classes)
+    return *_as_classifier(graph, outputs[first], expected[first].double(), classes), check
+
+
+def _has_gradients(call: Call, example: list[Any]) -> bool:
+    if not call.has_stops:
+        return any(parameter.requires_grad for parameter in call.parameters())
+    with torch.enable_grad():
+        return any(output.requires_grad for output in call(*example))
+
+
+def _copy(model: Any, remarks: list[str]) -> Any:
+    """Widens 16-bit tensors, for which ONNX Runtime lacks most kernels on a CPU, and which would lose small updates."""
+    module = copy.deepcopy(model).cpu()
+    for tensor in (*module.parameters(), *module.buffers()):
+        if tensor.dtype in _HALVES:
+            tensor.data, tensor.grad = tensor.data.float(), None
+            remarks.append("The module's 16-bit weights are stored and served in FP32.")
+
+    for original, parameter in zip(model.parameters(), module.parameters(), strict=True):
+        # The copy of a TorchScript module would pass its gradients on to the original.
+        if not parameter.is_leaf:
+            parameter.detach_().requires_grad_()
+        # A copy loses the hooks that change gradients, such as those that keep pruned weights at zero.
+        for hook in (original._backward_hooks or {}).values() if parameter.requires_grad else []:
+            parameter.register_hook(hook)
+    return module
 
 
 def _is_arguments(module: Any, rows: Any) -> bool:
@@ -120,11 +168,10 @@ def _keywords(module: Any, keys: list[str]) -> list[str]:
     return keys
 
 
-def _export(call: Call, example: list[Any], is_dynamic: bool, caveats: list[str]) -> tuple[Exported, Axes, Shapes]:
+def _export(
+    call: Call, example: list[Any], sequences: list[Axes], modes: Mapping[Any, bool], caveats: list[str]
+) -> tuple[Exported, Axes, Shapes]:
     """Keeps dropout and dynamic lengths if the exporter can, and reports what it could not keep."""
-    sequences = torch_lengths.find_sequences(call, example) if is_dynamic else []
-    caveats += enable_dropout(call.module, lambda: call(*example))
-    modes = {child: child.training for child in call.module.modules()}
 
     def attempt(axes: Axes) -> Exported:
         for child, is_training in modes.items():
@@ -167,14 +214,18 @@ def _declare_inputs(graph: Graph, tensors: dict[str, Any], axes: Axes, exported:
     return inputs
 
 
-def _add(graph: Graph, module: Any, exported: onnx.ModelProto, inputs: list[str], reserved: set[str]) -> list[str]:
+def _add(
+    graph: Graph, module: Any, layers: Layers, exported: onnx.ModelProto, inputs: list[str], reserved: set[str]
+) -> list[str]:
     """Adds the exported graph with its own tensor names, lists its parameters, and returns its outputs."""
     escaped = {name: ESCAPE + name for name in reserved if name}
     rename(exported.graph, escaped | {v.name: name for v, name in zip(exported.graph.input, inputs, strict=True)})
 
-    parameters = {escaped.get(name, name): tensor.requires_grad for name, tensor in module.named_parameters()}
+    parameters = {name: tensor.requires_grad for name, tensor in module.named_parameters()} | layers.statistics
     if parameters:
-        graph.metadata[PARAMETERS_KEY] = json.dumps(parameters)
+        graph.metadata[PARAMETERS_KEY] = json.dumps(
+            {escaped.get(name, name): flag for name, flag in parameters.items()}
+        )
     graph.retained.update(escaped.get(name, name) for name in module.state_dict())
     return graph.merge(exported, exported.graph)
 

@@ -1,13 +1,15 @@
-"""Makes a module's dropout visible to the exporter, which sees none in evaluation mode."""
+"""Finds what a module does in training mode, of which the exporter sees nothing in evaluation mode."""
 
 import contextlib
 import random
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
 import numpy as np
 import torch
 from torch.nn import functional
+
+from .torch_marks import Layers, observe
 
 # The position and name of the rate, for each function whose dropout the exporter can represent.
 _RATES: dict[Any, tuple[int, str]] = {
@@ -20,7 +22,34 @@ _BATCH_NORM = torch.nn.modules.batchnorm._BatchNorm
 _NAMES_SHOWN = 3
 
 
-def enable_dropout(module: Any, run: Callable[[], Sequence[Any]]) -> list[str]:
+def find_trained(module: Any) -> set[Any]:
+    """Returns the submodules that `train()` switches, which a module can override. Leaves it in evaluation mode."""
+    module.train()
+    trained = {child for child in module.modules() if child.training}
+    module.eval()
+    return trained
+
+
+def is_batch_norm(module: Any) -> bool:
+    return isinstance(module, _BATCH_NORM) or "BatchNorm" in getattr(module, "original_name", "")
+
+
+def find_layers(module: Any, run: Callable[[], Sequence[Any]], trained: Collection[Any], caveats: list[str]) -> Layers:
+    """Observes a call in which batch normalization is in the mode that it has in training."""
+    for child in filter(is_batch_norm, trained):
+        child.training = not isinstance(child, torch.jit.ScriptModule)
+    layers = observe(module, run)
+    module.eval()
+
+    if frozen := list(dict.fromkeys(layers.frozen)):
+        caveats.append(
+            f"Fine-tuning on the cluster runs {_quote(frozen)} in evaluation mode, because their parameters are "
+            "frozen. In training mode, PyTorch would still use and record each batch's statistics."
+        )
+    return layers
+
+
+def enable_dropout(module: Any, run: Callable[[], Sequence[Any]], trained: Collection[Any]) -> list[str]:
     """Switches to training mode each class of submodules in which that changes nothing but dropout.
 
     `run` calls the module. Returns a sentence for each behavior that training on the cluster will lack.
@@ -32,8 +61,11 @@ def enable_dropout(module: Any, run: Callable[[], Sequence[Any]]) -> list[str]:
     by_class: dict[type, dict[str, Any]] = {}
     for name, child in module.named_modules():
         # The graph's BatchNormalization nodes already describe both modes.
-        if not isinstance(child, _BATCH_NORM):
+        if child in trained and not isinstance(child, _BATCH_NORM):
             by_class.setdefault(type(child), {})[name] = child
+        # The exporter spells out dropout in place as random numbers, which serving would draw too.
+        if isinstance(child, torch.nn.Dropout):
+            child.inplace = False
 
     expected = _run_without_dropout(module, run)
     if expected is None:
@@ -68,7 +100,7 @@ def _switch(kinds: list[type], by_class: dict[type, dict[str, Any]], is_unchange
     return _switch(kinds[:half], by_class, is_unchanged) + _switch(kinds[half:], by_class, is_unchanged)
 
 
-class _WithoutDropout(torch.overrides.TorchFunctionMode):  # type: ignore[misc]
+class WithoutDropout(torch.overrides.TorchFunctionMode):  # type: ignore[misc]
     def __torch_function__(self, func: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
         args, kwargs = list(args), dict(kwargs or {})
         if func in _RATES:
@@ -83,10 +115,10 @@ class _WithoutDropout(torch.overrides.TorchFunctionMode):  # type: ignore[misc]
 def _run_without_dropout(module: Any, run: Callable[[], Sequence[Any]]) -> Sequence[Any] | None:
     """Returns the outputs; None if the module fails, draws random numbers or changes a buffer."""
     saved = [buffer.clone() for buffer in module.buffers()]
-    with torch.no_grad(), _restoring_generators():
+    with torch.no_grad(), restoring_generators():
         before = _generator_states()
         try:
-            with _WithoutDropout():
+            with WithoutDropout():
                 outputs = run()
         except Exception:  # noqa: BLE001 (in training mode, a module may need other arguments, such as targets)
             outputs = None
@@ -102,7 +134,7 @@ def _generator_states() -> object:
 
 
 @contextlib.contextmanager
-def _restoring_generators() -> Iterator[None]:
+def restoring_generators() -> Iterator[None]:
     python, numpy = random.getstate(), np.random.get_state()
     try:
         with torch.random.fork_rng(devices=[]):

@@ -317,6 +317,7 @@ internal static class AccessTable
         ILabelingGrain.DeleteAsync
         POST /api/v1/models/{model}/import
         POST /api/v1/models/{model}/import/check
+        POST /api/v1/models/{model}/import/training-step
         POST /api/v1/models/{model}/bundle
         PUT /api/v1/models/{model}/aliases/{alias}
         DELETE /api/v1/models/{model}/aliases/{alias}

@@ -116,17 +116,16 @@ internal static class MovementRules
     private static Symbol[] Gather(ForwardNode op)
     {
         var (axis, shape) = (op.Axis(0), op.Shape());
-        if (op.Rank(1) == 0)
-            return
-            [
-                PadToInput(op, op.Gradient.Unsqueeze(axis), op[1].Reshape(1), shape.Vector(axis)),
-            ];
+        var gradient = op.Gradient;
+        if (op.Node.PaddingIndex() is { } padding)
+            gradient *= (
+                1 - op[1].Compare("Equal", op[1].Constant(padding)).Cast(gradient.Type)
+            ).Unsqueeze(ForwardNode.Axes(op.Rank(1), op.SampleOutputShape.Length));
 
-        var rows = op.Gradient.Reshape(
-            shape.Slice(0, axis),
-            shape.Vector(-1),
-            shape.Slice(axis + 1)
-        );
+        if (op.Rank(1) == 0)
+            return [PadToInput(op, gradient.Unsqueeze(axis), op[1].Reshape(1), shape.Vector(axis))];
+
+        var rows = gradient.Reshape(shape.Slice(0, axis), shape.Vector(-1), shape.Slice(axis + 1));
         var indices = op[1].Reshape([-1, .. Enumerable.Repeat(1L, op.Rank() - axis - 1)]);
         return [rows.ScatterAdd(shape, indices.Apply("Expand", rows.Shape()), axis)];
     }
