@@ -15,6 +15,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 {
     private const int MaxShown = 40;
 
+    // Vectors are stored as FP32, where 2^24 + 1 becomes 2^24.
+    private const float FirstRoundedInteger = 1 << 24;
+
     private readonly byte[][] _words =
     [
         Encoding.UTF8.GetBytes(CategoryText.Of(column, false)),
@@ -193,8 +196,10 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             for (var element = 0; element < width; element++)
             {
                 var value = values[(rows[i] * width) + element];
+                var mayBeRounded = Math.Abs(value) >= FirstRoundedInteger;
                 if (
-                    input.TryWrite(
+                    !mayBeRounded
+                    && input.TryWrite(
                         (double)value,
                         data.AsSpan(((i * width) + element) * input.Size),
                         out _
@@ -206,7 +211,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                     new CellNote(
                         rows[i],
                         column.Name,
-                        $"'{column.Name}' contains {value}, expected {input.Expected}"
+                        mayBeRounded
+                            ? $"'{column.Name}' contains {value:F0}, expected an integer below 16,777,216: vectors are stored as 32-bit floats, which round larger ones"
+                            : $"'{column.Name}' contains {value}, expected {input.Expected}"
                     )
                 );
                 break;

@@ -146,7 +146,7 @@ internal sealed class ImportRun : IDisposable
             .ToArray();
         CheckColumns(kept);
         var parent = _request.AppendTo;
-        var schema = parent is null ? kept : DatasetSchemas.Append(parent, kept);
+        var schema = parent is null ? kept : AppendSchema(parent, kept);
         var ordinals = schema
             .Select(c => source.Schema.TakeWhile(s => s.Name != c.Name).Count())
             .ToArray();
@@ -231,6 +231,23 @@ internal sealed class ImportRun : IDisposable
                 ),
             ],
         };
+
+    private IReadOnlyList<DatasetColumn> AppendSchema(DatasetManifest parent, DatasetColumn[] added)
+    {
+        try
+        {
+            return DatasetSchemas.Append(parent, added);
+        }
+        catch (InvalidInputException error)
+            when (_request is { Rows: not null } or { Files: [{ IsObjectKey: true }, ..] })
+        {
+            var condition = _request.Rows is null ? ", once all objects have the same columns" : "";
+            throw new InvalidInputException(
+                $"{error.Message} To change the dataset's columns, run a full sync (--full){condition}.",
+                error
+            );
+        }
+    }
 
     private void CheckColumns(DatasetColumn[] columns)
     {

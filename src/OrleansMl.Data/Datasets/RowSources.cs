@@ -18,7 +18,12 @@ internal static class RowSources
         DataOptions options,
         bool isWhole,
         ImageCollector? images
-    ) => PartitionedSource.Open(request, files => OpenFiles(files, options, isWhole, images));
+    ) =>
+        PartitionedSource.Open(
+            request,
+            options,
+            files => OpenFiles(files, options, isWhole, images)
+        );
 
     private static IRowSource OpenFiles(
         DatasetImportRequest request,

@@ -40,9 +40,9 @@ internal static class Spellings
         return $"'{column}' has '{values[0].Value}' {FormatOccurrences(values[0].Count)} and '{values[1].Value}' {FormatOccurrences(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
-    // Normalizes full-width letters, typographic dashes and quotes, trailing periods and double spaces.
+    // Normalizes accents, full-width letters, typographic dashes and quotes, trailing periods and double spaces.
     private static string Fold(string value) =>
-        string.Concat(value.Select(Plain))
+        string.Concat(PlainText.Of(value).Select(Plain))
             .TrimEnd('.')
             .Replace("  ", " ", StringComparison.Ordinal);
 

@@ -133,7 +133,7 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
     if pa.types.is_duration(kind):
         changes.append(f"Column {name!r} holds durations, which are stored as numbers of seconds.")
     elif pa.types.is_decimal(kind) and kind.scale != 0:
-        changes.append(f"Column {name!r} holds decimals, which are stored as 64-bit floats.")
+        changes.append(f"Column {name!r} holds decimals, which are stored as 64-bit floats, or as text if too long.")
     elif pa.types.is_time(kind):
         changes.append(f"Column {name!r} holds times of day, which are stored as text.")
     elif pa.types.is_uint64(kind) and (pc.max(column).as_py() or 0) >= 2**63:

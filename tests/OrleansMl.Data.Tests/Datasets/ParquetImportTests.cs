@@ -294,6 +294,61 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
+    public async Task Decimals_as_text_keep_all_digits_and_are_rounded_only_on_request()
+    {
+        decimal[] values = [19.90m, 100m, 9_007_199_254_740_992m, 9_007_199_254_740_993m];
+        var path = _import.PathOf("decimals.parquet");
+        using (var type = LogicalType.Decimal(29, 9))
+        using (var writer = new ParquetFileWriter(path, [new Column<decimal>("x", type)]))
+        {
+            using (var group = writer.AppendRowGroup())
+            using (var column = group.NextColumn().LogicalWriter<decimal>())
+                column.WriteBatch(values);
+            writer.Close();
+        }
+
+        Assert.Equal(
+            ["19.9", "100", "9007199254740992", "9007199254740993"],
+            await ReadAsync(ColumnKind.Text)
+        );
+        Assert.Equal(
+            [19.9, 100.0, Math.Pow(2, 53), Math.Pow(2, 53)],
+            await ReadAsync(ColumnKind.Number)
+        );
+
+        async Task<IEnumerable<object?>> ReadAsync(ColumnKind kind)
+        {
+            var request = new DatasetImportRequest
+            {
+                Name = "d",
+                Files = [new DatasetSourceFile("decimals.parquet", path)],
+                ColumnKinds = new Dictionary<string, ColumnKind> { ["x"] = kind },
+            };
+            return _import.Rows(await _import.RunAsync(request)).Select(row => row[0]);
+        }
+    }
+
+    [Fact]
+    public async Task Lists_whose_integers_are_rounded_get_a_warning()
+    {
+        var result = await _import.RunAsync(
+            Write(
+                ("tokens", Lists(1L, 1 << 24)),
+                ("embedding", Lists(0.1, 1e30)),
+                ("ids", Lists(1L, (1 << 24) + 1)),
+                ("hashes", Lists(1u, uint.MaxValue)),
+                ("wide", Lists(1L, (1L << 60) + 1))
+            )
+        );
+
+        Assert.Equal(["ids", "hashes", "wide"], result.Reading.Select(note => note.Split('\'')[1]));
+        Assert.All(result.Reading, note => Assert.Matches("^warning: .*t.parquet, row 2", note));
+        Assert.Equal([(float)uint.MaxValue], (float[])_import.Rows(result)[1][3]!);
+
+        static T[][] Lists<T>(params T[] values) => [.. values.Select(value => (T[])[value])];
+    }
+
+    [Fact]
     public async Task A_parquet_file_that_is_cut_off_is_rejected()
     {
         var whole = await File.ReadAllBytesAsync(

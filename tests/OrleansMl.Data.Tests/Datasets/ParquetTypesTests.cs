@@ -71,13 +71,13 @@ public sealed class ParquetTypesTests : IDisposable
                     [Bytes(0xFF, 0xFF, 0xFE)],
                     -0.02
                 ),
-                // 2^64 / 10^2
+                // 10^20 / 10^18
                 (
-                    LogicalType.Decimal(30, 2),
+                    LogicalType.Decimal(30, 18),
                     PhysicalType.ByteArray,
                     -1,
-                    [Bytes(1, 0, 0, 0, 0, 0, 0, 0, 0)],
-                    184467440737095516.16
+                    [Bytes(0x05, 0x6B, 0xC7, 0x5E, 0x2D, 0x63, 0x10, 0, 0)],
+                    100.0
                 ),
                 (
                     LogicalType.Float16(),
@@ -85,6 +85,29 @@ public sealed class ParquetTypesTests : IDisposable
                     2,
                     [Bytes(0x00, 0x45)],
                     5.0
+                ),
+            ]
+        );
+
+    [Fact]
+    public Task Decimals_that_a_float_would_round_are_text() =>
+        CheckAsync(
+            ColumnKind.Text,
+            [
+                (
+                    LogicalType.Decimal(18, 2),
+                    PhysicalType.Int64,
+                    -1,
+                    [-9_007_199_254_740_993L],
+                    "-90071992547409.93"
+                ),
+                // 2^64 / 10^2
+                (
+                    LogicalType.Decimal(30, 2),
+                    PhysicalType.ByteArray,
+                    -1,
+                    [Bytes(1, 0, 0, 0, 0, 0, 0, 0, 0)],
+                    "184467440737095516.16"
                 ),
             ]
         );

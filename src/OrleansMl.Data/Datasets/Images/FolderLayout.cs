@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Images;
@@ -49,8 +50,9 @@ internal sealed class FolderLayout
 
     private static (List<string> Wrappers, List<string[]> Folders) Unwrap(List<string> directories)
     {
+        // macOS decomposes the accents of names.
         var folders = directories.ConvertAll(path =>
-            path.Split('/', StringSplitOptions.RemoveEmptyEntries)
+            PlainText.Of(path).Split('/', StringSplitOptions.RemoveEmptyEntries)
         );
 
         List<string> wrappers = [];

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Images;
@@ -16,6 +17,7 @@ internal sealed class ImageFolderSource : IRowSource
 
     private readonly DatasetImportRequest _request;
     private readonly ImageCollector _collector;
+    private readonly FolderClasses _classes;
     private readonly List<FolderImage> _images;
     private readonly List<string> _notes;
     private readonly int _batchRows;
@@ -51,13 +53,13 @@ internal sealed class ImageFolderSource : IRowSource
 
         var layouts = archives.Select(archive => new FolderLayout(archive)).ToList();
         _notes = [.. layouts.SelectMany(layout => layout.Notes)];
+        _classes = new FolderClasses(request.AppendTo, LabelColumn);
         // Training rows come first, so that a duplicate leaves the test split instead of the training split.
-        _images =
-        [
-            .. (layouts is [var only] ? only.Images : Combine(archives, layouts)).OrderBy(image =>
+        _images = _classes.Resolve(
+            (layouts is [var only] ? only.Images : Combine(archives, layouts)).OrderBy(image =>
                 image.Split ?? DatasetSplits.Train
-            ),
-        ];
+            )
+        );
         if (
             request.Splits is { Kind: SplitKind.Given, Column: null }
             && _images.Exists(image => image.Split is null)
@@ -164,7 +166,7 @@ internal sealed class ImageFolderSource : IRowSource
                     image with
                     {
                         Name = $"{pair.First.Folder}/{image.Name}",
-                        Label = areClasses ? pair.First.Folder : image.Label,
+                        Label = areClasses ? PlainText.Of(pair.First.Folder) : image.Label,
                         Split = areSplits
                             ? DatasetSplits.OfFileName(pair.First.Folder)
                             : image.Split,
@@ -192,17 +194,8 @@ internal sealed class ImageFolderSource : IRowSource
         _notes.Add(
             $"{Plurals.Count(classes.Count, "class", "classes")} from folder names: {ImageNames.List(classes)}"
         );
-        var before = parent
-            ?.Statistics.SelectMany(split => split.Columns)
-            .Where(column => column.Column == LabelColumn)
-            .ToList();
-        if (
-            before?.Exists(column => column.ValuesTruncated) is false
-            && classes
-                .Except(before.SelectMany(column => column.Values).Select(value => value.Value))
-                .ToList()
-                is [_, ..] added
-        )
+        _notes.AddRange(_classes.Warnings(_images));
+        if (parent is not null && _classes.FindNew(classes) is [_, ..] added)
             _notes.Add(
                 $"{Plurals.Count(added.Count, "new class", "new classes")}: {ImageNames.List(added)}"
             );

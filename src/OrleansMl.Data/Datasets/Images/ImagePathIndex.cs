@@ -1,3 +1,4 @@
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Images;
@@ -18,12 +19,12 @@ internal sealed class ImagePathIndex
         foreach (var archive in archives)
         foreach (var file in archive.Files)
         {
-            // A path may include or omit the name of the folder or ZIP file.
-            var folder = $"{archive.Folder}/";
-            Add(_paths, file.Path, file);
-            Add(_aliases, folder + file.Path, file);
-            if (file.Path.StartsWith(folder, StringComparison.Ordinal))
-                Add(_aliases, file.Path[folder.Length..], file);
+            // Names are normalized like a table's cells. A path may include or omit the name of the folder or ZIP file.
+            var (folder, path) = (PlainText.Of($"{archive.Folder}/"), PlainText.Of(file.Path));
+            Add(_paths, path, file);
+            Add(_aliases, folder + path, file);
+            if (path.StartsWith(folder, StringComparison.Ordinal))
+                Add(_aliases, path[folder.Length..], file);
             if (ImageNames.HasImageExtension(file.Path) && !ImageNames.IsClutter(file.Path))
                 _images.Add(file);
         }
@@ -32,7 +33,7 @@ internal sealed class ImagePathIndex
     /// <summary>Stores the file at a path, and returns its hash, or null if it was rejected.</summary>
     public string? Resolve(string path, string place)
     {
-        var key = ImageNames.Normalize(path);
+        var key = PlainText.Of(ImageNames.Normalize(path));
         var isKnown = _paths.TryGetValue(key, out var file) || _aliases.TryGetValue(key, out file);
         if (file is not null)
             return _hashes.TryGetValue(file, out var hash)

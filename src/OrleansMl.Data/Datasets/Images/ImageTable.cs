@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Images;
@@ -25,7 +26,7 @@ internal sealed class ImageTable : ITable, IImageFiles
     private ImageTable(ImageArchive archive, TableRequest request, DataOptions limits)
     {
         (_archive, _maxBytes) = (archive, limits.MaxBytesPerValue);
-        _files = archive.Files.ToLookup(file => file.Path);
+        _files = archive.Files.ToLookup(file => PlainText.Of(file.Path));
         _metadata = OpenMetadata(archive, request, limits);
 
         var image = request.ImageColumns[0];
@@ -97,11 +98,11 @@ internal sealed class ImageTable : ITable, IImageFiles
     byte[] IImageFiles.Read(string hash)
     {
         var content = new byte[LengthOf(hash)];
-        _files[hash].Single().Read(content);
+        _files[PlainText.Of(hash)].Single().Read(content);
         return content;
     }
 
-    public int LengthOf(string hash) => (int)_files[hash].Single().Entry.Length;
+    public int LengthOf(string hash) => (int)_files[PlainText.Of(hash)].Single().Entry.Length;
 
     public void Dispose()
     {
@@ -181,7 +182,8 @@ internal sealed class ImageTable : ITable, IImageFiles
                 var written = values.Texts![row] ?? "";
                 var path = _metadata is null ? written : ImageNames.Normalize(written.Trim());
                 var isUsable =
-                    _files[path].Take(2).ToList() is [var file] && file.Entry.Length <= _maxBytes;
+                    _files[PlainText.Of(path)].Take(2).ToList() is [var file]
+                    && file.Entry.Length <= _maxBytes;
 
                 values.Texts[row] = isUsable ? path : null;
                 if (!isUsable && path.Length > 0)

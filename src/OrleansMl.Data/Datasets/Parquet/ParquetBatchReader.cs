@@ -9,12 +9,15 @@ namespace OrleansMl.Data.Datasets.Parquet;
 /// <summary>Reads columns of one Parquet file into a table buffer, a batch at a time. Not thread-safe.</summary>
 internal sealed class ParquetBatchReader : IDisposable
 {
+    private const double LargestExactDouble = 1L << 53;
+
     private readonly ParquetFile _file;
     private readonly IReadOnlyList<ParquetColumn> _columns;
     private readonly TableBuffer _buffer;
     private readonly DataOptions _options;
     private readonly ParquetCells[] _cells;
     private readonly short[] _levels;
+    private readonly Dictionary<string, long> _rounded = [];
     private RowGroupReader? _group;
     private ColumnReader?[] _readers = [];
     private ColumnReader?[] _pathReaders = [];
@@ -50,6 +53,9 @@ internal sealed class ParquetBatchReader : IDisposable
         _cells
             .Select((c, i) => (_columns[i].Column.Name, c.Odd, c.OddText!))
             .Where(odd => odd.Odd > 0);
+
+    /// <summary>The first row, per column, with a list whose integers do not fit in 32-bit floats.</summary>
+    public IReadOnlyDictionary<string, long> RoundedLists => _rounded;
 
     /// <summary>Fills the buffer's first rows; 0 at the end.</summary>
     /// <exception cref="UnreadColumnException">A column does not match its declared type or its first rows.</exception>
@@ -125,6 +131,7 @@ internal sealed class ParquetBatchReader : IDisposable
     {
         var column = _columns[index];
         var vectors = _buffer.Columns[index].Vectors;
+        var isUnsigned = column.Type.Coding is ParquetCoding.Unsigned;
         switch (_readers[index])
         {
             case null:
@@ -132,10 +139,10 @@ internal sealed class ParquetBatchReader : IDisposable
                     _cells[index].Store(column.Range!.ValueAt(RowsRead + row), row);
                 break;
             case ColumnReader<int> reader when vectors is not null:
-                ReadVectors(reader, column, rows, v => v, vectors);
+                ReadVectors(reader, column, rows, v => isUnsigned ? (double)(uint)v : v, vectors);
                 break;
             case ColumnReader<long> reader when vectors is not null:
-                ReadVectors(reader, column, rows, v => v, vectors);
+                ReadVectors(reader, column, rows, v => isUnsigned ? (double)(ulong)v : v, vectors);
                 break;
             case ColumnReader<float> reader when vectors is not null:
                 ReadVectors(reader, column, rows, v => v, vectors);
@@ -156,7 +163,7 @@ internal sealed class ParquetBatchReader : IDisposable
             case ColumnReader<bool> reader:
                 Read(reader, index, rows, (cells, v, row) => cells.Store(v, row));
                 break;
-            case ColumnReader<int> reader when column.Type.Coding == ParquetCoding.Unsigned:
+            case ColumnReader<int> reader when isUnsigned:
                 Read(reader, index, rows, (cells, v, row) => cells.Store((long)(uint)v, row));
                 break;
             case ColumnReader<int> reader:
@@ -267,17 +274,25 @@ internal sealed class ParquetBatchReader : IDisposable
             for (var i = 0; i < there; i++)
             {
                 var value = convert(values[i]);
-                vectors[read + i] = (float)value;
-                if (!double.IsFinite(value))
+                var stored = vectors[read + i] = (float)value;
+                if (!float.IsFinite(stored))
                     throw CreateError(
                         column,
                         (read + i) / width,
                         $"has a list that contains {value}"
                     );
+                if (IsRoundedInteger(column, value, stored))
+                    _rounded.TryAdd(column.Column.Name, RowsRead + ((read + i) / width) + 1);
             }
             read += count;
         }
     }
+
+    // Above 2^53, every double is an integer, and a 64-bit integer may have been rounded on its way to the double.
+    private static bool IsRoundedInteger(ParquetColumn column, double value, float stored) =>
+        Math.Abs(value) >= LargestExactDouble
+            ? column.Type.Kind is ColumnKind.Integer
+            : stored != value && double.IsInteger(value);
 
     private string Text(ReadOnlySpan<byte> utf8, ParquetColumn column, int row)
     {

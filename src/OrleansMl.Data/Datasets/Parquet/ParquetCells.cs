@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -129,6 +130,8 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
             integers[row] = value;
             values.Missing![row] = false;
         }
+        else if (values.Numbers is not null && value is > LargestExact or < -LargestExact)
+            StoreLarge(value, row);
         else if (values.Numbers is { } numbers)
             numbers[row] = value;
         else if (column.ClassNames is not { } names)
@@ -142,8 +145,8 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
     // Text preserves every digit; a lossy number is used only on request.
     private void StoreLarge(BigInteger value, int row)
     {
-        if (values.Numbers is { } numbers)
-            numbers[row] = (double)value;
+        if (values.Numbers is not null)
+            StoreAsNumber(value.ToString(CultureInfo.InvariantCulture), row);
         else if (values.Texts is not null)
             StoreText(value.ToString(CultureInfo.InvariantCulture), row);
         else
@@ -159,11 +162,10 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         if (scale == 0)
             StoreInteger(unscaled, row);
         else if (
-            column.IsExact
-            && (values.Texts is not null || Math.Abs((double)unscaled) >= FifteenDigits)
+            values.Numbers is not null
+            && Math.Abs((double)unscaled) < FifteenDigits
+            && scale < Powers.Length
         )
-            StoreExact(unscaled, row);
-        else if (Math.Abs((double)unscaled) <= LargestExact && scale < Powers.Length)
             Store(unscaled / Powers[scale], row);
         else
             StoreDecimal((BigInteger)unscaled, row);
@@ -173,33 +175,26 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
     {
         var scale = column.Type.Scale;
         if (scale == 0)
+        {
             StoreLarge(unscaled, row);
-        else if (column.IsExact)
-            StoreExact(unscaled, row);
-        else
-            Store(double.Parse($"{unscaled}E{-scale}"), row);
-    }
+            return;
+        }
 
-    private void StoreExact(BigInteger unscaled, int row)
-    {
-        var scale = column.Type.Scale;
         var digits = BigInteger
             .Abs(unscaled)
             .ToString(CultureInfo.InvariantCulture)
             .PadLeft(scale + 1, '0');
         var text = $"{(unscaled.Sign < 0 ? "-" : "")}{digits[..^scale]}.{digits[^scale..]}";
-        if (values.Texts is not null)
-        {
-            StoreText(text, row);
-            return;
-        }
+        if (values.Texts is null)
+            StoreAsNumber(text, row);
+        else
+            StoreText(column.KeepsScale ? text : text.TrimEnd('0').TrimEnd('.'), row);
+    }
 
+    private void StoreAsNumber(string text, int row)
+    {
         var number = double.Parse(text, CultureInfo.InvariantCulture);
-        var kept = number
-            .ToString(CultureInfo.InvariantCulture)
-            .TakeWhile(c => c != 'E')
-            .Where(char.IsAsciiDigit);
-        if (string.Concat(kept).Trim('0') != digits.Trim('0'))
+        if (column.IsExact && !SignificantDigits.AreShortest(text, number))
             throw new UnreadColumnException(
                 column.Column.Name,
                 $"{text} has more digits than a 64-bit float; --column {column.Column.Name}=number rounds it"

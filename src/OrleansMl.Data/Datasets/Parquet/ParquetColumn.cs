@@ -24,8 +24,11 @@ internal sealed record ParquetColumn(
     /// <summary>The names that replace the integers when the column is read as text.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
-    /// <summary>Whether a decimal must keep all its digits, as in imports through a connection.</summary>
+    /// <summary>Whether a decimal or integer must keep all its digits, because the user did not ask for rounding.</summary>
     public bool IsExact { get; init; }
+
+    /// <summary>Whether a decimal's text keeps its trailing zeros. Stored categories and pseudonyms have them only if they came from a bucket.</summary>
+    public bool KeepsScale { get; init; }
 
     /// <summary>Reinterprets the column as another kind; null if its values are incompatible.</summary>
     public ParquetColumn? As(ColumnKind kind)

@@ -144,12 +144,17 @@ internal sealed class ParquetPlan
         || IsNeeded(column.Column.Name)
         || _request.PersonalData.Protects(column.Column.Name)
         || _becameText.ContainsKey(column.Column.Name)
-            ? (column with { IsExact = KeepsDigits(column.Column.Name) }).As(kind)
+            ? (
+                column with
+                {
+                    IsExact = KeepsDigits(column.Column.Name),
+                    KeepsScale = _request.Files[0].IsObjectKey,
+                }
+            ).As(kind)
             : null;
 
     private bool KeepsDigits(string name) =>
-        _request.Files[0].IsObjectKey
-        && _request.ColumnKinds.GetValueOrDefault(name, ColumnKind.Text) is not ColumnKind.Number;
+        _request.ColumnKinds.GetValueOrDefault(name, ColumnKind.Text) is not ColumnKind.Number;
 
     private ColumnKind? KnownKind(string name) =>
         _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name)?.Kind;

@@ -19,6 +19,7 @@ internal sealed class ParquetSource : IRowSource
     private readonly ParquetPlan _plan;
     private readonly PersonalDataPlan _personalData;
     private readonly Dictionary<string, (long Values, string First)> _odd = [];
+    private readonly Dictionary<string, string> _roundedLists = [];
 
     /// <param name="isWhole">Whether to scan all values first.</param>
     public ParquetSource(DatasetImportRequest request, DataOptions options, bool isWhole)
@@ -45,6 +46,9 @@ internal sealed class ParquetSource : IRowSource
             .. _plan.Notes,
             .. _odd.Select(o =>
                 $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are treated as missing"
+            ),
+            .. _roundedLists.Select(first =>
+                $"warning: the lists in '{first.Key}' have integers that were rounded (first in {first.Value}), because vectors are stored as 32-bit floats, which skip integers beyond 16,777,216; if they are IDs, map them to smaller numbers or give each its own column"
             ),
         ];
 
@@ -75,6 +79,8 @@ internal sealed class ParquetSource : IRowSource
                     bytesBefore + (long)(_lengths[f] * ((double)reader.RowsRead / reader.Rows));
                 yield return new SourceBatch(rows, buffer.Columns, _splits[f]) { File = file.Name };
             }
+            foreach (var (column, row) in reader.RoundedLists)
+                _roundedLists.TryAdd(column, $"{file.Name}, row {row}");
             foreach (var (column, values, first) in reader.Odd)
                 _odd[column] = _odd.TryGetValue(column, out var before)
                     ? (before.Values + values, before.First)

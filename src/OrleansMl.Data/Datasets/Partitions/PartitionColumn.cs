@@ -2,18 +2,26 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Partitions;
 
 /// <summary>A column whose values are in folder names of the form <c>name=value</c>, as Hive, Spark and pyarrow write them.</summary>
-internal sealed class PartitionColumn(string name, Dictionary<string, string?> valuesByFile)
+internal sealed class PartitionColumn(
+    string name,
+    Dictionary<string, string?> valuesByFile,
+    MissingWords missing
+)
 {
     private const string NullValue = "__HIVE_DEFAULT_PARTITION__";
 
     public string Name => name;
 
     /// <exception cref="InvalidInputException">The files are not all partitioned by the same columns.</exception>
-    public static List<PartitionColumn> Find(IReadOnlyList<DatasetSourceFile> files)
+    public static List<PartitionColumn> Find(
+        IReadOnlyList<DatasetSourceFile> files,
+        MissingWords missing
+    )
     {
         var paths = files
             .Where(file => file.IsObjectKey)
@@ -33,7 +41,8 @@ internal sealed class PartitionColumn(string name, Dictionary<string, string?> v
         [
             .. first.Values.Keys.Select(key => new PartitionColumn(
                 key,
-                paths.ToDictionary(path => path.File, path => path.Values[key])
+                paths.ToDictionary(path => path.File, path => path.Values[key]),
+                missing
             )),
         ];
     }
@@ -57,7 +66,7 @@ internal sealed class PartitionColumn(string name, Dictionary<string, string?> v
                 ColumnKind.Date,
                 ColumnKind.Boolean,
             ];
-            return valuesByFile.Values.All(value => value is null)
+            return valuesByFile.Values.All(value => value is null || missing.AmongValues(value))
                 ? ColumnKind.Text
                 : candidates.FirstOrDefault(
                     candidate => FindMisfit(candidate, allowsCodes: false) is null,
@@ -74,10 +83,18 @@ internal sealed class PartitionColumn(string name, Dictionary<string, string?> v
             : kind;
     }
 
+    /// <summary>Returns the import's note about the column.</summary>
+    public string Describe(ColumnKind kind) =>
+        valuesByFile.Values.FirstOrDefault(text => text is not null && IsMissing(text, kind))
+            is { } marker
+            ? $"'{name}' was read from the folder names, with '{marker}' as a missing value"
+            : $"'{name}' was read from the folder names";
+
     public ColumnBatch Repeat(string file, ColumnKind kind, int rows)
     {
         var values = ColumnBatch.Of(kind, rows);
-        var value = valuesByFile[file] is { } text ? Convert(text, kind) : null;
+        var value =
+            valuesByFile[file] is { } text && !IsMissing(text, kind) ? Convert(text, kind) : null;
         values.Missing.AsSpan().Fill(value is null);
         values.Integers.AsSpan().Fill(value as long? ?? 0);
         values.Numbers.AsSpan().Fill(value as double? ?? double.NaN);
@@ -90,9 +107,16 @@ internal sealed class PartitionColumn(string name, Dictionary<string, string?> v
         valuesByFile
             .FirstOrDefault(file =>
                 file.Value is { } text
+                && !IsMissing(text, kind)
                 && (Convert(text, kind) is null || (!allowsCodes && IsCode(text, kind)))
             )
             .Key;
+
+    // DuckDB writes NULL, and pandas nan or NaT. Among strings, NA is more likely a region or Namibia.
+    private bool IsMissing(string text, ColumnKind kind) =>
+        kind is not ColumnKind.Text ? missing.AmongValues(text)
+        : text.Equals("NA", StringComparison.OrdinalIgnoreCase) ? missing.IsCustomMarker(text)
+        : missing.AmongTexts(text);
 
     // A number would lose the zero of zip=01234 or version=1.10 and the digits of a long ID, whereas month=01 is a number.
     private static bool IsCode(string text, ColumnKind kind) =>

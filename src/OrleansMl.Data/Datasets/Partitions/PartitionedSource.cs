@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables;
+using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Partitions;
 
@@ -26,7 +27,7 @@ internal sealed class PartitionedSource(
     public IReadOnlyList<string> Reading =>
         [
             .. table.Reading,
-            .. added.Select(each => $"'{each.Column.Name}' was read from the folder names"),
+            .. added.Select(each => each.Column.Describe(each.Kind)),
             .. stored.Select(name =>
                 $"'{name}' was read from the files, not from the folder names"
             ),
@@ -40,10 +41,14 @@ internal sealed class PartitionedSource(
 
     public static IRowSource Open(
         DatasetImportRequest request,
+        DataOptions options,
         Func<DatasetImportRequest, IRowSource> openFiles
     )
     {
-        var partitions = PartitionColumn.Find(request.Files);
+        var partitions = PartitionColumn.Find(
+            request.Files,
+            MissingWords.Of(request.Table, request.AppendTo?.Form, options)
+        );
         if (partitions.Count == 0 || FileFormats.Of(request.Files[0]) is "idx")
             return openFiles(request);
 

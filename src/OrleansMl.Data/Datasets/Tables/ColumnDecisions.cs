@@ -16,6 +16,7 @@ internal sealed class ColumnDecisions
     private readonly char? _mark;
     private readonly char? _separatorsMark;
     private readonly bool? _dayFirst;
+    private readonly bool _isWhole;
 
     /// <summary>Infers file-wide conventions from all columns.</summary>
     /// <param name="before">The options of the version being appended to, used where this file is inconclusive.</param>
@@ -31,6 +32,7 @@ internal sealed class ColumnDecisions
     {
         _evidence = evidence = [.. evidence.Select(f => f.WithoutUnit)];
         _questions = new TableAmbiguityErrors(isWhole);
+        _isWhole = isWhole;
         _mark =
             ParseMark(options.DecimalMark)
             ?? One(
@@ -153,6 +155,8 @@ internal sealed class ColumnDecisions
             Mark = mark,
             Sign = evidence.Sign,
             HasMixedSigns = evidence.SignConflict is not null,
+            HasSignedNumbers =
+                hasDecimals || (evidence.HasSignedNumbers && (_isWhole || set is not null)),
             Unit = evidence.Unit,
             IsMarkSettled = _mark is not null || HasOwnMark(evidence) || assumed is not null,
             Note =
@@ -187,7 +191,7 @@ internal sealed class ColumnDecisions
     }
 
     // Returns the reason to keep values as text if parsing them would lose information.
-    private static string? TextInstead(ColumnTypeEvidence evidence, bool hasDecimals)
+    private string? TextInstead(ColumnTypeEvidence evidence, bool hasDecimals)
     {
         if (evidence.OtherSign is { } other)
             return $"because it mixes {evidence.Sign} with other currencies or units ('{other.Text}', line {other.Line})";
@@ -195,6 +199,12 @@ internal sealed class ColumnDecisions
             return null;
         if (evidence.LeadingZeros is { } zeros)
             return $"because {zeros.Text} (line {zeros.Line}) has a leading zero";
+        if (evidence.PhoneNumber is { } phone)
+        {
+            // Sorted amounts start with their large positive values. The note omits the value, which is personal data.
+            _questions.RequireWhole();
+            return $"because line {phone.Line} looks like a phone number";
+        }
         return evidence.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
     }
 

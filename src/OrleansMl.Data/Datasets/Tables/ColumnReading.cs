@@ -29,6 +29,12 @@ internal sealed record ColumnReading
     /// <summary>Whether its numbers are known to have conflicting signs, which a warning reports.</summary>
     public bool HasMixedSigns { get; init; }
 
+    /// <summary>Whether a value such as +447700900123 is known to be a number instead of a phone number.</summary>
+    public bool HasSignedNumbers { get; init; }
+
+    /// <summary>Whether the version being appended to fixed the kind, so that the caller has not chosen to read codes as numbers.</summary>
+    public bool IsInherited { get; init; }
+
     /// <summary>The numbers' unit.</summary>
     public string? Unit { get; init; }
 

@@ -8,6 +8,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal sealed class ColumnTypeEvidence
 {
     private const int DigitsOfLong = 19;
+    private const int PhonesPerPlaceholder = 9;
 
     private static readonly SearchValues<char> CodeLetters = SearchValues.Create(
         "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-/_#."
@@ -16,6 +17,9 @@ internal sealed class ColumnTypeEvidence
     private static readonly SearchValues<char> RangeLetters = SearchValues.Create("0123456789-–% ");
 
     private long _next = long.MinValue;
+    private long _phones;
+    private long _otherSigned;
+    private CellPlace? _firstPhone;
     private string? _unit;
     private ColumnTypeEvidence? _measures;
 
@@ -51,6 +55,13 @@ internal sealed class ColumnTypeEvidence
     public bool HasLongNumbers { get; private set; }
 
     public CellPlace? LeadingZeros { get; private set; }
+
+    /// <summary>Whether values such as +5 or -3 show that a plus is a sign. A few placeholders among phone numbers do not.</summary>
+    public bool HasSignedNumbers =>
+        _otherSigned > 0 && _otherSigned * PhonesPerPlaceholder >= _phones;
+
+    /// <summary>The first phone number, unless the column has signed numbers.</summary>
+    public CellPlace? PhoneNumber => HasSignedNumbers ? null : _firstPhone;
 
     /// <summary>The numbers' percent or currency sign.</summary>
     public string? Sign { get; private set; }
@@ -166,6 +177,8 @@ internal sealed class ColumnTypeEvidence
         var shape = point.IsNumber ? point : comma;
         if (shape.HasLeadingZeros)
             LeadingZeros ??= CellPlace.Of(file, cell);
+        if (NumberText.HasSign(cell))
+            AddSigned(cell, file);
         if (number.Sign is { } sign)
         {
             Signed++;
@@ -183,6 +196,18 @@ internal sealed class ColumnTypeEvidence
         if (AreRecentDays)
             AreRecentDays =
                 SpreadsheetDay.TryRead(cell, out var day) && SpreadsheetDay.IsRecent(day);
+    }
+
+    private void AddSigned(ReadOnlySpan<char> cell, TableFile file)
+    {
+        if (!NumberText.IsPhoneNumber(cell))
+        {
+            _otherSigned++;
+            return;
+        }
+
+        _phones++;
+        _firstPhone ??= CellPlace.Of(file, cell);
     }
 
     private void AddWhole(ReadOnlySpan<char> cell, NumberShape shape)

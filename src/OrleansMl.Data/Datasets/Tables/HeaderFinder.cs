@@ -132,7 +132,7 @@ internal sealed class HeaderFinder
         return typed;
     }
 
-    // Values recur in their column; names do not.
+    // Values recur in their column; names do not. Free text does not recur either, so one label next to a sentence is enough.
     private bool Recurs(int at)
     {
         var filled = 0;
@@ -146,8 +146,12 @@ internal sealed class HeaderFinder
             if (_records.Skip(at + 1).Any(r => r[c] == cell))
                 again++;
         }
-        return again * 2 > filled;
+        return again * 2 > filled
+            || (again > 0 && again * 2 == filled && _records[at].Cells.Any(IsSentence));
     }
+
+    private static bool IsSentence(string cell) =>
+        cell is [.., '.' or '!' or '?'] || cell.AsSpan().Count(' ') >= 2;
 
     private bool IsUnits(int at)
     {

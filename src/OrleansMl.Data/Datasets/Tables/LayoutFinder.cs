@@ -39,7 +39,9 @@ internal static class LayoutFinder
             foreign is not null ? RecordText.Separator
             : options.Separator is { } asked ? SeparatorFinder.Parse(asked)
             : named ?? SeparatorFinder.Find(text, skipped);
-        var records = text.Read(separator, skipped, out _);
+        var quoteLine =
+            separator == '\t' ? new UnescapedQuotes(file, form, skipped, limits).FindLine() : null;
+        var records = text.Read(separator, skipped, out _, ignoresQuotes: quoteLine is not null);
         if (records.Count == 0)
             throw foreign is null
                 ? Empty(file, form, separator, skipped)
@@ -52,12 +54,13 @@ internal static class LayoutFinder
             Text = form,
             Foreign = foreign,
             Separator = separator,
+            IgnoresQuotes = quoteLine is not null,
             SkippedLines = skipped,
             // The sample omits empty records, and the first row may be one.
             FirstLine = finder.FirstRow == 0 ? 1 : records[finder.FirstRow - 1].Line + 1,
             Names = names,
             HasHeader = finder.Header >= 0,
-            Notes = [.. foreign?.Notes ?? [], .. Notes(records, finder, options, names)],
+            Notes = [.. foreign?.Notes ?? [], .. Notes(records, finder, options, names, quoteLine)],
         };
     }
 
@@ -145,9 +148,13 @@ internal static class LayoutFinder
         List<SampleRecord> records,
         HeaderFinder finder,
         TableOptions options,
-        string?[] names
+        string?[] names,
+        long? quoteLine
     )
     {
+        if (quoteLine is not null)
+            yield return $"quotes were kept as part of the values, because line {quoteLine} has an unescaped one";
+
         var first = finder.Header < 0 ? finder.FirstRow : finder.Header;
         if (first > 0)
             yield return first == 1

@@ -52,6 +52,9 @@ internal sealed class RecordReader : IDisposable
     /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
     public bool IsVerbatim { get; init; }
 
+    /// <summary>Whether quotes are ordinary characters, so that a field cannot contain a separator or a line break.</summary>
+    public bool IgnoresQuotes { get; init; }
+
     /// <summary>Whether records without any value, including blank lines, are returned instead of skipped.</summary>
     public bool ReturnsEmptyRecords { get; init; }
 
@@ -63,6 +66,9 @@ internal sealed class RecordReader : IDisposable
 
     /// <summary>The one-based starting line of the current record.</summary>
     public long Line { get; private set; }
+
+    /// <summary>Whether a quoted field of the current record contains a line break.</summary>
+    public bool SpansLines => _nextLine > Line + 1;
 
     /// <summary>An unquoted field of the current record, valid until the next read.</summary>
     public ReadOnlySpan<char> this[int field]
@@ -149,7 +155,7 @@ internal sealed class RecordReader : IDisposable
             if (Count == _fields.Length)
                 Array.Resize(ref _fields, 2 * Count);
             ref var field = ref _fields[Count];
-            if (at < text.Length && text[at] == '"')
+            if (at < text.Length && text[at] == '"' && !IgnoresQuotes)
             {
                 field = new Field(at + 1, 0, IsQuoted: true, IsEscaped: false);
                 if (!FindClosingQuote(text, ref field, ref lines))

@@ -50,7 +50,12 @@ internal sealed class SampleText
     }
 
     /// <summary>Parses the first records with a separator, stopping at a malformed one. Omits a record that the sample may have truncated.</summary>
-    public List<SampleRecord> Read(char separator, int skippedLines, out bool malformed)
+    public List<SampleRecord> Read(
+        char separator,
+        int skippedLines,
+        out bool malformed,
+        bool ignoresQuotes = false
+    )
     {
         using var reader = new RecordReader(
             new StringReader(_text),
@@ -60,6 +65,7 @@ internal sealed class SampleText
         )
         {
             IsRecordALine = _isRecordALine,
+            IgnoresQuotes = ignoresQuotes,
         };
         reader.SkipLines(skippedLines);
         var records = new List<SampleRecord>();

@@ -6,6 +6,9 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// <summary>Detects a file's field separator.</summary>
 internal static class SeparatorFinder
 {
+    // Just below the score of a separator that splits all lines evenly with quotes.
+    private const double UnquotedTabsScore = 1.499;
+
     // The comma loses ties because it also occurs inside numbers and text.
     private static readonly char[] Candidates = ['\t', ';', '|', ','];
 
@@ -48,6 +51,8 @@ internal static class SeparatorFinder
     {
         var best = RecordReader.None;
         var bestScore = 0.5;
+        if (HasUnquotedTabs(text, skippedLines))
+            (best, bestScore) = ('\t', UnquotedTabsScore);
         foreach (var candidate in Candidates)
         {
             var score = Score(text, candidate, skippedLines);
@@ -58,6 +63,11 @@ internal static class SeparatorFinder
             ? ' '
             : best;
     }
+
+    private static bool HasUnquotedTabs(SampleText text, int skippedLines) =>
+        text.Read('\t', skippedLines, out _, ignoresQuotes: true)
+            is [{ Cells.Length: > 1 and var width }, ..] records
+        && records.TrueForAll(record => record.Cells.Length == width);
 
     private static double Score(SampleText text, char candidate, int skippedLines)
     {

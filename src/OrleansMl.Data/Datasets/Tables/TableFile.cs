@@ -27,6 +27,7 @@ internal sealed class TableFile : IDisposable
         {
             IsRecordALine = layout.Foreign is not null,
             IsVerbatim = layout.IsVerbatim,
+            IgnoresQuotes = layout.IgnoresQuotes,
             ReturnsEmptyRecords = true,
         };
         for (var i = 0; i < layout.Names.Count; i++)

@@ -40,6 +40,8 @@ internal sealed class TableImportSummary(
         [
             string.Join("; ", File()),
             .. columns.Count > 0 ? [string.Join("; ", columns)] : Array.Empty<string>(),
+            .. LostCodes(kept).Take(MaxNotes),
+            .. RoundedNumbers(kept),
             .. Notes(kept).Take(MaxNotes),
         ];
     }
@@ -86,6 +88,31 @@ internal sealed class TableImportSummary(
             ColumnKind.Date => "a date",
             _ => "text",
         };
+
+    private IEnumerable<string> LostCodes(List<int> kept)
+    {
+        foreach (var c in kept)
+        {
+            if (cells[c].LostCode is not { } code)
+                continue;
+
+            var lost =
+                code[0] == '+' ? "the plus signs of phone numbers" : $"leading zeros ({code})";
+            yield return $"warning: the new rows lost {lost} in '{table.Names[c]}', because the dataset's column holds numbers; to keep them, import all rows again (sync --full) with --column {table.Names[c]}=text";
+        }
+    }
+
+    private IEnumerable<string> RoundedNumbers(List<int> kept)
+    {
+        var rounded = kept.FindAll(c => cells[c].RoundedNumber is not null);
+        if (rounded is not [var first, ..])
+            yield break;
+
+        var name = table.Names[first];
+        var others =
+            rounded.Count == 1 ? "" : $" and {Plurals.Count(rounded.Count - 1, "more column")}";
+        yield return $"numbers in '{name}'{others} have more digits than a 64-bit float ({cells[first].RoundedNumber}) and were rounded, so distinct values can become equal; --column {name}=text keeps the digits";
+    }
 
     private IEnumerable<string> Notes(List<int> kept)
     {

@@ -11,6 +11,9 @@ internal sealed record TableLayout
     /// <summary>See <see cref="RecordReader"/>.</summary>
     public required char Separator { get; init; }
 
+    /// <inheritdoc cref="RecordReader.IgnoresQuotes"/>
+    public bool IgnoresQuotes { get; init; }
+
     /// <summary>The lines to skip: those requested by the caller, plus a separator directive.</summary>
     public required int SkippedLines { get; init; }
 

@@ -223,7 +223,10 @@ internal sealed class TextSource : IRowSource
             column,
             known is null ? null : ColumnText.PathsAsText(known.Kind),
             mayWiden: true
-        );
+        ) with
+        {
+            IsInherited = known is not null,
+        };
         var evidence = _table.GetEvidence(column);
         var isEmpty = evidence.Values + evidence.Words == 0;
         var countsRows = column == 0 && reading.Kind == ColumnKind.Integer && evidence.CountsUp;

@@ -33,11 +33,7 @@ internal sealed class TextTable
         _files = files;
         _limits = limits;
         IsWhole = isWhole;
-        Missing = new MissingWords(
-            [.. options.Missing ?? [], .. before?.Missing ?? []],
-            options.KeepWords ?? before?.KeepWords ?? false,
-            limits.MissingValues
-        );
+        Missing = MissingWords.Of(options, before, limits);
         _layouts = [.. files.Select(f => LayoutFinder.Find(f, options, expected, isWhole, limits))];
         if (adjust is not null)
             _layouts = [.. _layouts.Select(adjust)];

@@ -24,6 +24,10 @@ public sealed class ImageImportTests : IDisposable
     [InlineData("z:1.png 2", "0, 0")]
     [InlineData("cat:1.png|dog.zip:1.png", "cat 0, dog 0")]
     [InlineData("test:dog/1.png|train:cat/1.png", "cat 0, dog 2")]
+    [InlineData("z:train/cafe\u0301/1.png test/caf\u00E9/1.png", "caf\u00E9 0, caf\u00E9 2")]
+    [InlineData("cafe\u0301:1.png|tea:1.png", "caf\u00E9 0, tea 0")]
+    [InlineData("z:train/cat/1.png val/images/1.png test/test/1.png", "cat 0,  1,  2")]
+    [InlineData("z:train/unknown/1.png test/unknown/1.png", "unknown 0, unknown 2")]
     public async Task Folders_name_the_classes_and_splits(string archives, string rows)
     {
         var seed = 0;
@@ -45,6 +49,65 @@ public sealed class ImageImportTests : IDisposable
             rows,
             string.Join(", ", _import.Rows(result).Select(row => string.Join(' ', row.Skip(1))))
         );
+    }
+
+    [Fact]
+    public async Task A_class_without_training_images_gets_a_warning()
+    {
+        var result = await _import.RunAsync(
+            Zip("z", [.. Photos("train/cat", 0, 4), .. Photos("test/batch1", 4, 1)])
+        );
+
+        Assert.Contains(
+            "warning: 1 class has no training images: 'batch1'",
+            result.Reading.Select(note => note.Split(';')[0])
+        );
+    }
+
+    [Fact]
+    public async Task An_append_keeps_the_decomposed_classes_of_an_earlier_release()
+    {
+        var parent = Import.Commit(await _import.RunAsync(Zip("a", Photos("tea", 0, 1))));
+        parent = parent with
+        {
+            Statistics =
+            [
+                .. parent.Statistics.Select(split =>
+                    split with
+                    {
+                        Columns = [.. split.Columns.Select(Rename)],
+                    }
+                ),
+            ],
+        };
+
+        var result = await _import.RunAsync(
+            Request(Zip("b", Photos("caf\u00E9", 1, 1))) with
+            {
+                AppendTo = parent,
+            }
+        );
+
+        Assert.Equal("cafe\u0301", Assert.Single(_import.Rows(result))[1]);
+
+        static ColumnStatistics Rename(ColumnStatistics column) =>
+            column with
+            {
+                Values = [.. column.Values.Select(value => value with { Value = "cafe\u0301" })],
+            };
+    }
+
+    [Theory]
+    [InlineData("e\u0301te\u0301.png", "e\u0301te\u0301.png")]
+    [InlineData("e\u0301te\u0301.png", "\u00E9t\u00E9.png")]
+    [InlineData("9.41\u202FAM.png", "9.41\u202FAM.png")]
+    public async Task A_table_finds_files_whose_names_it_normalizes(string file, string cell)
+    {
+        var table = Encoding.UTF8.GetBytes($"file_name,label\n{cell},warm\n");
+
+        var result = await _import.RunAsync(Zip("z", (file, Png(0)), ("metadata.csv", table)));
+
+        Assert.NotNull(Assert.Single(_import.Rows(result))[0]);
     }
 
     [Fact]

@@ -16,6 +16,10 @@ internal sealed class CellReader(
 {
     private const int LongestNumber = 40;
 
+    // If so many long numbers of a column are printed floats, the others are too, and the check is slow.
+    private const int MaxCheckedNumbers = 10_000;
+
+    private int _checkedNumbers;
     private long _values;
     private long _digits;
 
@@ -31,6 +35,12 @@ internal sealed class CellReader(
     public long Spaced { get; private set; }
 
     public string? SpacedText { get; private set; }
+
+    /// <summary>The first appended code, such as 02345 or a phone number, that an existing numeric column stored as a number.</summary>
+    public string? LostCode { get; private set; }
+
+    /// <summary>The first number with more digits than a 64-bit float keeps.</summary>
+    public string? RoundedNumber { get; private set; }
 
     /// <summary>Whether a text column turned out to be mostly numeric.</summary>
     public bool IsOfNumbers => reading.MayBecomeNumbers && _values > 0 && _digits * 5 > _values * 4;
@@ -48,10 +58,17 @@ internal sealed class CellReader(
             case ColumnKind.Number:
                 var isNumber = TryNumber(cell, out var number) && IsValue(cell);
                 values.Numbers![row] = isNumber ? number : double.NaN;
+                if (isNumber)
+                {
+                    FindLostCode(cell);
+                    FindRounding(cell, number);
+                }
                 return isNumber || IsMissing(cell);
             case ColumnKind.Integer:
                 var isInteger = TryInteger(cell, out values.Integers![row]) && IsValue(cell);
                 values.Missing![row] = !isInteger;
+                if (isInteger)
+                    FindLostCode(cell);
                 return isInteger || IsMissing(cell);
             case ColumnKind.Date:
                 var isDate = TryDate(cell, out values.Integers![row]) && IsValue(cell);
@@ -62,6 +79,26 @@ internal sealed class CellReader(
                 values.Missing![row] = !isBoolean;
                 return isBoolean || IsMissing(cell);
         }
+    }
+
+    private void FindLostCode(ReadOnlySpan<char> cell)
+    {
+        if (reading.IsInherited && LostCode is null && IsCode(cell))
+            LostCode = CellPlace.Shorten(cell);
+    }
+
+    private void FindRounding(ReadOnlySpan<char> cell, double number)
+    {
+        if (
+            cell.Length <= SignificantDigits.AlwaysKept
+            || RoundedNumber is not null
+            || _checkedNumbers == MaxCheckedNumbers
+        )
+            return;
+
+        _checkedNumbers++;
+        if (!SignificantDigits.AreKept(cell, number))
+            RoundedNumber = CellPlace.Shorten(cell);
     }
 
     private bool IsValue(ReadOnlySpan<char> cell) =>
@@ -158,10 +195,12 @@ internal sealed class CellReader(
                 out value
             )
         )
-            return reading.IsSet || !HasLeadingZeros(cell);
+            return reading.IsSet || !IsCode(cell);
         if (!reading.IsMarkSettled && cell.IndexOfAny(NumberText.Point, NumberText.Comma) >= 0)
             return false;
-        return NumberText.TryParse(cell, reading.Mark, out value, out var sign) && FitsSign(sign);
+        return NumberText.TryParse(cell, reading.Mark, out value, out var sign)
+            && FitsSign(sign)
+            && (reading.IsSet || !IsCode(cell));
     }
 
     // Percents are all percents; of amounts, some may lack the currency. A conflict after the first rows makes the import inspect all rows.
@@ -170,8 +209,9 @@ internal sealed class CellReader(
         || sign == reading.Sign
         || (sign is null && reading.Sign != NumberText.Percent);
 
-    private static bool HasLeadingZeros(ReadOnlySpan<char> cell) =>
-        cell.TrimStart("+-") is ['0', >= '0' and <= '9', ..];
+    private bool IsCode(ReadOnlySpan<char> cell) =>
+        (cell.TrimStart("+-") is ['0', _, ..] digits && !digits.ContainsAnyExceptInRange('0', '9'))
+        || (!reading.HasSignedNumbers && NumberText.IsPhoneNumber(cell));
 
     private bool TryDate(ReadOnlySpan<char> cell, out long value)
     {

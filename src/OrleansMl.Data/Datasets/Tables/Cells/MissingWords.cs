@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -71,6 +72,14 @@ internal sealed class MissingWords
 
     /// <summary>Whether a caller's marker, such as -999, would otherwise parse as a number or date.</summary>
     public bool MayBeNumbers { get; }
+
+    /// <summary>Combines the caller's options with those of the version being appended to.</summary>
+    public static MissingWords Of(TableOptions options, TableOptions? before, DataOptions limits) =>
+        new(
+            [.. options.Missing ?? [], .. before?.Missing ?? []],
+            options.KeepWords ?? before?.KeepWords ?? false,
+            limits.MissingValues
+        );
 
     /// <summary>Checks for a default missing-value marker of numeric columns.</summary>
     public static bool IsDefaultMarker(ReadOnlySpan<char> cell) =>

@@ -12,9 +12,14 @@ internal static class NumberText
     public const char Comma = ',';
     public const string Percent = "%";
 
-    // More digits than any 64-bit number's text needs.
-    private const int LongestCore = 400;
+    /// <summary>More digits than any 64-bit number's text needs.</summary>
+    public const int LongestCore = 400;
+
     private const char Minus = '\u2212';
+
+    // E.164 allows 15 digits. Below 8, a value with a plus sign is more likely a signed number.
+    private const int MinPhoneDigits = 8;
+    private const int MaxPhoneDigits = 15;
 
     private static readonly string[] Currencies =
     [
@@ -54,6 +59,26 @@ internal static class NumberText
 
     /// <summary>Checks whether a cell is a number under either decimal mark.</summary>
     public static bool IsNumber(ReadOnlySpan<char> cell) => TryRead(cell, out _);
+
+    /// <summary>Checks whether a number has the form of an international phone number, such as +447700900123.</summary>
+    public static bool IsPhoneNumber(ReadOnlySpan<char> cell)
+    {
+        if (cell is not ['+', >= '1' and <= '9', ..])
+            return false;
+
+        var digits = 0;
+        foreach (var letter in cell[1..])
+        {
+            if (char.IsAsciiDigit(letter))
+                digits++;
+            else if (!char.IsWhiteSpace(letter))
+                return false;
+        }
+        return digits is >= MinPhoneDigits and <= MaxPhoneDigits;
+    }
+
+    /// <summary>Checks whether a number starts with a plus or minus sign.</summary>
+    public static bool HasSign(ReadOnlySpan<char> cell) => cell is ['+' or '-' or Minus, ..];
 
     /// <summary>Finds a cell's possible interpretations as a number.</summary>
     public static bool TryRead(ReadOnlySpan<char> cell, out NumberCell found)
