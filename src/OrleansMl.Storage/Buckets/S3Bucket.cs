@@ -57,6 +57,8 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
                     BucketName = _bucket,
                     Key = _root + listed.Key,
                     EtagToMatch = listed.ETag,
+                    // Without a range, the SDK compares the content's MD5 with the ETag, which many servers compute differently.
+                    ByteRange = listed.Bytes > 0 ? new ByteRange("bytes=0-") : null,
                 };
                 using var response = await client.GetObjectAsync(request, cancellationToken);
                 await response.ResponseStream.CopyToAsync(target, cancellationToken);

@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Connections;
+using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Buckets;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 
@@ -34,6 +37,28 @@ public sealed class S3FaultsTests : IAsyncLifetime
         var info = await PutAsync();
 
         Assert.Equal(Content, await ReadAsync(info.Id));
+    }
+
+    [Fact]
+    public async Task A_connection_writes_and_reads_objects_whose_ETag_is_no_MD5()
+    {
+        var options = new ConnectionOptions
+        {
+            Endpoint = _fake.Address,
+            Bucket = "lake",
+            AccessKeyId = "key",
+        };
+        using var bucket = new S3Buckets(_time).Open(new("lake", options, "secret"));
+        using var read = new MemoryStream();
+
+        await bucket.UploadAsync(
+            "t.csv",
+            new ReadOnlyMemory<byte>[] { Content }.ToAsyncEnumerable(),
+            Token
+        );
+        await bucket.DownloadAsync(new BucketObject("t.csv", Bytes, "\"listed\""), read, Token);
+
+        Assert.Equal(Content, read.ToArray());
     }
 
     [Theory]
