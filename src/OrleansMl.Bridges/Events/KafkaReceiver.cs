@@ -1,4 +1,3 @@
-using System.Globalization;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
@@ -18,7 +17,7 @@ internal sealed partial class KafkaReceiver(
     KafkaLink link,
     KafkaOptions options,
     IConsumerGroups groups,
-    IEventPublisher publisher,
+    IEventLog eventLog,
     TimeProvider time,
     ILogger logger
 ) : IBridgeReceiver
@@ -29,6 +28,7 @@ internal sealed partial class KafkaReceiver(
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
 
     private readonly BridgeInbox _inbox = new(route.Topic, groups, logger);
+    private readonly KafkaSources _sources = new(route, link, groups, eventLog, logger);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -59,21 +59,17 @@ internal sealed partial class KafkaReceiver(
     private async Task<Dictionary<int, Cursor>> LeaseAsync(CancellationToken cancellationToken)
     {
         var topic = await link.DescribeAsync(route.KafkaTopic, cancellationToken);
-        await publisher.EnsureTopicAsync(route.Topic, TopicSpec.Default, cancellationToken);
+        await eventLog.EnsureTopicAsync(route.Topic, TopicSpec.Default, cancellationToken);
 
-        // A recreated topic has a new ID, and its offsets restart at 0.
-        var topicId = (topic.TopicId?.LeastSignificantBits.Value ?? 0).ToString(
-            "x16",
-            CultureInfo.InvariantCulture
-        );
         Dictionary<int, Cursor> cursors = [];
         for (var partition = 0; partition < topic.Partitions.Count; partition++)
         {
-            var source = new GroupId($"kafka:{route.KafkaTopic}:{topicId}:{partition}", route.Name);
+            var source = _sources.Of(topic, partition);
             await groups.EnsureSourceAsync(source, cancellationToken);
             if (
                 await groups.AcquireAsync(source, member, LeaseExpiry, cancellationToken)
-                is not [var lease]
+                    is not [var lease]
+                || !await _sources.CatchUpAsync(lease, partition, LeaseExpiry, cancellationToken)
             )
                 continue;
 

@@ -44,6 +44,9 @@ public interface IEventLog : IEventPublisher
         CancellationToken cancellationToken
     );
 
+    /// <summary>Returns the event with an ID, or null if the topic does not store it.</summary>
+    Task<LoggedEvent?> FindAsync(string topic, string id, CancellationToken cancellationToken);
+
     /// <summary>Removes events that exceed the age or size limit and that all groups have consumed, and IDs past their deduplication window.</summary>
     /// <returns>Events removed.</returns>
     Task<long> TrimAsync(CancellationToken cancellationToken);

@@ -244,6 +244,26 @@ internal sealed class SqlEventLog(
             cancellationToken
         );
 
+    public Task<LoggedEvent?> FindAsync(
+        string topic,
+        string id,
+        CancellationToken cancellationToken
+    ) =>
+        database.ExecuteAsync(
+            "find an event",
+            async (connection, token) =>
+                (
+                    await connection.QueryAsync(
+                        $"SELECT {EventRows.Columns} FROM oml_event WHERE topic = @topic AND (part, position) = (SELECT part, position FROM oml_event_id WHERE topic = @topic AND event_id = @id)",
+                        EventRows.Read,
+                        token,
+                        ("topic", topic),
+                        ("id", id)
+                    )
+                ).FirstOrDefault(),
+            cancellationToken
+        );
+
     public Task<TopicPosition> ResolveAsync(
         string topic,
         string position,

@@ -125,6 +125,46 @@ public sealed class KafkaBridgeTests : IAsyncLifetime
         );
     }
 
+    [Theory]
+    [InlineData(0, 0, 45)]
+    [InlineData(100, 0, 85)]
+    [InlineData(0, 60, 85)]
+    public async Task A_topic_with_a_new_ID_is_read_again_only_if_it_has_other_messages(
+        int first,
+        int minutesLater,
+        int expected
+    )
+    {
+        await SendAsync(0, 40, PublishedAt);
+        await ReceiveAsync(40);
+
+        _kafka.DeleteTopic("Things");
+        _kafka.CreateTopic("Things", Partitions);
+        await SendAsync(first, 45, PublishedAt.AddMinutes(minutesLater));
+        await ReceiveUntilAsync(async () =>
+            (await SourcesAsync()).Sum(source => source.Partitions[0].Position) == 85
+        );
+
+        Assert.Equal(expected, (await ReadAsync()).Count);
+    }
+
+    [Fact]
+    public async Task A_topic_that_gains_an_ID_continues_even_if_its_events_are_gone()
+    {
+        _kafka.DeleteTopic("Things");
+        _kafka.CreateTopic("Things", 1);
+        await SendAsync(0, 12);
+        var before = new GroupId("kafka:Things:0000000000000000:0", "in");
+        await Groups.EnsureSourceAsync(before, Token);
+        var leases = await Groups.AcquireAsync(before, "old", TimeSpan.FromHours(1), Token);
+        await Groups.CommitAsync(leases[0], new EventCommit(0, 10), Token);
+        await Groups.LeaveAsync(before, "old", Token);
+
+        var events = await ReceiveAsync(2);
+
+        Assert.Equal(["10", "11"], events.Select(e => Encoding.UTF8.GetString(e.Data.Span)));
+    }
+
     [Fact]
     public async Task Echoes_tombstones_binary_keys_and_oversized_messages_do_not_block_a_partition()
     {
@@ -220,22 +260,28 @@ public sealed class KafkaBridgeTests : IAsyncLifetime
             }
         });
 
-    private Task SendAsync(int first, int count) =>
+    private Task SendAsync(int first, int count, DateTimeOffset? timestamp = null) =>
         _kafka.SendAsync(
             "Things",
             Enumerable
                 .Range(first, count)
-                .Select((byte[]?, string?) (n) => (Encoding.UTF8.GetBytes($"key-{n % 7}"), $"{n}"))
+                .Select((byte[]?, string?) (n) => (Encoding.UTF8.GetBytes($"key-{n % 7}"), $"{n}")),
+            timestamp
         );
 
     private async Task<List<EventMessage>> ReceiveAsync(int count)
     {
+        await ReceiveUntilAsync(async () => (await ReadAsync()).Count >= count);
+        return await ReadAsync();
+    }
+
+    private async Task ReceiveUntilAsync(Func<Task<bool>> condition)
+    {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var running = _services.GetRequiredService<IBridgeReceiver>().RunAsync(stop.Token);
-        await UntilAsync(async () => (await ReadAsync()).Count >= count);
+        await UntilAsync(condition);
         await stop.CancelAsync();
         await running;
-        return await ReadAsync();
     }
 
     private async Task<IEnumerable<ConsumerGroupSnapshot>> SourcesAsync() =>

@@ -62,7 +62,11 @@ internal sealed class KafkaCluster : IDisposable
 
     public void Start() => Find<BrokerCall>("rd_kafka_mock_broker_set_up")(_cluster, Broker);
 
-    public async Task SendAsync(string topic, IEnumerable<(byte[]? Key, string? Value)> messages)
+    public async Task SendAsync(
+        string topic,
+        IEnumerable<(byte[]? Key, string? Value)> messages,
+        DateTimeOffset? timestamp = null
+    )
     {
         using var producer = new ProducerBuilder<byte[]?, string?>(
             new ProducerConfig { BootstrapServers = Address, EnableIdempotence = true }
@@ -71,7 +75,12 @@ internal sealed class KafkaCluster : IDisposable
             messages.Select(message =>
                 producer.ProduceAsync(
                     topic,
-                    new() { Key = message.Key, Value = message.Value },
+                    new()
+                    {
+                        Key = message.Key,
+                        Value = message.Value,
+                        Timestamp = timestamp is { } time ? new(time) : Timestamp.Default,
+                    },
                     TestContext.Current.CancellationToken
                 )
             )
