@@ -24,6 +24,7 @@ public sealed class ContainerfileTests(Packages packages)
             oml train examples/parcels.yaml --follow
             oml predict parcels-late --row ordered=2026-01-05 carrier=Kite weight_kg=2 distance_km=159 express=no
             for folder in /tmp /usr /etc; do if touch $folder/a; then exit 1; fi; done
+            DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=false oml status || exit 1
             id -u
             kill $silo
             wait $silo

@@ -1,6 +1,6 @@
-"""Real PostgreSQL and MariaDB servers, and a silo with connections to them.
+"""Real PostgreSQL, MariaDB and MySQL servers, and a silo with connections to them.
 
-The connections `postgres` and `mariadb` belong to the default project and allow writes. Add others with `connections`.
+Each server's connection has its name, belongs to the default project and allows writes. Add others with `connections`.
 """
 
 import contextlib
@@ -28,8 +28,9 @@ class Database:
         """The command that runs SQL from its standard input, as the superuser."""
         if self.name == "postgres":
             return f"psql -h 127.0.0.1 -p {self.port} -U oml -XqAt -v ON_ERROR_STOP=1 -F \t".split(" ")
+        program = "mariadb" if self.name == "mariadb" else ROOT / "artifacts/tools/mysql/bin/mysql"
         options = "--default-character-set=utf8mb4 -NBn oml"
-        return f"mariadb --no-defaults -h 127.0.0.1 -P {self.port} -u root {options}".split()
+        return [program, *f"--no-defaults -h 127.0.0.1 -P {self.port} -u root {options}".split()]
 
     def run(self, sql):
         """Returns the rows as lists of strings."""
@@ -112,6 +113,19 @@ def mariadb(connections):
     with _serve("mariadb") as server:
         server.run(f"GRANT ALL ON *.* TO app@'127.0.0.1' IDENTIFIED BY '{PASSWORD}'; SET GLOBAL time_zone = '+05:30'")
         connections.add("mariadb", server, AllowWrites=True)
+        yield server
+
+
+@pytest.fixture(scope="session")
+def mysql(connections):
+    if not any(map(shutil.which, ["micromamba", "mamba", "conda"])):
+        pytest.skip("micromamba, mamba or conda is required to install MySQL")
+
+    # Managed services require primary keys.
+    with _serve("mysql") as server:
+        server.run(f"""CREATE USER app IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON oml.* TO app;
+            SET GLOBAL time_zone = '+05:30', GLOBAL sql_require_primary_key = ON""")
+        connections.add("mysql", server, AllowWrites=True)
         yield server
 
 

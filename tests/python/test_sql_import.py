@@ -33,6 +33,7 @@ COMMON = [
     ("uuid", f"'{UUID}'", "text", UUID),
     ("text", "' NA 😀'", "text", " NA 😀"),
     ("varchar(5)", "''", "text", ""),
+    ("char(8)", "' air'", "text", " air"),
     ("json", "'[1]'", "text", "[1]"),
 ]
 SPECIFIC = {
@@ -89,6 +90,29 @@ def test_values_survive_exactly_or_cause_a_warning(client, database):
         assert tuple(None if pd.isna(value) else value for value in frame.loc[row]) == values
     assert "read as text to keep all its digits" in notes
     assert "converted to UTC" in notes
+
+
+def test_a_type_that_is_newer_than_the_first_connection_is_named(client, postgres):
+    client.check_connection("postgres")
+    postgres.run("CREATE TYPE mood AS ENUM ('calm')")
+
+    notes = client.import_dataset("moods", SqlQuery("postgres", "SELECT 'calm'::mood AS m")).notes
+
+    assert "'m' (mood) was read as text" in notes
+
+
+def test_a_sync_keeps_the_padding_that_its_dataset_has_and_asks_for_a_full_one(client, postgres):
+    postgres.run("CREATE TABLE freight AS SELECT 1 AS id, 'air '::text AS carrier")
+    client.sync_dataset("freight", SqlQuery("postgres", "SELECT * FROM freight", cursor="id", key=["id"]))
+    postgres.run("ALTER TABLE freight ALTER carrier TYPE char(4); INSERT INTO freight VALUES (2, 'air')")
+
+    with pytest.warns(DataWarning, match="keeps its trailing spaces"):
+        assert set(client.sync_dataset("freight").dataset.to_pandas()["carrier"]) == {"air "}
+    postgres.run("ALTER TABLE freight ADD cost int; INSERT INTO freight VALUES (3, 'air', 200)")
+    with pytest.raises(InvalidInputError, match="extra column 'cost'.*--full"):
+        client.sync_dataset("freight")
+
+    assert set(client.sync_dataset("freight", full=True).dataset.to_pandas()["carrier"]) == {"air"}
 
 
 def test_a_query_cannot_write(client, database):

@@ -6,6 +6,8 @@ import onnx
 import onnx.parser
 import pytest
 
+import orleansml
+
 MODEL = """
 <ir_version: 8, opset_import: ["" : 17]>
 doubler (float[N, 1] x) => (float[N, 1] score, float[N, 2] pair) {
@@ -77,6 +79,22 @@ def test_a_created_table_has_each_row_once_however_often_it_is_written(silo, dat
     assert database.run(f"SELECT {columns}, coalesce(gap, -1), score FROM {quoted} ORDER BY score") == [
         [name.encode().hex(), f"[{n}.25,{2 * n}.5]", str(n or -1), f"{2 * n}.5"] for n, name in enumerate(NAMES)
     ]
+
+
+def test_a_mysql_server_that_requires_primary_keys_is_written_and_synced(silo, mysql):
+    options = {"connection": "mysql", "table": "keyed", "key": ["name"], "keep": ["n", "gap"]}
+
+    assert score(silo, **options) is None
+    mysql.run("UPDATE keyed SET score = 0; DELETE FROM keyed WHERE n = 2")
+    silo.oml("dataset", "sync", "keyed", "--connection", "mysql", "--query", "SELECT * FROM keyed", "--cursor", "n")
+    assert score(silo, **options) is None
+    silo.oml("dataset", "sync", "keyed")
+
+    assert mysql.run("SELECT lower(hex(name)), coalesce(gap, -1), score FROM keyed ORDER BY n") == [
+        [name.encode().hex(), str(n or -1), f"{2 * n}.5"] for n, name in enumerate(NAMES)
+    ]
+    frame = orleansml.Client(silo.url, silo.key).export_dataset("keyed").sort_values("n")
+    assert (list(frame["name"]), list(frame["score"])) == (NAMES, [0, 0, 4.5])
 
 
 def test_a_write_that_would_lose_rows_or_digits_changes_nothing(silo, database):

@@ -17,6 +17,8 @@ internal sealed class ColumnConverter
     private readonly bool _isRequested;
     private readonly bool _isAppended;
     private readonly bool _isWidened;
+    private readonly bool _keepsPadding;
+    private bool _hasPadding;
     private long _missing;
     private long _truncated;
 
@@ -27,6 +29,7 @@ internal sealed class ColumnConverter
             .AppendTo?.Schema.FirstOrDefault(each => each.Name == column.Name)
             ?.Kind;
         _isAppended = request.AppendTo is not null;
+        _keepsPadding = column.IsPadded && HasPaddedValues(request.AppendTo, column.Name);
         _isRequested = request.ColumnKinds.TryGetValue(column.Name, out var requested);
         if (_isRequested && !CanBecome(requested))
             throw new InvalidInputException(
@@ -72,7 +75,7 @@ internal sealed class ColumnConverter
         switch (Kind)
         {
             case ColumnKind.Text:
-                batch.Texts![row] = value.HasValue ? Format(value) : null;
+                batch.Texts![row] = value.HasValue ? RemovePadding(Format(value)) : null;
                 return true;
             case ColumnKind.Number:
                 return TryGetNumber(value, out batch.Numbers![row]);
@@ -110,6 +113,11 @@ internal sealed class ColumnConverter
                 ? $"{subject} was read as integers, because it has other values than 0 and 1"
                 : $"warning: {subject} was read as text to keep all its digits; to round it to 64-bit floating point, pass --column {_column.Name}=number";
 
+        if (_hasPadding)
+            yield return _keepsPadding
+                ? $"warning: {subject} keeps its trailing spaces, like the dataset's earlier rows; a full sync (--full) removes them"
+                : $"{subject} was read without its trailing spaces";
+
         if (_missing > 0)
             yield return $"warning: {subject}: {Plurals.Count(_missing, "value was", "values were")} {(_column.Type is SqlType.Timestamp ? "not a date in the years 1 to 9999" : "NaN or infinite")} and became missing";
 
@@ -119,6 +127,24 @@ internal sealed class ColumnConverter
 
     private static string SignificantDigits(string number) =>
         number.Split('E')[0].Replace(".", "", StringComparison.Ordinal).Trim('-', '0');
+
+    // Earlier releases stored the padding, and a category must keep one spelling.
+    private static bool HasPaddedValues(DatasetManifest? parent, string name) =>
+        (parent?.Statistics ?? [])
+            .SelectMany(split => split.Columns)
+            .Any(column =>
+                column.Column == name && column.Values.Any(value => value.Value.EndsWith(' '))
+            );
+
+    // The value is read with its padding, because stored sync positions hold hashes of that.
+    private string RemovePadding(string text)
+    {
+        if (!_column.IsPadded || !text.EndsWith(' '))
+            return text;
+
+        _hasPadding = true;
+        return _keepsPadding ? text : text.TrimEnd(' ');
+    }
 
     private bool CanBecome(ColumnKind kind) =>
         kind switch

@@ -9,6 +9,7 @@ namespace OrleansMl.Connectors.Sql;
 internal sealed class PostgreSqlDialect : SqlDialect
 {
     private const string Money = "money";
+    private const string UnknownType = "-.-";
     private static readonly long Epoch = DatasetDates.Of(
         new DateTime(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc)
     );
@@ -67,6 +68,30 @@ internal sealed class PostgreSqlDialect : SqlDialect
         );
     }
 
+    // Npgsql knows neither the row types of tables nor the types that were created after its first connection.
+    public override async Task<string[]> ReadTypeNamesAsync(
+        DbDataReader reader,
+        DbConnection session,
+        CancellationToken cancellationToken
+    )
+    {
+        var names = await base.ReadTypeNamesAsync(reader, session, cancellationToken);
+        var unknown = Enumerable
+            .Range(0, names.Length)
+            .Where(i => names[i] is UnknownType)
+            .ToDictionary(i => i, ((NpgsqlDataReader)reader).GetDataTypeOID);
+        await reader.CloseAsync();
+
+        foreach (var (ordinal, oid) in unknown)
+        {
+            await using var command = session.CreateCommand();
+            command.CommandText = "SELECT pg_catalog.format_type($1::oid, NULL)";
+            command.Parameters.Add(new NpgsqlParameter<long> { TypedValue = oid });
+            names[ordinal] = (string)(await command.ExecuteScalarAsync(cancellationToken))!;
+        }
+        return names;
+    }
+
     // With a positional parameter, Npgsql sends the text unsplit, and the server rejects a second statement such as COMMIT.
     // It is binary, so that a forgotten placeholder such as "id > $1" is a type error.
     public override void Restrict(DbCommand command) =>
@@ -117,7 +142,8 @@ internal sealed class PostgreSqlDialect : SqlDialect
             "timestamp without time zone" => new(SqlType.Timestamp, ReadTimestamp),
             "timestamp with time zone" => new SqlColumn(SqlType.Timestamp, ReadTimestamp).InUtc(),
             "bytea" => SqlColumn.Binary,
-            "text" or "character varying" or "character" or "name" or "uuid" => SqlColumn.Text,
+            "text" or "character varying" or "name" or "uuid" => SqlColumn.Text,
+            "character" => SqlColumn.PaddedText,
             _ => SqlColumn.Text with { Note = "was read as text" },
         };
 

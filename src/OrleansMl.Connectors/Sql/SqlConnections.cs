@@ -29,25 +29,27 @@ internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
         {
             await session.DisposeAsync();
             cancellationToken.ThrowIfCancellationRequested();
-            throw Fail(connection, DescribeOpenFailure(dialect, error), error);
+            var failure = Fail(connection, DescribeOpenFailure(dialect, error), error);
+            throw AllowRetry(dialect, error, failure);
         }
     }
 
     /// <summary>Returns the exception to throw for a failed command. It has no inner exception, because tasks log those.</summary>
     public Exception Translate(ResolvedConnection connection, Exception error)
     {
-        if (SqlDialect.Of(connection.Type).GetQueryError(error) is not { } message)
-            return Fail(
-                connection,
-                "the server closed the connection or stopped responding",
-                error
-            );
+        var dialect = SqlDialect.Of(connection.Type);
 
         // Not redacted: servers quote the query, so masking the password would confirm a user's guess.
-        return new InvalidInputException(
-            $"Connection '{connection}': the database reported: {message[..Math.Min(message.Length, MaxMessageLength)]}"
-        );
+        Exception failure = dialect.GetQueryError(error) is { } message
+            ? new InvalidInputException(
+                $"Connection '{connection}': the database reported: {message[..Math.Min(message.Length, MaxMessageLength)]}"
+            )
+            : Fail(connection, "the server closed the connection or stopped responding", error);
+        return AllowRetry(dialect, error, failure);
     }
+
+    private static Exception AllowRetry(SqlDialect dialect, Exception error, Exception failure) =>
+        dialect.IsTransient(error) ? new UnavailableException(failure.Message) : failure;
 
     private static DbConnection Create(SqlDialect dialect, ResolvedConnection connection)
     {
@@ -81,6 +83,7 @@ internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
         {
             _ when dialect.IsLoginFailure(error) =>
                 "the server rejected the user name, password or database name",
+            _ when dialect.IsTransient(error) => "the database is temporarily unavailable",
             AuthenticationException => "the TLS handshake failed",
             SocketException or TimeoutException => "the server cannot be reached",
             _ => "the silo could not connect to the server",

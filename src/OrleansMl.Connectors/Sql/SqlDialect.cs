@@ -29,6 +29,20 @@ internal abstract class SqlDialect
     /// <summary>Returns the server's complaint about a statement; null if the connection itself failed.</summary>
     public abstract string? GetQueryError(Exception error);
 
+    /// <summary>Returns whether the server reported a condition that another attempt may not meet, such as a deadlock.</summary>
+    public virtual bool IsTransient(Exception error) =>
+        error is DbException { IsTransient: true } && GetQueryError(error) is not null;
+
+    /// <summary>Returns the names of the columns' types. May close the reader.</summary>
+    public virtual Task<string[]> ReadTypeNamesAsync(
+        DbDataReader reader,
+        DbConnection session,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<string[]>([
+            .. Enumerable.Range(0, reader.FieldCount).Select(reader.GetDataTypeName),
+        ]);
+
     /// <summary>Begins a transaction that reads one snapshot and cannot write, as far as the server supports that.</summary>
     public abstract Task<DbTransaction> BeginReadOnlyAsync(
         DbConnection session,

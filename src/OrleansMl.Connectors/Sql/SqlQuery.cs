@@ -47,12 +47,9 @@ internal sealed class SqlQuery(
 
             await using var nested = CreateCommand(Dialect.SelectNoRows(Table));
             await using var reader = await nested.ExecuteReaderAsync(stop.Token);
-            Columns =
-            [
-                .. (await reader.GetColumnSchemaAsync(stop.Token)).Select(
-                    (column, i) => Map(column, reader.GetDataTypeName(i))
-                ),
-            ];
+            var schema = await reader.GetColumnSchemaAsync(stop.Token);
+            var types = await Dialect.ReadTypeNamesAsync(reader, session, stop.Token);
+            Columns = [.. schema.Zip(types, Map)];
         }
         catch (Exception error) when (IsFromDriver(error))
         {

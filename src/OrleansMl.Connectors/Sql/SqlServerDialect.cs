@@ -37,6 +37,14 @@ internal sealed class SqlServerDialect : SqlDialect
     public override string? GetQueryError(Exception error) =>
         error is SqlException { Class: < FatalSeverity, Number: > 0 } ? error.Message : null;
 
+    // The driver does not implement DbException.IsTransient (https://github.com/dotnet/SqlClient/issues/649).
+    public override bool IsTransient(Exception error) =>
+        error is SqlException reported
+        && !IsLoginFailure(error)
+        && reported
+            .Errors.Cast<SqlError>()
+            .Any(each => SqlConfigurableRetryFactory.BaselineTransientErrors.Contains(each.Number));
+
     public override async Task<DbTransaction> BeginReadOnlyAsync(
         DbConnection session,
         CancellationToken cancellationToken
@@ -110,6 +118,7 @@ internal sealed class SqlServerDialect : SqlDialect
                 SqlType.Text,
                 (reader, i) => SqlValue.Of(reader.GetGuid(i).ToString())
             ),
+            "char" or "nchar" => SqlColumn.PaddedText,
             _ when column.DataType == typeof(string) => SqlColumn.Text,
             _ when column.DataType == typeof(byte[]) => SqlColumn.Binary,
             _ => null,

@@ -36,8 +36,9 @@ internal sealed class MySqlTables : TableDialect
     public override string Lock(long id) => $"SELECT GET_LOCK('orleansml:{id}', 86400)";
 
     // The outer join drops NOT NULL and automatic timestamps, which could replace a missing value.
+    // Servers with sql_require_primary_key also require one of temporary tables.
     public override string CreateStage(string table, string selection) =>
-        $"CREATE TEMPORARY TABLE {Stage} AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
+        $"CREATE TEMPORARY TABLE {Stage} (PRIMARY KEY (oml_row)) AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
 
     public override string AsText(TargetColumn column) => $"CAST({column.Name} AS CHAR)";
 

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using OrleansMl.Connectors.Sql;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
@@ -74,10 +73,7 @@ internal sealed class TableScoreWriter(
         catch (DbException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var translated = connections.Translate(connection, error);
-            throw error.IsTransient
-                ? new UnavailableException(translated.Message, translated)
-                : translated;
+            throw connections.Translate(connection, error);
         }
     }
 
