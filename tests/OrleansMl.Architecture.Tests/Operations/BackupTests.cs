@@ -62,6 +62,35 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_succeeds_while_the_silo_stores_a_file_that_it_already_has()
+    {
+        await using var services = await OpenAsync(Data);
+        var store = services.GetRequiredService<IArtifactStore>();
+
+        // Random bytes take much longer to compress than to store.
+        var weights = new byte[32 << 20];
+        new Random(1).NextBytes(weights);
+        using var content = new MemoryStream(weights);
+        var id = (await store.PutAsync(content, Cancellation)).Id;
+        await services
+            .GetRequiredService<IArtifactReferences>()
+            .AddAsync("model/fashion@1", [id], Cancellation);
+
+        // Only the first replacement changes the file that the backup has linked, so wait until tar has begun.
+        var backup = RunAsync("backup", Data, "--to", Backup);
+        while (
+            !backup.IsCompleted
+            && new FileInfo($"{Backup}.part") is not { Exists: true, Length: > 1 << 20 }
+        )
+            await Task.Yield();
+        content.Position = 0;
+        await store.PutAsync(content, Cancellation);
+
+        Assert.Equal(0, (await backup).Code);
+        Assert.Equal(0, (await RunAsync("restore", Backup, "--to", Restored)).Code);
+    }
+
+    [Fact]
     public async Task A_backup_that_lacks_what_its_database_refers_to_is_rejected_naming_the_artifact()
     {
         ArtifactId lost;
