@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts;
 
 /// <summary>
 /// The JSON format of the contract types, which the gateway, the client and grain storage all use. Property names are camelCase, enums and
-/// ids are written as strings, and null values are omitted.
+/// ids are written as strings, and null values are omitted, except where a property's default is not null.
 /// </summary>
 public static class ContractsJson
 {

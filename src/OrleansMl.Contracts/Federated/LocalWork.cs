@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
@@ -7,13 +8,14 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.LocalWork")]
 public sealed record LocalWork
 {
-    /// <summary>The number of passes over the local examples, 1 or more.</summary>
+    /// <summary>The number of passes over the local examples, 1 or more. Null if <see cref="Steps"/> is set.</summary>
     [Id(0)]
     [Key(
         "The number of passes that a device makes over its examples in each round.",
         Unset = "1, unless steps are given"
     )]
     [Range(1, 10_000)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int? Epochs { get; init; } = 1;
 
     /// <summary>The number of optimizer steps, 1 or more. The value is null if <see cref="Epochs"/> sets the amount of training instead.</summary>

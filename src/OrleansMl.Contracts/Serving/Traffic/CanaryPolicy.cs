@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
@@ -66,6 +67,7 @@ public sealed record CanaryPolicy
     /// <value>The default is 1.5. Must be above 0.</value>
     [Id(8)]
     [Range(0, 1e6, Above = true)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public double? MaxLatencyRatio { get; init; } = 1.5;
 
     /// <summary>

@@ -17,11 +17,19 @@ internal sealed record FederatedJobState
 {
     /// <summary>Null only if the job does not exist.</summary>
     [Id(0)]
-    public FederatedSpec? Spec { get; init; }
+    public FederatedSpec? Spec
+    {
+        get;
+        init => field = WithoutRestoredEpochs(value);
+    }
 
     /// <summary>A pending change that replaces the spec when the next round opens.</summary>
     [Id(1)]
-    public FederatedSpec? NextSpec { get; init; }
+    public FederatedSpec? NextSpec
+    {
+        get;
+        init => field = WithoutRestoredEpochs(value);
+    }
 
     /// <summary>The revision with which the spec was last changed.</summary>
     [Id(2)]
@@ -174,4 +182,13 @@ internal sealed record FederatedJobState
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FederatedJobState? Trashed { get; init; }
+
+    // Releases up to 0.4.0 omitted a null, so their jobs are read back with the default of one epoch in addition to their steps.
+    private static FederatedSpec? WithoutRestoredEpochs(FederatedSpec? spec) =>
+        spec is { Work: { Epochs: not null, Steps: not null } work }
+            ? spec with
+            {
+                Work = work with { Epochs = null },
+            }
+            : spec;
 }

@@ -113,8 +113,7 @@ internal static class RoundPlans
             Model = state.Start!.Describe(work),
             Work = new DeviceWork
             {
-                // Stored state omits nulls, so a job that was read back has the default of one epoch beside its steps.
-                Epochs = work.Steps is null ? work.Epochs : null,
+                Epochs = work.Epochs,
                 Steps = work.Steps,
                 Batch = work.Batch,
                 LearningRate = work.LearningRate * Math.Pow(work.Decay, round - 1),
