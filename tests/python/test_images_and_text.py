@@ -138,6 +138,8 @@ def test_a_broken_photo_fails_only_its_own_request_or_row(silo, post, photos, tm
         responses = list(callers.map(lambda f: post(f"/v2/models/{model}/infer", f), [good, broken, good, good]))
     assert [response.status_code for response in responses] == [200, 400, 200, 200]
     assert "truncated or damaged JPEG" in responses[1].text
+    (statistics,) = silo.http("GET", f"/v2/models/{model}/stats")[1]["model_stats"]
+    assert [statistics["inference_stats"][outcome]["count"] for outcome in ("success", "fail")] == [3, 0]
 
     (tmp_path / "broken.jpg").write_bytes(broken)
     paths = [tmp_path / "broken.jpg", photos[0], tmp_path / "absent.jpg"]

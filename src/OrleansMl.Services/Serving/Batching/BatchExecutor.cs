@@ -124,7 +124,9 @@ internal sealed class BatchExecutor(
 
     public void Fail(BatchedCall call, Exception error)
     {
-        counters.RecordFailure(time.GetTimestamp() - call.ArrivedAt);
+        // Images and texts are decoded during the run, so an invalid one is noticed only there. It is not the model's error.
+        if (error is not InvalidInputException)
+            counters.RecordFailure(time.GetTimestamp() - call.ArrivedAt);
         call.Fail(error);
     }
 

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
@@ -62,7 +63,7 @@ internal sealed partial class VersionBatcher
             BatchTraces.Write(BatchTraces.Caller, _version, 1, arrived, arrived, ended, _time);
             return result;
         }
-        catch
+        catch (Exception error) when (error is not InvalidInputException)
         {
             Counters.RecordFailure(_time.GetTimestamp() - arrived);
             throw;

@@ -312,6 +312,24 @@ public sealed class VersionBatcherTests : IDisposable
         await first;
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(100L)]
+    public async Task An_input_that_the_session_rejects_is_not_an_error_of_the_model(
+        long? inlineVolume
+    )
+    {
+        using var batcher = Batcher();
+        _session.InlineVolume = inlineVolume;
+
+        await Assert.ThrowsAsync<InvalidInputException>(() => Call(batcher, -1));
+        Assert.Equal(0, batcher.Counters.Read().Fail.Count);
+
+        _session.OnRun = () => throw new UnavailableException("out of memory");
+        await Assert.ThrowsAsync<UnavailableException>(() => Call(batcher, 1));
+        Assert.Equal(1, batcher.Counters.Read().Fail.Count);
+    }
+
     [Fact]
     public async Task A_flood_of_one_version_does_not_starve_another()
     {
