@@ -174,6 +174,18 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Rows_without_a_label_are_skipped_with_a_note()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+
+        var run = await RunOnParcelsAsync(federation, "a, b, c, d", unlabeled: 7);
+
+        Assert.Equal(0, run.Code);
+        Assert.Contains("skipped 7 row(s) of parcels@1 without a value for 'late'", run.Error);
+        Assert.Contains("12 devices with 53 examples", run.Out);
+    }
+
+    [Fact]
     public async Task Input_columns_are_matched_to_the_model_by_name()
     {
         await using var ordered = await FakeFederation.StartAsync();
@@ -256,7 +268,7 @@ public sealed class SimulateCommandTests : IDisposable
     private void Write(string name, byte[] content) =>
         File.WriteAllBytes(Path.Combine(_folder.FullName, name), content);
 
-    private static List<DatasetPreviewRow> Parcels() =>
+    private static List<DatasetPreviewRow> Parcels(int unlabeled) =>
         [
             .. Enumerable
                 .Range(0, Images)
@@ -269,12 +281,18 @@ public sealed class SimulateCommandTests : IDisposable
                         ["b"] = JsonSerializer.SerializeToElement(i % 2),
                         ["c"] = JsonSerializer.SerializeToElement(i % 3),
                         ["d"] = JsonSerializer.SerializeToElement(i % 5),
-                        ["late"] = JsonSerializer.SerializeToElement(i % 2 == 0),
+                        ["late"] = JsonSerializer.SerializeToElement<bool?>(
+                            i < unlabeled ? null : i % 2 == 0
+                        ),
                     },
                 }),
         ];
 
-    private Task<CliRun> RunOnParcelsAsync(FakeFederation federation, string inputs)
+    private Task<CliRun> RunOnParcelsAsync(
+        FakeFederation federation,
+        string inputs,
+        int unlabeled = 0
+    )
     {
         var dataset = new DatasetVersionId("parcels", 1);
         federation
@@ -311,7 +329,11 @@ public sealed class SimulateCommandTests : IDisposable
                 (context, count) =>
                     FakeGateway.Json(
                         context,
-                        new DatasetPreview { Dataset = dataset, Rows = count == 1 ? Parcels() : [] }
+                        new DatasetPreview
+                        {
+                            Dataset = dataset,
+                            Rows = count == 1 ? Parcels(unlabeled) : [],
+                        }
                     )
             );
 

@@ -53,7 +53,7 @@ internal static class SimulateCommand
         var secret = await SecretAsync(secretFile, session.Stopping);
         var source = spec.Data.Dataset is null
             ? await SimulationSource.ReadFilesAsync(spec.Data, folder, session.Stopping)
-            : await SimulationSource.ReadDatasetAsync(session.Client, spec.Data, session.Stopping);
+            : await SimulationSource.ReadDatasetAsync(session, spec.Data);
         var definition = spec.Job is null
             ? ""
             : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), session.Stopping);

@@ -2,7 +2,6 @@ using System.Numerics.Tensors;
 using System.Text.Json;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Serving;
-using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
@@ -59,18 +58,18 @@ internal sealed record SimulationSource(
         );
     }
 
-    /// <exception cref="InvalidInputException">A column is missing, or the split is empty.</exception>
+    /// <summary>Reads a split's labeled rows, and notes how many others it skipped.</summary>
+    /// <exception cref="InvalidInputException">A column is missing, or the split has no labeled rows.</exception>
     public static async Task<SimulationSource> ReadDatasetAsync(
-        OrleansMlClient client,
-        SimulationData data,
-        CancellationToken cancellationToken
+        CliSession session,
+        SimulationData data
     )
     {
         var reference = DatasetReference.Parse(data.Dataset!);
-        var dataset = await client.Datasets.GetVersionAsync(
+        var dataset = await session.Client.Datasets.GetVersionAsync(
             reference.Name,
             reference.Version,
-            cancellationToken
+            session.Stopping
         );
         List<DatasetColumn> columns =
         [
@@ -85,30 +84,11 @@ internal sealed record SimulationSource(
             .. dataset.Schema.Where(column => column.Shape.Count == 0).Except(columns),
         ]);
 
-        var rows = await DatasetRows
-            .ReadAsync(
-                client,
-                new DatasetReference(dataset.Id.Name, dataset.Id.Version),
-                data.Split,
-                cancellationToken
-            )
-            .Take(data.Most == 0 ? int.MaxValue : data.Most)
-            .Select(
-                (row, i) =>
-                    new SimulationRow(
-                        i,
-                        [
-                            .. columns.Select(column =>
-                                Read(DatasetRows.Value(row, column.Name), column)
-                            ),
-                        ]
-                    )
-            )
-            .ToListAsync(cancellationToken);
+        var rows = await ReadLabeledAsync(session, data, dataset.Id, columns);
         return rows.Count > 0
             ? new SimulationSource(columns, data.Inputs.Count, rows, dataset.Id)
             : throw new InvalidInputException(
-                $"dataset {data.Dataset} has no rows in split {data.Split}."
+                $"dataset {data.Dataset} has no rows with a value for '{data.Target}' in split {data.Split}."
             );
     }
 
@@ -147,6 +127,47 @@ internal sealed record SimulationSource(
                 $"note: the column names in 'data.inputs' differ from the model's input names, so the columns are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
             );
         return [.. Enumerable.Range(0, Inputs)];
+    }
+
+    private static async Task<List<SimulationRow>> ReadLabeledAsync(
+        CliSession session,
+        SimulationData data,
+        DatasetVersionId dataset,
+        List<DatasetColumn> columns
+    )
+    {
+        List<SimulationRow> rows = [];
+        var skipped = 0;
+        var reference = new DatasetReference(dataset.Name, dataset.Version);
+        await foreach (
+            var row in DatasetRows.ReadAsync(
+                session.Client,
+                reference,
+                data.Split,
+                session.Stopping
+            )
+        )
+        {
+            object?[] values =
+            [
+                .. columns.Select(column => Read(DatasetRows.Value(row, column.Name), column)),
+            ];
+            if (values[data.Inputs.Count] is null)
+            {
+                skipped++;
+                continue;
+            }
+
+            rows.Add(new SimulationRow(rows.Count + skipped, values));
+            if (rows.Count == data.Most)
+                break;
+        }
+
+        if (skipped > 0)
+            session.Note(
+                $"note: skipped {TextFormat.Count(skipped)} row(s) of {dataset} without a value for '{data.Target}'."
+            );
+        return rows;
     }
 
     private static InvalidInputException Missing(string name, IEnumerable<DatasetColumn> columns) =>
