@@ -142,3 +142,17 @@ def test_unlabeled_photos_are_shown_upright_and_become_a_labeled_dataset(silo_en
 
     oml("label", "apply", "loose")
     assert set() < set(contents("loose-labeled")) <= set(files.values())
+
+
+def test_auto_imports_a_folder_again_only_after_it_has_changed(silo_environment, oml, tmp_path):
+    folder = write(tmp_path / "auto-pets", {f"c{i % 2}/{i}.jpg": photo(i) for i in range(8)})
+
+    def auto(source):
+        # The unknown column ends the command after the import.
+        return oml("auto", source, "--except", "nothing", check=False, cwd=tmp_path).stdout
+
+    assert "auto-pets@1: 8 rows" in auto("auto-pets/")
+    assert "Using auto-pets@1, which was imported from the same folder" in auto("auto-pets")
+
+    write(folder, {"c0/0.jpg": photo(99)})
+    assert "auto-pets@2: 8 rows" in auto("auto-pets")

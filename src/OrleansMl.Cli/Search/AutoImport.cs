@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Client;
+using OrleansMl.Client.Datasets;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -61,7 +62,7 @@ internal sealed class AutoImport(
         if (existing is not null && await FindSameFileAsync(existing, file) is { } same)
         {
             Print(
-                $"Using {same.Id}, which was imported from the same file: {TextFormat.Count(same.Rows)} rows, {same.Schema.Count} columns"
+                $"Using {same.Id}, which was imported from the same {(Directory.Exists(file) ? "folder" : "file")}: {TextFormat.Count(same.Rows)} rows, {same.Schema.Count} columns"
             );
             return same;
         }
@@ -161,11 +162,10 @@ internal sealed class AutoImport(
 
     private async Task<DatasetManifest?> FindSameFileAsync(DatasetSnapshot dataset, string file)
     {
-        if (table is not null || Directory.Exists(file))
+        if (table is not null)
             return null;
-        await using var content = File.OpenRead(file);
-        var hash = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, session.Stopping));
 
+        Dictionary<bool, List<string>> uploads = [];
         var blocked = dataset
             .Verdicts.Where(verdict => verdict.IsBlocked)
             .Select(verdict => verdict.Version);
@@ -178,11 +178,16 @@ internal sealed class AutoImport(
                 version,
                 session.Stopping
             );
-            if (
-                manifest is not { Parent: null, Origin.Files: [var imported] }
-                || $"{imported}" != hash
-            )
+            if (manifest is not { Parent: null, Origin.Files: var imported })
                 continue;
+
+            // A table with image paths was uploaded together with an archive of its images.
+            var hasImagePaths = imported.Count > 1;
+            if (!uploads.TryGetValue(hasImagePaths, out var hashes))
+                uploads[hasImagePaths] = hashes = await HashUploadAsync(file, hasImagePaths);
+            if (!hashes.SequenceEqual(imported.Select(id => id.Hex), StringComparer.Ordinal))
+                continue;
+
             // An older import with other settings would bring back what the newer one changed.
             var fits =
                 (time ?? manifest.Splits.Time, group ?? manifest.Splits.Group)
@@ -190,6 +195,23 @@ internal sealed class AutoImport(
             return fits ? manifest : null;
         }
         return null;
+    }
+
+    /// <summary>Hashes the files that an import would upload. An unchanged folder is always packed into the same archive.</summary>
+    private async Task<List<string>> HashUploadAsync(string source, bool hasImagePaths)
+    {
+        using var upload = new ImportFiles();
+        await upload.AddAsync([source], hasImagePaths, session.Stopping);
+
+        List<string> hashes = [];
+        foreach (var (_, path) in upload.Files)
+        {
+            await using var content = File.OpenRead(path);
+            hashes.Add(
+                Convert.ToHexStringLower(await SHA256.HashDataAsync(content, session.Stopping))
+            );
+        }
+        return hashes;
     }
 
     private void Print(string line)
