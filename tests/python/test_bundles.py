@@ -176,3 +176,36 @@ def test_features_are_looked_up_where_the_view_exists_and_are_required_elsewhere
     pd.testing.assert_frame_equal(near.predict(keys), client.predict(run, keys))
     pd.testing.assert_frame_equal(far.predict(keys.assign(rent=0.9)), client.predict(run, keys))
     assert empty.http("POST", "/api/v1/models/far/predict", {"instances": keys.to_dict("records")})[0] == 400
+
+
+@pytest.mark.parametrize("case", ["plain", "champion", "int8"])
+def test_importing_again_after_sharing_the_view_serves_the_connected_version(silo, case):
+    client, name, project = client_of(silo), f"again-{case}", f"again{case}"
+    client.import_dataset(f"{name}-cities", pd.DataFrame({"city": ["Oslo", "Rome"], "rent": [1.5, 0.9]}))
+    client.save_feature_view(name, {"dataset": f"{name}-cities", "keys": ["city"]})
+    client.import_dataset(name, customers(5).drop(columns="review"))
+    client.train(
+        model=name,
+        dataset=name,
+        features=[name],
+        input_features=[{"name": "age", "type": "number"}, {"name": "rent", "type": "number"}],
+        output_features=OUTPUTS,
+        combiner={"hidden": [256, 256]},
+        trainer={"epochs": 1},
+    )
+    if case == "int8":
+        client.quantize(name)
+    source, target = f"{name}@latest", f"{project}.churn"
+    keys = pd.DataFrame({"age": [30.0], "city": ["Rome"]})
+    values = pd.DataFrame({"age": [30.0], "rent": [0.9]})
+    silo.oml("project", "create", project)
+
+    assert "import the bundle again" in silo.oml("model", "copy", source, target).stdout
+    if case == "champion":
+        client.set_alias(f"{target}@1", "champion")
+        assert "still served by version 1" in silo.oml("model", "copy", source, target).stdout
+    silo.oml("project", "share", "feature-view", name, "--with", project)
+    client.copy_model(source, target)
+
+    pd.testing.assert_frame_equal(client.predict(target, keys), client.predict(source, keys))
+    pd.testing.assert_frame_equal(client.predict(target, values), client.predict(source, keys))

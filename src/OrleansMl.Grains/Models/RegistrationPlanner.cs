@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
@@ -160,6 +161,12 @@ internal sealed class RegistrationPlanner(
             var number in ModelSuccession.GetAffectedVersions(model, registration.PromotionAlias)
         )
             signatures[number] = (await readVersion(number, cancellationToken)).Signature;
+
+        var served = await FindServedAsync(registration, cancellationToken);
+        var isCopy = served is not null && IsSameBundle(served, registration);
+        if (isCopy && decision is null)
+            decision = DecideReconnection(served!, registration);
+
         var succession = ModelSuccession.Decide(
             model,
             state.ChampionFollows,
@@ -167,18 +174,77 @@ internal sealed class RegistrationPlanner(
             decision,
             signatures
         );
-        if (registration.Lineage.QuantizedFrom is null)
-            return succession;
 
-        // Quantization can lose accuracy, so being the newest version is not enough to get the traffic.
-        var held = FindImplicitChampion(registration);
-        var promotion = decision is null ? null : succession.Promotion;
-        return succession with
+        // Quantization can lose accuracy, so being the newest version is not enough to get the traffic, unless the same file has it now.
+        if (registration.Lineage.QuantizedFrom is not null && !isCopy)
         {
-            Promotion = promotion,
-            Held = held,
-            Follows = succession.Follows || (held is not null && promotion?.Promoted != true),
-        };
+            var held = FindImplicitChampion(registration);
+            var promotion = decision is null ? null : succession.Promotion;
+            succession = succession with
+            {
+                Promotion = promotion,
+                Held = held,
+                Follows = succession.Follows || (held is not null && promotion?.Promoted != true),
+            };
+        }
+
+        var hasChampion =
+            succession.Held is not null || model.Aliases.ContainsKey(PromotionPolicy.ChampionAlias);
+        return served is not null && hasChampion && succession is { Promotion: null, Notes: [] }
+            ? succession with
+            {
+                Notes =
+                [
+                    $"{BundleEntry.NotePrefix}Requests without a version are still served by version {served.Id.Version}. To send them to this one, run: oml model alias {name} {PromotionPolicy.ChampionAlias} {model.NextVersion()}",
+                ],
+            }
+            : succession;
+    }
+
+    /// <summary>For the import of a bundle, returns the version that serves the model's requests; otherwise null.</summary>
+    private async Task<ModelVersionSnapshot?> FindServedAsync(
+        ModelRegistration registration,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = state.ToSnapshot(name);
+        var number =
+            ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias) ?? model.LatestVersion;
+        return registration.Lineage.Bundle is not null && number > 0 && model.IsServable(number)
+            ? await readVersion(number, cancellationToken)
+            : null;
+    }
+
+    private static bool IsSameBundle(ModelVersionSnapshot served, ModelRegistration registration) =>
+        served.Lineage.Bundle?.Version == registration.Lineage.Bundle?.Version
+        && served.Onnx == registration.Onnx;
+
+    /// <summary>Promotes a bundle over its own earlier import if it can now look up more features, as the note on that import advised.</summary>
+    private PromotionDecision? DecideReconnection(
+        ModelVersionSnapshot copy,
+        ModelRegistration registration
+    )
+    {
+        // Without a champion, or with one that follows the newest version, the new version is served anyway.
+        if (
+            state.ChampionFollows
+            || ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias) is null
+        )
+            return null;
+
+        return CountLookups(registration.Signature) > CountLookups(copy.Signature)
+            ? new PromotionDecision
+            {
+                Alias = PromotionPolicy.ChampionAlias,
+                Promoted = true,
+                Previous = copy.Id.Version,
+                Reason =
+                    $"the same model as version {copy.Id.Version}, now connected to its feature views",
+            }
+            : null;
+
+        static int CountLookups(ModelSignature signature) =>
+            signature.Inputs.Count(input => input.Feature is not null);
     }
 
     /// <summary>Returns the version that a quantized one competes with if there is no champion: the latest, which serves the requests.</summary>
