@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Core.Privacy;
 
@@ -10,6 +11,11 @@ internal sealed class PrivacyLossSum
 
     /// <summary>The fraction of δ that each end of the grid may truncate.</summary>
     private const double CutOff = 1e-3;
+
+    /// <summary>A Fourier coefficient below this is far smaller than the transform's rounding errors.</summary>
+    private const double Negligible = 1e-30;
+
+    private static readonly FourierTransform Fourier = new(Grid);
 
     private readonly IReadOnlyList<(SampledGaussian Round, long Steps)> _rounds;
     private readonly bool _added;
@@ -29,18 +35,16 @@ internal sealed class PrivacyLossSum
     {
         var (least, most) = (-Bound(-1), Bound(1));
         var step = (most - least) / Grid;
-        var product = new Complex[Grid];
-        Array.Fill(product, Complex.One);
+        var (real, imaginary) = (new double[Grid], new double[Grid]);
+        Array.Fill(real, 1);
         var lost = 2 * CutOff * _delta;
         foreach (var (round, steps) in _rounds)
         {
             var (losses, cut) = Discretize(round, step);
             lost += steps * cut;
-            FourierTransform.Forward(losses);
-            for (var i = 0; i < Grid; i++)
-                product[i] *= Power(losses[i], steps);
+            Compose(real, imaginary, losses, steps);
         }
-        FourierTransform.Inverse(product);
+        Fourier.InverseUnscaled(real, imaginary);
         // From the largest loss down: δ(ε) = Σ P(loss) · (1 − e^(ε − loss)) over the losses above ε.
         var above = lost;
         // Σ P(larger loss) · e^(loss − larger loss). It is kept relative to the current loss, because e^loss overflows above 709.
@@ -53,20 +57,41 @@ internal sealed class PrivacyLossSum
             discounted *= discount;
             if (above - discounted >= _delta)
                 return Math.Max(0, loss + Math.Log((above - _delta) / discounted));
-            var probability = product[Wrap(i)].Real;
+            var probability = real[Wrap(i)] / Grid;
             above += probability;
             discounted += probability;
         }
         return 0;
     }
 
+    /// <summary>Multiplies a spectrum by that of the sum of <paramref name="steps"/> losses. Overwrites <paramref name="losses"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void Compose(double[] real, double[] imaginary, double[] losses, long steps)
+    {
+        var sines = new double[Grid];
+        Fourier.Forward(losses, sines);
+
+        // The spectrum of real values is symmetric, so half of the powers suffice.
+        var minSquare = Math.Pow(Negligible, 2.0 / steps);
+        for (var i = 0; i <= Grid / 2; i++)
+        {
+            var product =
+                (losses[i] * losses[i]) + (sines[i] * sines[i]) < minSquare
+                    ? Complex.Zero
+                    : new Complex(real[i], imaginary[i])
+                        * Power(new Complex(losses[i], sines[i]), steps);
+            (real[Wrap(-i)], imaginary[Wrap(-i)]) = (product.Real, -product.Imaginary);
+            (real[i], imaginary[i]) = (product.Real, product.Imaginary);
+        }
+    }
+
     /// <summary>
     /// Discretizes one round's loss and returns the probability mass beyond the grid. Mass between two grid points is split so that its
     /// probability is preserved under both distributions, which can only increase δ.
     /// </summary>
-    private (Complex[] Losses, double Cut) Discretize(SampledGaussian round, double step)
+    private (double[] Losses, double Cut) Discretize(SampledGaussian round, double step)
     {
-        var losses = new Complex[Grid];
+        var losses = new double[Grid];
         var width = Math.Exp(step) - 1;
         double cut = 0;
         round.Visit(
@@ -121,10 +146,8 @@ internal sealed class PrivacyLossSum
     private static int Wrap(long place) => (int)(place & (Grid - 1));
 
     private static Complex Power(Complex value, long exponent) =>
-        value == Complex.Zero
-            ? Complex.Zero
-            : Complex.FromPolarCoordinates(
-                Math.Exp(exponent * Math.Log(value.Magnitude)),
-                exponent * value.Phase
-            );
+        Complex.FromPolarCoordinates(
+            Math.Exp(exponent * Math.Log(value.Magnitude)),
+            exponent * value.Phase
+        );
 }

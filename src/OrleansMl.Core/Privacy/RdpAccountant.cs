@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace OrleansMl.Core.Privacy;
 
 /// <summary>
@@ -16,17 +18,13 @@ public sealed class RdpAccountant : IPrivacyAccountant
         1_024,
     ];
 
-    private readonly double[] _sums;
+    private readonly ImmutableList<(SampledGaussian Round, long Steps, double Unamplified)> _rounds;
 
-    // Cached, since most rounds have the same parameters as the previous one.
-    private readonly SampledGaussian? _last;
-    private readonly double[] _lastDivergences;
-
-    private RdpAccountant(double[] sums, SampledGaussian? last, double[] lastDivergences) =>
-        (_sums, _last, _lastDivergences) = (sums, last, lastDivergences);
+    private RdpAccountant(ImmutableList<(SampledGaussian, long, double)> rounds) =>
+        _rounds = rounds;
 
     /// <summary>No rounds yet.</summary>
-    public static RdpAccountant Empty { get; } = new(new double[Orders.Length], null, []);
+    public static RdpAccountant Empty { get; } = new([]);
 
     /// <inheritdoc/>
     public IPrivacyAccountant Add(double noise, double rate, long steps) =>
@@ -39,45 +37,60 @@ public sealed class RdpAccountant : IPrivacyAccountant
     internal RdpAccountant AddMixture(double noise, double rate, long steps, double unamplified)
     {
         PrivacyAccountants.Check(noise, rate, steps);
-        if (steps == 0)
-            return this;
-        var round = new SampledGaussian(noise, rate);
-        var divergences =
-            round == _last ? _lastDivergences
-            : noise == 0 ? [.. Orders.Select(_ => double.PositiveInfinity)]
-            : [.. Orders.Select(order => round.LogMoment(order) / (order - 1))];
-        var mixed = unamplified > 0 && noise > 0 ? Orders.Zip(divergences, Mix) : divergences;
-        return new RdpAccountant(
-            [.. _sums.Zip(mixed, (sum, divergence) => sum + steps * divergence)],
-            round,
-            divergences
-        );
-
-        double Mix(double order, double divergence)
-        {
-            var sampled = Math.Log(1 - unamplified) + (divergence * (order - 1));
-            var full = Math.Log(unamplified) + (order * (order - 1) / (2 * noise * noise));
-            var larger = Math.Max(sampled, full);
-            var sum = Math.Exp(sampled - larger) + Math.Exp(full - larger);
-            return (larger + Math.Log(sum)) / (order - 1);
-        }
+        return steps == 0
+            ? this
+            : new(_rounds.Add((new SampledGaussian(noise, rate), steps, unamplified)));
     }
 
     /// <inheritdoc/>
     public double Epsilon(double delta)
     {
         PrivacyAccountants.CheckDelta(delta);
-        if (_last is null)
+        if (_rounds.IsEmpty)
             return 0;
+        if (_rounds.Exists(each => each.Round.Noise == 0))
+            return double.PositiveInfinity;
+
+        var leastOffset = Orders.Min(order => ToEpsilon(0, order));
         var min = double.PositiveInfinity;
-        for (var i = 0; i < Orders.Length; i++)
+        foreach (var order in Orders)
         {
-            var order = Orders[i];
-            min = Math.Min(
-                min,
-                _sums[i] + Math.Log(1 - 1 / order) - Math.Log(delta * order) / (order - 1)
-            );
+            var sum = SumDivergences(order);
+            min = Math.Min(min, ToEpsilon(sum, order));
+
+            // Divergences grow with the order, so no higher order can be better. Those would take the longest to compute.
+            if (sum + leastOffset > min)
+                break;
         }
         return Math.Max(0, min);
+
+        double ToEpsilon(double sum, double order) =>
+            sum + Math.Log(1 - 1 / order) - Math.Log(delta * order) / (order - 1);
+    }
+
+    private double SumDivergences(double order)
+    {
+        SampledGaussian? last = null;
+        double sum = 0,
+            divergence = 0;
+        foreach (var (round, steps, unamplified) in _rounds)
+        {
+            // Most rounds have the same parameters as the previous one.
+            if (round != last)
+                (last, divergence) = (round, round.LogMoment(order) / (order - 1));
+            sum +=
+                steps
+                * (unamplified > 0 ? Mix(order, divergence, round.Noise, unamplified) : divergence);
+        }
+        return sum;
+    }
+
+    private static double Mix(double order, double divergence, double noise, double unamplified)
+    {
+        var sampled = Math.Log(1 - unamplified) + (divergence * (order - 1));
+        var full = Math.Log(unamplified) + (order * (order - 1) / (2 * noise * noise));
+        var larger = Math.Max(sampled, full);
+        var sum = Math.Exp(sampled - larger) + Math.Exp(full - larger);
+        return (larger + Math.Log(sum)) / (order - 1);
     }
 }

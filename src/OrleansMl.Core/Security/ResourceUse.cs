@@ -7,6 +7,9 @@ namespace OrleansMl.Core.Security;
 /// <param name="Name">Its name, without a version or alias.</param>
 public readonly record struct ResourceUse(ResourceKind Kind, string Name, ResourceAccess Access)
 {
+    /// <summary>Whether the user also works if the resource does not exist.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>Whether the resource is written.</summary>
     public bool IsWrite => Access is ResourceAccess.Change or ResourceAccess.Store;
 

@@ -16,6 +16,7 @@ using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
@@ -354,8 +355,12 @@ public sealed class RunSubmission(
 
         async Task<(TrainingStart?, TrainingPlan)> PlanWithAsync(IReadOnlyList<EncoderFile> files)
         {
+            // Planning a private run calibrates its noise, which takes too long for the thread pool.
             if (config.StartFrom is not { } version)
-                return (null, Plan(from: null, files));
+                return (
+                    null,
+                    await DedicatedThread.RunAsync(() => Plan(from: null, files), cancellationToken)
+                );
 
             return await starts.FindAsync(
                 version.Model,

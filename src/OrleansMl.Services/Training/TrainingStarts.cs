@@ -39,10 +39,17 @@ public sealed class TrainingStarts(
     )
     {
         var (start, stored) = await LocateAsync(name, cancellationToken);
-        if (start.GraphSignature is not { } signature)
-            return (start, Plan(new ModelStart($"{start.Version}", stored!, start.Dataset)));
 
-        // Analyzing a large graph takes too long for a grain's scheduler.
+        // Analyzing a large graph or calibrating noise takes too long for the thread pool.
+        if (start.GraphSignature is not { } signature)
+            return (
+                start,
+                await DedicatedThread.RunAsync(
+                    () => Plan(new ModelStart($"{start.Version}", stored!, start.Dataset)),
+                    cancellationToken
+                )
+            );
+
         using var lease = await local.AcquireAsync(start.Onnx, cancellationToken);
         var planned = await DedicatedThread.RunAsync(
             () =>

@@ -5,7 +5,7 @@ using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
-/// <summary>Plans a job against its privacy budget. Takes milliseconds, or up to a second with the <c>pld</c> accountant, so do not call it on a grain's thread.</summary>
+/// <summary>Plans a job against its privacy budget. The accountants are CPU-bound, so do not call it on a grain's thread.</summary>
 public static class FederatedPlanner
 {
     // The number of devices is unknown when the noise is calibrated. This allows for up to 5% of the cohorts being sampled again.

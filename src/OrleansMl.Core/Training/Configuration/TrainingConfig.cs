@@ -183,6 +183,9 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>The resolved encoders. Whoever plans the configuration sets them, and keeps their files available meanwhile.</summary>
     public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
 
+    /// <summary>The noise multiplier of the private run that this configuration describes, so that planning it again need not calibrate.</summary>
+    internal double? CalibratedNoise { get; init; }
+
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
@@ -286,7 +289,10 @@ public sealed record TrainingConfig : IUsesResources
         yield return ResourceUse.Store(ResourceKind.Model, Model);
         yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
         if (StartFrom is { } start)
-            yield return ResourceUse.Read(ResourceKind.Model, start.Model);
+            yield return ResourceUse.Read(ResourceKind.Model, start.Model) with
+            {
+                IsOptional = start.IfThere || start.Fallback is not null,
+            };
         if (StartFrom?.Fallback is { } fallback)
             yield return ResourceUse.Read(ResourceKind.Model, fallback);
         foreach (var encoder in EncoderReferences)

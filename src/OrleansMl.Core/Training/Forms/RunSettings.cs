@@ -49,6 +49,7 @@ public sealed record RunSettings(
         written = written with
         {
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
+            CalibratedNoise = spec.Privacy?.NoiseMultiplier,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);

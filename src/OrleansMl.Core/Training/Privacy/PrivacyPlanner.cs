@@ -56,7 +56,7 @@ internal static class PrivacyPlanner
                 "trainer.epochs",
                 $"private training takes at most {MaxSteps:N0} steps, got {length.TotalSteps:N0}; use fewer epochs or larger batches."
             );
-        if (reading.Failed || Calibrate(config.Privacy!, length, reading) is not { } guarantee)
+        if (reading.Failed || Calibrate(config, length, reading) is not { } guarantee)
             return plan;
 
         guarantee = guarantee with { NotCovered = [.. ListNotCovered(config, dataset)] };
@@ -69,11 +69,12 @@ internal static class PrivacyPlanner
     }
 
     private static PrivacyGuarantee? Calibrate(
-        PrivacyConfig privacy,
+        TrainingConfig config,
         TrainingLength length,
         DocumentParseContext reading
     )
     {
+        var privacy = config.Privacy!;
         var rate = Math.Min(1, (double)length.BatchSize / length.Rows);
         try
         {
@@ -84,13 +85,15 @@ internal static class PrivacyPlanner
                 ClipNorm = privacy.ClipNorm,
                 SamplingRate = rate,
                 Steps = length.TotalSteps,
-                NoiseMultiplier = NoiseCalibration.FindNoise(
-                    PrivacyAccountants.Pld,
-                    privacy.Epsilon,
-                    privacy.Delta,
-                    rate,
-                    length.TotalSteps
-                ),
+                NoiseMultiplier =
+                    config.CalibratedNoise
+                    ?? NoiseCalibration.FindNoise(
+                        PrivacyAccountants.Pld,
+                        privacy.Epsilon,
+                        privacy.Delta,
+                        rate,
+                        length.TotalSteps
+                    ),
             };
         }
         catch (ArgumentException)

@@ -129,6 +129,75 @@ public sealed class PrivacyAccountantTests
         Assert.True(Spent(noise * 0.995) > epsilon);
     }
 
+    [Theory]
+    [InlineData(PrivacyAccountants.Rdp, 40)]
+    [InlineData(PrivacyAccountants.Pld, 3)]
+    public void Calibration_finds_the_noise_of_a_plain_bisection_with_half_the_evaluations(
+        string name,
+        int budgets
+    )
+    {
+        var random = new Random(3);
+        var (guessed, plain) = (0, 0);
+        for (var i = 0; i < budgets; i++)
+        {
+            var (epsilon, rate) = (Between(0.1, 10), Between(0.001, 1));
+            var steps = (long)(Between(1, 100) / rate);
+            double Spent(double noise, ref int count)
+            {
+                count++;
+                return PrivacyAccountants.Create(name).Add(noise, rate, steps).Epsilon(1e-5);
+            }
+
+            var start =
+                name == PrivacyAccountants.Rdp
+                    ? 1
+                    : NoiseCalibration.FindNoise(
+                        PrivacyAccountants.Rdp,
+                        epsilon,
+                        1e-5,
+                        rate,
+                        steps
+                    );
+            Assert.Equal(
+                Bisect(start, noise => Spent(noise, ref plain) <= epsilon),
+                NoiseCalibration.Search(start, epsilon, noise => Spent(noise, ref guessed))
+            );
+        }
+
+        Assert.InRange(guessed, budgets, plain / 2);
+
+        double Between(double min, double max) => min * Math.Pow(max / min, random.NextDouble());
+
+        static double Bisect(double high, Func<double, bool> suffices)
+        {
+            while (!suffices(high))
+                high *= 2;
+            var low = high * 0.8;
+            while (suffices(low))
+                (low, high) = (low * 0.8, low);
+            while (high > low * 1.001)
+            {
+                var middle = Math.Sqrt(low * high);
+                (low, high) = suffices(middle) ? (low, middle) : (middle, high);
+            }
+            return high;
+        }
+    }
+
+    [Fact]
+    public void Calibration_ends_at_the_limits_of_its_range()
+    {
+        Assert.InRange(
+            NoiseCalibration.FindNoise(PrivacyAccountants.Rdp, 1e6, 1e-5, 1, 1),
+            0.04,
+            0.05
+        );
+        Assert.Throws<ArgumentException>(() =>
+            NoiseCalibration.FindNoise(PrivacyAccountants.Pld, 1e-4, 1e-9, 1, 1_000)
+        );
+    }
+
     [Fact]
     public void A_devices_budget_adds_up_over_jobs()
     {
