@@ -9,12 +9,17 @@ import time
 import numpy as np
 import pandas as pd
 import pytest
+import tiny_encoders
 
 import orleansml
 
 pytestmark = pytest.mark.usefixtures("silo_environment")
 
 MLFLOW = "/api/2.0/mlflow"
+FEATURES = {
+    "input_features": [{"name": "x", "type": "number"}],
+    "output_features": [{"name": "y", "type": "category"}],
+}
 
 
 def rows(seed):
@@ -45,11 +50,7 @@ def create_everything(silo):
     name = "doomed.it"
     send(silo, "POST", "projects", {"name": "doomed"})
     orleansml.import_dataset(name, rows(0))
-    features = {
-        "input_features": [{"name": "x", "type": "number"}],
-        "output_features": [{"name": "y", "type": "category"}],
-    }
-    run = orleansml.train({"model": name, "dataset": name, "trainer": {"epochs": 1}, **features}).wait()
+    run = orleansml.train({"model": name, "dataset": name, "trainer": {"epochs": 1}, **FEATURES}).wait()
     orleansml.set_alias(f"{name}@1", "champion")
     orleansml.save_feature_view(name, {"dataset": name, "keys": ["key"], "features": ["x"]})
     orleansml.save_labeling(name, {"dataset": name, "classes": ["a", "b"]})
@@ -142,6 +143,77 @@ def test_a_policy_keeps_the_newest_the_young_and_the_pinned(silo, project_key):
     steps = send(silo, "GET", "lineage/data/tidy.rows@5")["steps"]
     assert ["deletedAt" in step for step in steps] == [False, False, True, False, True]
     assert len(client.export_dataset("tidy.rows")) == 400
+
+
+@pytest.mark.filterwarnings("ignore::orleansml.TrainingWarning")
+def test_what_a_flow_schedule_or_labeling_needs_is_deleted_only_with_force(silo, tmp_path):
+    send(silo, "POST", "projects", {"name": "needs"})
+    (tmp_path / "words.onnx").write_bytes(tiny_encoders.text_encoder())
+    for model in "words", "inherited", "item":
+        orleansml.import_model(f"needs.{model}", tmp_path / "words.onnx")
+    for dataset in "arrivals", "holdout", "nightly", "unlabeled", "profiles":
+        orleansml.import_dataset(f"needs.{dataset}", rows(0))
+    orleansml.save_feature_view("needs.view", {"dataset": "needs.profiles", "keys": ["key"], "features": ["x"]})
+
+    def training(model, dataset, encoder=None):
+        text = {"name": "key", "type": "text"}
+        inputs = [text | {"encoder": {"type": "pretrained", "model": encoder}} if encoder else text]
+        return FEATURES | {"model": model, "dataset": dataset, "input_features": inputs, "trainer": {"epochs": 1}}
+
+    for model in "needs.base", "needs.churn", "needs.judge":
+        orleansml.train(training(model, "needs.profiles", "needs.inherited"))
+    train = training("needs.churn", "${dataset}", "${parameters.encoder}") | {"features": ["needs.view"]}
+    steps = {
+        "train": {"do": "train", "with": train},
+        "tune": {"do": "train", "with": training("needs.tuned", "needs.arrivals") | {"start_from": "needs.base"}},
+        "check": {"do": "evaluate", "after": ["train"], "with": {"model": "needs.churn", "dataset": "needs.holdout"}},
+        "score": {"do": "score", "for_each": ["needs.item"], "with": {"model": "${item}", "dataset": "${dataset}"}},
+    }
+    flow = {"triggers": [{"dataset": "needs.arrivals"}], "parameters": {"encoder": "needs.words"}, "steps": steps}
+    send(silo, "PUT", "flows/needs.flow", flow)
+    batch = {"model": "needs.judge", "dataset": "needs.nightly"}
+    send(silo, "PUT", "schedules/needs.schedule", {"cron": "0 0 1 7 *", "batch": batch})
+    orleansml.save_labeling("needs.labels", {"dataset": "needs.unlabeled", "classes": ["a", "b"]})
+
+    for kind, name, user in [
+        ("model", "needs.words", "flow"),
+        ("model", "needs.words@1", "flow"),
+        ("model", "needs.base", "flow"),
+        ("model", "needs.inherited@1", "flow"),
+        ("model", "needs.item", "flow"),
+        ("feature-view", "needs.view", "flow"),
+        ("dataset", "needs.holdout", "flow"),
+        ("dataset", "needs.nightly@1", "schedule"),
+        ("dataset", "needs.unlabeled", "labeling"),
+    ]:
+        with pytest.raises(orleansml.ConflictError, match=f"used by.*{user}"):
+            orleansml.delete(kind, name, purge=True)
+
+    # The flow creates its model and waits for its data, and any version of the encoder will do.
+    orleansml.import_model("needs.words", tmp_path / "words.onnx")
+    for kind, name in [("model", "needs.churn"), ("dataset", "needs.arrivals"), ("model", "needs.words@2")]:
+        orleansml.delete(kind, name)
+    orleansml.delete("project", "needs", force=True, purge=True)
+
+
+@pytest.mark.filterwarnings("ignore::orleansml.TrainingWarning")
+def test_a_policy_keeps_the_tasks_of_the_versions_that_it_keeps(silo, project_key):
+    client = orleansml.Client(key=project_key("cited", "operator"))
+    tasks = []
+    for seed in range(3):
+        client.import_dataset("cited.rows", rows(seed))
+        client.train({"model": "cited.it", "dataset": "cited.rows", "trainer": {"epochs": 1}, **FEATURES})
+        tasks.append(client.submit("promote", {"model": "cited.it@latest", "alias": f"a{seed}"}).wait().id)
+    send(silo, "DELETE", "models/cited.it/aliases/a1")
+
+    client.set_retention("model", "cited.it", keep_last=1)
+    client.set_retention("dataset", "cited.rows", keep_last=1)
+    client.apply_retention()
+
+    assert [silo.http("GET", f"/api/v1/work/{task}")[0] for task in tasks] == [200, 404, 200]
+    assert sorted(client.list_trash().query("kind != 'task'")["name"]) == ["cited.it@2"]
+    imports = [task["summary"] for task in send(silo, "GET", "work?limit=500")["items"]]
+    assert {f"cited.rows@{n}" for n in (1, 2, 3)} <= {task.get("subject") for task in imports}
 
 
 def test_the_trash_expires_and_a_purge_resumes_after_a_kill(start_silo):

@@ -39,6 +39,7 @@ public sealed record QuantizeDocument : IUsesResources
     public IEnumerable<ResourceUse> GetUses()
     {
         yield return ResourceUse.Store(ResourceKind.Model, Model.Split('@')[0]);
+        yield return ResourceUse.Read(ResourceKind.Model, Model);
         if (Dataset is { } dataset)
             yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
     }

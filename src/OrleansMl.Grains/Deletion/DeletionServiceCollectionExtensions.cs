@@ -27,6 +27,7 @@ public static class DeletionServiceCollectionExtensions
         services.AddSingleton<RetentionPlanner>();
         services.AddSingleton<RetentionSettings>();
         services.AddSingleton<ResourceUsers>();
+        services.AddSingleton<FlowUsages>();
         services.AddSingleton<TrashBin>();
         services.AddSingleton<TrashRows>();
         services.AddSingleton<LineageStubs>();

@@ -115,7 +115,9 @@ public sealed class FlowSteps(
         return plan.Steps.Any(step => kinds.Find(step.Document.Do) is { Options.RunsCode: true });
     }
 
-    private IEnumerable<ResourceUse> GetUses(string kind, string document) =>
+    /// <summary>Lists the resources that a step's document uses.</summary>
+    /// <exception cref="InvalidInputException">The document is invalid.</exception>
+    internal IEnumerable<ResourceUse> GetUses(string kind, string document) =>
         _steps.TryGetValue(kind, out var step)
             ? step.GetUses(document)
             // A custom task that was already submitted keeps waiting while no silo has its type.

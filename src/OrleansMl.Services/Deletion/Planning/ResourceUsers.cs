@@ -1,5 +1,6 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
+using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Federated;
@@ -15,6 +16,8 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Flows;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Security;
@@ -27,22 +30,25 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Deletion.Planning;
 
 /// <summary>Finds the definitions and running jobs, in all projects, that refer to a resource.</summary>
-internal sealed partial class ResourceUsers(
+internal sealed class ResourceUsers(
     IGrainFactory grains,
     IConsumerGroups groups,
     IStoredStates states,
     IProjects projects,
     Derivations derivations,
+    FlowUsages flows,
     IEnumerable<WorkKind> kinds
 )
 {
     /// <param name="resource">The resource or version.</param>
     /// <param name="scan">The cache.</param>
     /// <param name="resolve">Returns the version that an alias or the empty reference leads to.</param>
+    /// <param name="isOnlyVersion">Whether the version is the last one of its resource.</param>
     public async Task<IEnumerable<Dependent>> FindAsync(
         ResourceRef resource,
         ClusterScan scan,
-        Func<string, int>? resolve = null
+        Func<string, int>? resolve = null,
+        bool isOnlyVersion = false
     )
     {
         var (kind, name, version) = (
@@ -63,7 +69,13 @@ internal sealed partial class ResourceUsers(
                 (usage.Kind ?? kind) == kind
                 && projects.MayRead(usage.User.Resource!.ProjectIn(projects), kind, name)
             where kind != ResourceKind.Topic || usage.Reference.Length == 0
-            where version is null || (!usage.IsWrite && NumberOf(usage.Reference) == version)
+            where
+                version is null
+                || (
+                    usage.TakesAnyVersion
+                        ? isOnlyVersion
+                        : !usage.IsWrite && NumberOf(usage.Reference) == version
+                )
             select usage.User;
 
         int? NumberOf(string reference) =>
@@ -146,6 +158,7 @@ internal sealed partial class ResourceUsers(
             () =>
                 ListViewsAsync(scan)
                     .Concat(ListAutomationAsync(scan))
+                    .Concat(ListDocumentsAsync(scan))
                     .Concat(ListJobsAsync(scan))
                     .Concat(ListTasksAsync(scan))
                     .ToListAsync(scan.Token)
@@ -241,26 +254,11 @@ internal sealed partial class ResourceUsers(
                 ResourceKind.Dataset,
                 $"{batch.Dataset}@{batch.DatasetVersion}"
             );
-        }
-
-        foreach (var labeling in await scan.ReadAsync<LabelingSummary>(CatalogKinds.Labeling))
-        {
-            var saved = await grains
-                .GetGrain<ILabelingGrain>(labeling.Name)
-                .GetAsync(null, scan.Token);
-            foreach (var name in FindNames(saved?.Document))
-                yield return Following(
-                    UserOf(DeletionKinds.Labeling, labeling.Name),
-                    kind: null,
-                    name
+            if (batch.Dataset is { } dataset)
+                yield return ResourceUsage.Needing(
+                    user,
+                    ResourceUse.Read(ResourceKind.Dataset, dataset)
                 );
-        }
-
-        foreach (var flow in await scan.ReadAsync<FlowSummary>(CatalogKinds.Flow))
-        {
-            var saved = await grains.GetGrain<IFlowGrain>(flow.Name).GetAsync(scan.Token);
-            foreach (var name in FindNames(saved?.Document))
-                yield return Following(UserOf(DeletionKinds.Flow, flow.Name), kind: null, name);
         }
 
         foreach (var group in await groups.ListAsync(topic: null, scan.Token))
@@ -274,6 +272,46 @@ internal sealed partial class ResourceUsers(
                     ResourceKind.Model,
                     $"{subscription.Model}@{subscription.Version}"
                 );
+        }
+    }
+
+    private async IAsyncEnumerable<ResourceUsage> ListDocumentsAsync(ClusterScan scan)
+    {
+        foreach (var labeling in await scan.ReadAsync<LabelingSummary>(CatalogKinds.Labeling))
+        {
+            if (
+                await grains.GetGrain<ILabelingGrain>(labeling.Name).GetAsync(null, scan.Token)
+                is not { } saved
+            )
+                continue;
+
+            var user = UserOf(DeletionKinds.Labeling, labeling.Name);
+            foreach (var name in ResourceUsage.FindNames(saved.Document))
+                yield return Following(user, kind: null, name);
+            if (!LabelingDocument.TryParse(saved.Document, out var document, out _))
+                continue;
+
+            foreach (var use in document.GetUses(labeling.Name).Where(use => !use.IsWrite))
+                yield return ResourceUsage.Needing(user, use);
+        }
+
+        foreach (var flow in await scan.ReadAsync<FlowSummary>(CatalogKinds.Flow))
+        {
+            if (await grains.GetGrain<IFlowGrain>(flow.Name).GetAsync(scan.Token) is not { } saved)
+                continue;
+
+            var user = UserOf(DeletionKinds.Flow, flow.Name);
+            foreach (var name in ResourceUsage.FindNames(saved.Document))
+                yield return Following(user, kind: null, name);
+            foreach (
+                var usage in await flows.FindAsync(
+                    user,
+                    saved.Document,
+                    parameters: null,
+                    scan.Token
+                )
+            )
+                yield return usage;
         }
     }
 
@@ -301,6 +339,12 @@ internal sealed partial class ResourceUsers(
                 yield return new(user, ResourceKind.Topic, topic);
             foreach (var encoder in spec?.Encoders ?? [])
                 yield return new(user, ResourceKind.Model, $"{encoder.Version}");
+            foreach (
+                var view in (spec?.Data?.Inputs ?? [])
+                    .Select(input => input.Feature?.View)
+                    .OfType<string>()
+            )
+                yield return new(user, ResourceKind.FeatureView, view);
         }
 
         foreach (
@@ -342,9 +386,28 @@ internal sealed partial class ResourceUsers(
             )
                 yield return new(user, use.Kind, use.Name) { IsWrite = use.IsWrite };
 
+            // A flow's run continues with the definition that it started with.
+            if (summary.Kind == FlowRunDocument.Kind)
+            {
+                var run = JsonSerializer.Deserialize<FlowRunDocument>(
+                    task.Spec.Document,
+                    ContractsJson.Options
+                )!;
+                foreach (
+                    var usage in await flows.FindAsync(
+                        user,
+                        run.Text,
+                        run.Ask?.Parameters,
+                        scan.Token
+                    )
+                )
+                    yield return usage;
+            }
+
             // The checkpoint has the versions that the task resolved or produced.
             foreach (
-                var name in FindNames($"{task.Subject} {task.Spec.Document} {task.Checkpoint}")
+                var name in ResourceUsage
+                    .FindNames($"{task.Subject} {task.Spec.Document} {task.Checkpoint}")
                     .Where(name => name.Contains('@'))
             )
             {
@@ -354,7 +417,7 @@ internal sealed partial class ResourceUsers(
         }
     }
 
-    /// <summary>Returns a usage that blocks only if it names a version. Otherwise the user follows whatever has the name next.</summary>
+    /// <summary>Returns a usage that blocks only if it names a version. Otherwise the user follows the newest version.</summary>
     private static ResourceUsage Following(Dependent user, ResourceKind? kind, string target) =>
         new(
             user with
@@ -366,12 +429,6 @@ internal sealed partial class ResourceUsers(
         );
 
     private static Dependent UserOf(string kind, string name) => new(new ResourceRef(kind, name));
-
-    private static IEnumerable<string> FindNames(string? document) =>
-        NameWithVersion().Matches(document ?? "").Select(match => match.Value).Distinct();
-
-    [GeneratedRegex("[a-z0-9][a-z0-9._-]*(@[a-z0-9_-]+)?", RegexOptions.ExplicitCapture, 5_000)]
-    private static partial Regex NameWithVersion();
 
     private sealed record StoredPolicy(ServingPolicy Policy);
 }

@@ -72,7 +72,15 @@ internal sealed class DatasetRule(
         var description = new ResourceDescription
         {
             Attachments = [.. await scan.FindTasksAsync(resource, TaskKinds)],
-            Dependents = [.. await users.FindAsync(resource, scan, _ => dataset.LatestVersion)],
+            Dependents =
+            [
+                .. await users.FindAsync(
+                    resource,
+                    scan,
+                    _ => dataset.LatestVersion,
+                    isOnlyVersion: dataset.Versions.Count == 1
+                ),
+            ],
             HidesSize = dataset.Privacy is { IsPrivate: true },
         };
         if (resource.Version() is not { } version)

@@ -194,7 +194,12 @@ internal sealed class ModelRule(
                 .Select(alias => new Dependent($"the alias '{alias.Key}' of {resource.Name}")),
         ];
         dependents.AddRange(
-            await users.FindAsync(resource, scan, reference => Resolve(model, reference))
+            await users.FindAsync(
+                resource,
+                scan,
+                reference => Resolve(model, reference),
+                isOnlyVersion: model.Versions().All(each => each == version)
+            )
         );
         dependents.AddRange(await FindDerivedAsync(resource, scan));
         if ((await users.ListRoutedAsync(model, scan)).Contains(version))

@@ -1,5 +1,11 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking.Mirroring;
@@ -10,12 +16,33 @@ using OrleansMl.Services.Search;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
-/// <summary>A task takes its trials and steps along, but not the models and datasets that it produced.</summary>
+/// <summary>A task takes its trials and steps along, but not the models and datasets that it produced. Retention keeps a task as long as the version that cites it.</summary>
 internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
     : CancellableRule<IWorkGrain>(DeletionKinds.Task, grains, time)
 {
     public override async Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
         (await scan.ReadAsync<WorkSummary>(CatalogKinds.Work)).Select(ToListed);
+
+    public override async Task<IEnumerable<ResourceRef>> ListInUseAsync(
+        IReadOnlyList<ListedResource> expired,
+        ClusterScan scan
+    )
+    {
+        var models = expired
+            .Where(task => task.Scope?.Kind == DeletionKinds.Model)
+            .Select(task => task.Scope!.Name)
+            .ToHashSet();
+
+        List<ResourceRef> cited = [];
+        foreach (var version in await scan.ReadVersionsAsync(models))
+            cited.AddRange(
+                await scan.FindTasksAsync(
+                    new(DeletionKinds.Model, $"{version.Id}"),
+                    ModelRule.TaskKinds
+                )
+            );
+        return cited;
+    }
 
     public override async Task<ResourceDescription?> DescribeAsync(
         ResourceRef resource,
@@ -42,7 +69,11 @@ internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
                 )
                 : [],
             Attachments = children,
-            Dependents = await FindActiveAsync(resource, task.Spec.SubmittedBy, task.EndedAt, scan),
+            Dependents =
+            [
+                .. await FindActiveAsync(resource, task.Spec.SubmittedBy, task.EndedAt, scan),
+                .. await FindCitingAsync(task, scan),
+            ],
             Tracked =
                 task.Spec.Kind == SearchWork.Kind
                     ? new(DeletionKinds.TrackedRun, MirroredRunIds.OfSearch(task))
@@ -68,16 +99,49 @@ internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
         CancellationToken cancellationToken
     ) => (await grain.CancelAsync(cancellationToken)).EndedAt;
 
+    /// <summary>Lists the existing version that a task is about, or that a search produced.</summary>
+    private async Task<List<Dependent>> FindCitingAsync(WorkSnapshot task, ClusterScan scan)
+    {
+        var version = task is { Spec.Kind: SearchWork.Kind, Result: { } result }
+            ? new(
+                DeletionKinds.Model,
+                $"{JsonSerializer.Deserialize<SearchState>(result, ContractsJson.Options)?.Version}"
+            )
+            : SubjectOf(task.Spec.Kind, task.Subject ?? "");
+        if (version?.Version() is not { } number)
+            return [];
+
+        var name = version.Whole().Name;
+        var exists =
+            version.Kind == DeletionKinds.Model
+                ? (
+                    await scan.OnceAsync(
+                        name,
+                        () => Grains.GetGrain<IModelGrain>(name).GetAsync(scan.Token)
+                    )
+                )?.HasVersion(number)
+                : (
+                    await scan.OnceAsync(
+                        name,
+                        () => Grains.GetGrain<IDatasetGrain>(name).GetAsync(scan.Token)
+                    )
+                )?.Versions.Contains(number);
+        return exists == true ? [new(version) { IsBlocking = false, Retains = true }] : [];
+    }
+
+    private static ResourceRef? SubjectOf(string kind, string subject) =>
+        kind switch
+        {
+            FlowRunDocument.Kind => new(DeletionKinds.Flow, subject),
+            _ when ModelRule.TaskKinds.Contains(kind) => new(DeletionKinds.Model, subject),
+            _ when DatasetRule.TaskKinds.Contains(kind) => new(DeletionKinds.Dataset, subject),
+            _ => null,
+        };
+
     private ListedResource ToListed(WorkSummary task)
     {
         var subject = task.Subject?.Split('@')[0] ?? "";
-        ResourceRef? scope = task.Kind switch
-        {
-            FlowRunDocument.Kind => new(DeletionKinds.Flow, subject),
-            _ when ModelRule.TaskKinds.Contains(task.Kind) => new(DeletionKinds.Model, subject),
-            _ when DatasetRule.TaskKinds.Contains(task.Kind) => new(DeletionKinds.Dataset, subject),
-            _ => null,
-        };
+        var scope = SubjectOf(task.Kind, subject);
         return new(new(Kind, task.Id), task.SubmittedAt, $"{task.Kind} {subject}", scope)
         {
             IsLeftover = task.Kind is PublishWork.Kind or ImportWork.Kind or ValidateWork.Kind,
