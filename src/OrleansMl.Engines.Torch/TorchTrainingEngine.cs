@@ -172,16 +172,15 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             torch.set_num_threads(job.Threads);
 
         var plan = TrainingPlanner.Plan(
-            job.ParseConfig(File.OpenRead),
+            DocumentFrequencies.Fit(
+                job.ParseConfig(File.OpenRead),
+                _reader,
+                job,
+                new WorkerPulse(BudgetOf(job), observer)
+            ),
             job.Dataset,
             dataDecides: job.DataDecides,
             start: StartWeights.Read(job.Start)
-        );
-        plan = DocumentFrequencies.Fit(
-            plan,
-            _reader,
-            job,
-            new WorkerPulse(BudgetOf(job), observer)
         );
 
         // The configuration counts the steps of all slots.
@@ -300,8 +299,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             : isFitted ? Fit()
             : plan.Model.IsKernel()
                 ? new KernelTrainer(job, plan, Load(plan), lossRecorder, _time, batcher.Value)
-            : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
-                ? new NewtonTrainer(job, plan, Load(plan), lossRecorder, _time, batcher.Value)
+            : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton ? Solve(Load(plan))
             : new Trainer(
                 job,
                 plan,
@@ -435,6 +433,27 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 () => Load(part),
                 tables => tables.Filled.Sum(table => table.Bytes)
             );
+
+        NewtonTrainer Solve(TrainingTables tables)
+        {
+            var penalty = PenaltyTuning.Choose(plan, tables.Train, Beat);
+            if (plan.Trainer.Optimizer.TunesPenalty)
+                plan = plan with
+                {
+                    Trainer = plan.Trainer with
+                    {
+                        Optimizer = plan.Trainer.Optimizer with { Penalty = penalty },
+                    },
+                    Notes = [.. plan.Notes, PenaltyTuning.Describe(penalty)],
+                };
+            return new(job, plan, tables, lossRecorder, _time, batcher.Value);
+        }
+
+        void Beat()
+        {
+            observer.Stop.ThrowIfCancellationRequested();
+            observer.OnActivity();
+        }
 
         FittedTraining Fit() =>
             new(job, plan, LoadOnce, lossRecorder, _time, () => batcher.Value, record, cache);

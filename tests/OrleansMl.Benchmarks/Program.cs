@@ -25,6 +25,7 @@ return await BenchCommand.RunAsync(
         ["pretrained"] = PretrainedBench.RunAsync,
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
+        ["text"] = TextBench.RunAsync,
         ["overhead"] = OverheadBench.RunAsync,
         ["validation"] = ValidationBench.RunAsync,
         ["sources"] = SourcesBench.RunAsync,

@@ -4,10 +4,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Models;
-using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Cli.Search;
@@ -30,26 +26,21 @@ internal sealed class AutoEncoders(CliSession session)
         if (named.Length > 0)
             return named is ["none"] ? [] : named;
 
-        var inputs = ColumnChooser
-            .Choose(dataset, excluded, [], takesRemarks: true)
-            .Where(choice => choice.Type is FeatureType.Image or FeatureType.Text)
-            .Select(choice => dataset.Schema.First(column => column.Name == choice.Column))
-            .Where(column => column.Kind is ColumnKind.ImageFile or ColumnKind.Text)
-            .ToLookup(column => column.Kind, column => $"'{column.Name}'");
+        var inputs = EncoderChooser.FindInputs(dataset, excluded);
         if (inputs.Count == 0)
             return [];
 
         var found = await FindAsync([.. inputs.Select(columns => columns.Key)], model);
         foreach (var columns in inputs)
         {
-            var names = string.Join(", ", columns);
+            var names = string.Join(", ", columns.Select(column => $"'{column}'"));
             if (found.TryGetValue(columns.Key, out var encoder))
                 session.Note(
                     $"Using the encoder {encoder} for {names}; choose another with --encoder. The first trial embeds all rows, even if that exceeds the budget."
                 );
             else if (columns.Key is ColumnKind.Text)
                 session.Note(
-                    $"No text encoder was found, so the models use the n-grams of {names}. A pretrained encoder is usually more accurate. {EncoderAdvice.Import}"
+                    $"No text encoder was found, so the models use the n-grams of {names}. A pretrained encoder often adds accuracy. {EncoderAdvice.Import}"
                 );
             else
                 throw new InvalidInputException(
@@ -59,7 +50,6 @@ internal sealed class AutoEncoders(CliSession session)
         return [.. found.Values.Select(version => $"{version}")];
     }
 
-    /// <summary>Finds the most recently updated encoder of each kind.</summary>
     private async Task<Dictionary<ColumnKind, ModelVersionId>> FindAsync(
         HashSet<ColumnKind> kinds,
         string model
@@ -73,32 +63,24 @@ internal sealed class AutoEncoders(CliSession session)
                     .ToListAsync(session.Stopping)
                     .AsTask()
             ) ?? [];
-        Dictionary<ColumnKind, ModelVersionId> found = [];
-        foreach (var candidate in models.Where(IsUsable).OrderByDescending(each => each.UpdatedAt))
-        {
-            if (
-                await FindOriginalAsync(candidate) is { } version
-                && Encoders.InputOf(version.Signature)?.Kind is { } kind
-                && kinds.Remove(kind)
-            )
-                found[kind] = version.Id;
-            if (kinds.Count == 0)
-                break;
-        }
-        return found;
+        return await EncoderChooser.ChooseAsync(
+            kinds,
+            models.Where(IsUsable),
+            (name, number) =>
+                ReadAsync(
+                    session.Client.Models.GetVersionAsync(name, $"{number}", session.Stopping)
+                )
+        );
 
         // A model of a project that the caller cannot see is listed only if it is shared.
         bool IsUsable(ModelSummary candidate) =>
-            candidate is { IsPipeline: false, LatestVersion: > 0 }
-            && (
-                projects.FirstOrDefault(project => project.Name == OwnerOf(candidate.Name))
-                    is not { } owner
-                || owner.Name == OwnerOf(model)
-                || owner.Shares.Any(share =>
-                    share.Kind is ResourceKind.Model
-                    && share.Name == candidate.Name
-                    && share.With == OwnerOf(model)
-                )
+            projects.FirstOrDefault(project => project.Name == OwnerOf(candidate.Name))
+                is not { } owner
+            || owner.Name == OwnerOf(model)
+            || owner.Shares.Any(share =>
+                share.Kind is ResourceKind.Model
+                && share.Name == candidate.Name
+                && share.With == OwnerOf(model)
             );
 
         string OwnerOf(string name) =>
@@ -108,21 +90,6 @@ internal sealed class AutoEncoders(CliSession session)
                 )
                 ?.Name
             ?? ProjectSnapshot.DefaultName;
-    }
-
-    /// <summary>Returns a model's champion or newest version. A quantized one cannot be trained on, so its original takes its place.</summary>
-    private async Task<ModelVersionSnapshot?> FindOriginalAsync(ModelSummary model)
-    {
-        var version = await GetAsync(
-            model.Name,
-            model.Aliases.GetValueOrDefault(PromotionPolicy.ChampionAlias, model.LatestVersion)
-        );
-        return version?.Lineage.QuantizedFrom is { } original
-            ? await GetAsync(original.Name, original.Version)
-            : version;
-
-        Task<ModelVersionSnapshot?> GetAsync(string name, int number) =>
-            ReadAsync(session.Client.Models.GetVersionAsync(name, $"{number}", session.Stopping));
     }
 
     /// <summary>Returns null if a resource was deleted meanwhile, or if the caller may not read it.</summary>

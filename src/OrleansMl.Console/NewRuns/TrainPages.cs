@@ -63,7 +63,7 @@ internal static class TrainPages
 
         var config =
             form.Type is FormModelType.AutoMl
-                ? SearchForm.WriteFirstTrial(yaml, form.Dataset)
+                ? SearchForm.WriteFirstTrial(yaml, form.Dataset, form.UsedEncoders)
                 : yaml;
         await Submissions.AuthorizeAsync(context, "check", RunSubmission.GetUses(config));
         return await submission.CheckAsync(

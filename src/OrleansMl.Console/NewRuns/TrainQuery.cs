@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Forms;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Gateway.Training;
 
 namespace OrleansMl.Console.NewRuns;
 
@@ -28,7 +29,7 @@ internal static class TrainQuery
                 $"Dataset '{reference}' was not found. Import it first."
             );
 
-        return new TrainingForm
+        var form = new TrainingForm
         {
             Dataset = dataset,
             Target = QueryReading.Text(request, "target") is { } target
@@ -42,12 +43,25 @@ internal static class TrainQuery
                     .OfType<string>()
                     .Select(name => FindColumn(dataset, name)),
             ],
-            Type = ReadType(Field(request, "type"), dataset),
+            SkipsEncoders = Field(request, "encoders") is "none",
             Settings = FormSetting
                 .All.Where(setting => Field(request, setting.Name) is not null)
                 .ToDictionary(setting => setting.Name, setting => Field(request, setting.Name)!),
             Folds = Field(request, "folds"),
             Model = Field(request, "model"),
+        };
+        form = form with
+        {
+            Encoders = await RegisteredEncoders.ChooseAsync(
+                context,
+                dataset,
+                [.. form.Excluded, form.Target ?? ""],
+                form.Model ?? reference.Name
+            ),
+        };
+        return form with
+        {
+            Type = Field(request, "type") is { } type ? ReadType(type) : form.SuggestType(),
         };
     }
 
@@ -77,15 +91,8 @@ internal static class TrainQuery
         )?.Name
         ?? name;
 
-    private static FormModelType ReadType(string? name, DatasetManifest dataset)
+    private static FormModelType ReadType(string name)
     {
-        if (name is null)
-            return dataset.Schema.Any(column =>
-                column.Kind is ColumnKind.Image or ColumnKind.ImageFile
-            )
-                ? FormModelType.Network
-                : FormModelType.Trees;
-
         var types = Enum.GetValues<FormModelType>().ToDictionary(NameOf);
         return types.TryGetValue(name, out var type)
             ? type

@@ -51,6 +51,13 @@ public sealed record ModelLineage
     public bool UsesRevisedDefaults { get; init; }
 
     /// <summary>
+    /// Whether the run uses the text defaults that came after release 0.4.0: the detection of long texts, and a vocabulary for linear models.
+    /// False for a run that an earlier release submitted or might resume.
+    /// </summary>
+    [Id(96)]
+    public bool UsesTextVocabulary { get; init; }
+
+    /// <summary>
     /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
     /// earlier.
     /// </summary>

@@ -67,6 +67,12 @@ public sealed record SearchState
     public bool IsAnytime { get; init; }
 
     /// <summary>
+    /// Whether the search's linear models get a vocabulary for text, and whether it compares a text encoder with n-grams. False for a
+    /// search that release 0.4.0 or earlier began or might resume.
+    /// </summary>
+    public bool UsesTextVocabulary { get; init; }
+
+    /// <summary>
     /// The model families, such as <c>network</c>, that an automatic search did not manage to score in any trial. The list is filled in
     /// when the trials end.
     /// </summary>

@@ -76,6 +76,13 @@ public sealed record TrainingRunSpec
     public bool UsesRevisedDefaults { get; init; }
 
     /// <summary>
+    /// Whether the run uses the text defaults that came after release 0.4.0: the detection of long texts, and a vocabulary for linear models.
+    /// False for a run that an earlier release submitted or might resume.
+    /// </summary>
+    [Id(96)]
+    public bool UsesTextVocabulary { get; init; }
+
+    /// <summary>
     /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.
     /// </summary>
     [Id(11)]

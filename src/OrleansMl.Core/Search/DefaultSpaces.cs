@@ -21,13 +21,13 @@ internal static class DefaultSpaces
     )
     {
         var keys = new SharedKeys(document, dataset, model, isAnytime);
-        var all = SpacesWith(keys.Write(omitsTime: false));
+        var all = SpacesWith(omitsTime: false);
         if (!keys.CanOmitTime)
             return all;
 
         // Later rows lie outside the time column's training range. Whether its trend and calendar parts help or mislead
         // depends on the data, so the folds decide. Networks extrapolate erratically and never get it.
-        var timeless = SpacesWith(keys.Write(omitsTime: true))
+        var timeless = SpacesWith(omitsTime: true)
             .ConvertAll(space =>
                 space with
                 {
@@ -43,16 +43,46 @@ internal static class DefaultSpaces
         );
         return [.. timeless, .. withTime];
 
-        List<NamedSpace> SpacesWith(string head)
-        {
-            var families = new ModelFamilies(head, keys.Cost);
-            return WithoutExcluded(
+        List<NamedSpace> SpacesWith(bool omitsTime) =>
+            WithoutExcluded(
                 isAnytime
-                    ? families.CheapestFirst(document.Budget, keys.Folds.Tried ?? keys.Folds.Folds)
-                    : families.OfRelease020(document.Budget),
+                    ? CheapestFirst(keys, document.Budget, omitsTime)
+                    : new ModelFamilies(keys.Write(omitsTime), keys.Cost).OfRelease020(
+                        document.Budget
+                    ),
                 document
             );
-        }
+    }
+
+    private static List<NamedSpace> CheapestFirst(SharedKeys keys, TimeSpan budget, bool omitsTime)
+    {
+        var spaces = SpacesOf(TextFeatures.Default);
+        if (!keys.ComparesTextFeatures)
+            return spaces;
+
+        // Either kind of feature can be far better than the other. Both together are the safest single trial.
+        return
+        [
+            Linear(TextFeatures.Both, "n-grams and encoder"),
+            Linear(TextFeatures.Ngrams, "n-grams"),
+            Linear(TextFeatures.Default, "encoder"),
+            .. spaces.Where(space => space.Family is not ModelFamilies.Linear),
+        ];
+
+        List<NamedSpace> SpacesOf(TextFeatures text) =>
+            new ModelFamilies(keys.Write(omitsTime, text), keys.CostOf(text)).CheapestFirst(
+                budget,
+                keys.Folds.Tried ?? keys.Folds.Folds,
+                keys.ComparesTextFeatures
+            );
+
+        NamedSpace Linear(TextFeatures text, string features) =>
+            SpacesOf(text).First(space => space.Family is ModelFamilies.Linear) with
+            {
+                Name = $"{ModelFamilies.Linear} ({features})",
+                Text = text,
+                IsLeading = true,
+            };
     }
 
     private static List<NamedSpace> WithoutExcluded(

@@ -57,13 +57,19 @@ internal static class Finalists
     public static SearchState NotePassedOver(
         SearchState state,
         SearchTrial best,
-        SearchTrial chosen,
-        bool isLate
+        SearchTrial chosen
     )
     {
-        var note = isLate
-            ? $"Trial {best.Number} ({best.Space}) scored best, but there was no time left to train it on all rows. Increase the budget."
-            : $"Trial {best.Number} ranks first, but trial {chosen.Number} became the final model. The search selects ensemble members by their {(state.HasNumbers ? "error" : "log loss")} over all scored rows, and it selected only trial {chosen.Number}. To get the top-ranked trial, set 'ensemble: 1' in the search document.";
+        var note =
+            $"Trial {best.Number} ranks first, but trial {chosen.Number} became the final model. The search selects ensemble members by their {(state.HasNumbers ? "error" : "log loss")} over all scored rows, and it selected only trial {chosen.Number}. To get the top-ranked trial, set 'ensemble: 1' in the search document.";
+        return state with { Notes = [.. state.Notes, note] };
+    }
+
+    /// <summary>Adds a note that the final training is not expected to end within the budget.</summary>
+    public static SearchState NoteLate(SearchState state, SearchTrial best)
+    {
+        var note =
+            $"Trial {best.Number} ({best.Space}) scored best, so it is trained on all rows even if that exceeds the time budget.";
         return state with { Notes = [.. state.Notes, note] };
     }
 

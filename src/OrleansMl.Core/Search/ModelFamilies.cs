@@ -57,7 +57,8 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>Returns the spaces, ordered by the estimated cost of their quick defaults.</summary>
     /// <param name="budget">The search's budget.</param>
     /// <param name="folds">The folds that a trial trains.</param>
-    public List<NamedSpace> CheapestFirst(TimeSpan budget, int folds)
+    /// <param name="encodesText">Whether the linear models' penalties are to suit text embeddings.</param>
+    public List<NamedSpace> CheapestFirst(TimeSpan budget, int folds, bool encodesText = false)
     {
         var secondsPerFold =
             TableCost.NominalSeconds(budget)
@@ -75,8 +76,26 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         // Trees are the safest single trial, so a cheaper linear model still comes after them.
         var networks = new NetworkFamily(head, cost);
         var withTorch = networks.Create(secondsPerFold);
-        if (cost.IsSolvable && cost.LinearSeconds <= LinearFraction * secondsPerFold)
-            families.Add((LinearModels(), Math.Max(treeSeconds, cost.LinearSeconds)));
+        // On text, a linear model is hard to beat but depends on its penalty, so other families wait for that to be tuned.
+        if (cost.SolvesVocabularies)
+            families.Add(
+                (
+                    WideLinearModels(cost.IsRegression ? 16 : 1) with
+                    {
+                        IsLeading = true,
+                    },
+                    treeSeconds
+                )
+            );
+        else if (cost.IsSolvable && cost.LinearSeconds <= LinearFraction * secondsPerFold)
+            families.Add(
+                (
+                    encodesText && cost.HasEmbeddings
+                        ? WideLinearModels(cost.IsRegression ? 400 : 25)
+                        : LinearModels(),
+                    Math.Max(treeSeconds, cost.LinearSeconds)
+                )
+            );
         else
             withTorch = withTorch.Append(networks.CreateLinear());
         if (cost.Features <= KernelFamily.MaxFeatures)
@@ -121,10 +140,24 @@ internal sealed class ModelFamilies(string head, TableCost cost)
                 + "trainer: { optimizer: { type: newton, penalty: { from: 0.003, to: 300, scale: log } } }"
         );
         return new(Linear, space, [Penalty("1"), Penalty("0.01"), Penalty("30")]);
-
-        static Dictionary<string, string> Penalty(string penalty) =>
-            new() { ["trainer.optimizer.penalty"] = penalty };
     }
+
+    /// <summary>Returns linear models on text, whose typical penalty grows with the squared length of a row's features.</summary>
+    private NamedSpace WideLinearModels(double typical)
+    {
+        var space = SearchSpace.Read(
+            head
+                + $"trainer: {{ optimizer: {{ type: newton, penalty: {{ from: {Text(typical / 50)}, to: {Text(typical * 50)}, scale: log }} }} }}"
+        );
+        return new(
+            Linear,
+            space,
+            [Penalty(Text(typical)), Penalty(Text(typical * 5)), Penalty(Text(typical / 5))]
+        );
+    }
+
+    private static Dictionary<string, string> Penalty(string penalty) =>
+        new() { ["trainer.optimizer.penalty"] = penalty };
 
     private NamedSpace BoostedTrees(int iterations, int quickIterations) =>
         new(

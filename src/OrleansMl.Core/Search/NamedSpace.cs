@@ -18,6 +18,12 @@ public sealed record NamedSpace(
     /// <summary>Whether the time column is left out of the inputs. The members of an ensemble must agree in this.</summary>
     public bool OmitsTime { get; init; }
 
+    /// <summary>The features of the free-text columns. The members of an ensemble must agree in this too.</summary>
+    internal TextFeatures Text { get; init; }
+
+    /// <summary>Whether all its initial trials come before those of the other spaces.</summary>
+    internal bool IsLeading { get; init; }
+
     /// <summary>Returns a copy that tries earlier searches' best values right after its own first trial.</summary>
     public NamedSpace After(IEnumerable<IReadOnlyDictionary<string, string>> past)
     {

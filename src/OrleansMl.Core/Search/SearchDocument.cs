@@ -190,6 +190,9 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The resolved encoders, once the search has begun.</summary>
     internal IReadOnlyList<EncoderFile> EncoderFiles { get; init; } = [];
 
+    /// <summary>See <see cref="Contracts.Search.SearchState.UsesTextVocabulary"/>.</summary>
+    internal bool UsesTextVocabulary { get; init; } = true;
+
     /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
     internal IEnumerable<string> ListEncoders() =>
         (

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Search;
 
@@ -10,14 +11,22 @@ public static class SearchForm
     /// <summary>Returns the training configuration of a search's first trial. All trials share its data and its target.</summary>
     /// <param name="yaml">The search definition.</param>
     /// <param name="dataset">The version that it names.</param>
+    /// <param name="encoders">The encoders that it names.</param>
     /// <exception cref="InvalidInputException">The definition is invalid or does not fit the dataset.</exception>
-    public static string WriteFirstTrial(string yaml, DatasetManifest dataset)
+    public static string WriteFirstTrial(
+        string yaml,
+        DatasetManifest dataset,
+        IReadOnlyList<EncoderFile>? encoders = null
+    )
     {
         var search =
             Read(yaml, out var errors)
             ?? throw DocumentError.ToException("search definition", errors);
         var spaces = SearchSubject.SpacesOf(
-            search,
+            search with
+            {
+                EncoderFiles = encoders ?? [],
+            },
             dataset,
             SearchSubject.ModelOf(search, dataset)
         );

@@ -123,7 +123,7 @@ internal sealed class SearchPlan(
             }
             : trial;
 
-    /// <summary>Enumerates the spaces' initial trials round-robin.</summary>
+    /// <summary>Enumerates the spaces' initial trials round-robin, those of the leading spaces first.</summary>
     private IEnumerable<(NamedSpace Space, IReadOnlyDictionary<string, string> Values)> Begin() =>
         Enumerable
             .Range(0, spaces.Max(space => space.First.Count))
@@ -131,7 +131,8 @@ internal sealed class SearchPlan(
                 spaces
                     .Where(space => round < space.First.Count)
                     .Select(space => (space, space.First[round]))
-            );
+            )
+            .OrderByDescending(trial => trial.space.IsLeading);
 
     /// <summary>Samples a space, favoring the one with the best trial but excluding none.</summary>
     private NamedSpace Choose(IReadOnlyList<SearchTrial> known, ref SplitMix64 random)

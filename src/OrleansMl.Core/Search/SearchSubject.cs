@@ -89,6 +89,7 @@ public static class SearchSubject
             Dataset = dataset.Id,
             Model = model,
             IsAnytime = true,
+            UsesTextVocabulary = document.UsesTextVocabulary,
             Encoders =
                 document.EncoderFiles.Count == 0
                     ? null

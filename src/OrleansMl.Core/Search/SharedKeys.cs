@@ -19,6 +19,7 @@ internal sealed class SharedKeys
     private readonly List<string> _except;
     private readonly List<ColumnChoice> _inputs;
     private readonly string? _time;
+    private readonly bool _isAnytime;
 
     public SharedKeys(
         SearchDocument document,
@@ -27,7 +28,7 @@ internal sealed class SharedKeys
         bool isAnytime
     )
     {
-        (_document, _dataset, _model) = (document, dataset, model);
+        (_document, _dataset, _model, _isAnytime) = (document, dataset, model, isAnytime);
         _time = document.Time ?? dataset.Splits.Time;
         Outputs = ChooseOutputs(isAnytime ? document : document with { Optimize = [] }, dataset);
 
@@ -46,16 +47,13 @@ internal sealed class SharedKeys
                     [.. _except, .. Outputs.Select(output => output.Column)],
                     [],
                     takesRemarks: true,
-                    findsMostlyUniqueText: isAnytime
+                    findsMostlyUniqueText: isAnytime,
+                    findsLongText: document.UsesTextVocabulary
                 )
                 .Where(choice => choice.Type is not null),
         ];
         RequireImageEncoder();
-        Cost = TableCost
-            .Of(dataset, Outputs, _inputs.Where(input => EncoderOf(input) is null))
-            .WithEmbeddings(_inputs.Sum(input => EncoderOf(input)?.Width() ?? 0));
-        if (isAnytime)
-            Cost = Cost with { Rows = SearchFolds.CountLabeledRows(dataset, Outputs[0].Column) };
+        Cost = CostOf(TextFeatures.Default);
         Folds = isAnytime
             ? SearchFolds.For(document, dataset, Cost, Outputs[0].Column)
             : SearchFolds.For(document, dataset);
@@ -70,8 +68,40 @@ internal sealed class SharedKeys
     /// <summary>Whether the time column is an input, but not the only one.</summary>
     public bool CanOmitTime => _inputs.Count > 1 && _inputs.Exists(input => input.Column == _time);
 
+    /// <summary>Whether the search compares a text encoder with n-grams.</summary>
+    public bool ComparesTextFeatures =>
+        _isAnytime
+        && _document.UsesTextVocabulary
+        && _inputs.Exists(input => input.Type is FeatureType.Text && EncoderOf(input) is not null);
+
+    /// <summary>Returns the table's shape with these features for its free text.</summary>
+    public TableCost CostOf(TextFeatures text)
+    {
+        var encoded = _inputs.FindAll(input =>
+            EncoderOf(input) is not null
+            && (text, input.Type) is not (TextFeatures.Ngrams, FeatureType.Text)
+        );
+        var plain = _inputs.FindAll(input =>
+            !encoded.Contains(input) || (text, input.Type) is (TextFeatures.Both, FeatureType.Text)
+        );
+        var cost = TableCost
+            .Of(_dataset, Outputs, plain)
+            .WithEmbeddings(encoded.Sum(input => EncoderOf(input)!.Width()));
+        if (!_isAnytime)
+            return cost;
+
+        return cost with
+        {
+            Rows = SearchFolds.CountLabeledRows(_dataset, Outputs[0].Column),
+            Vocabularies = _document.UsesTextVocabulary
+                ? plain.Count(input => input.Type is FeatureType.Text)
+                : 0,
+            IsRegression = Outputs[0].Type is FeatureType.Number,
+        };
+    }
+
     /// <summary>Returns the YAML, ending in a line break.</summary>
-    public string Write(bool omitsTime)
+    public string Write(bool omitsTime, TextFeatures text = TextFeatures.Default)
     {
         List<string> lines = [$"model: {_model}", $"dataset: {_dataset.Id}"];
         if (_document.Features.Count > 0)
@@ -85,7 +115,9 @@ internal sealed class SharedKeys
             lines.Add($"features: [{string.Join(", ", _document.Features.Select(Write))}]");
         }
 
-        lines.Add($"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except)}");
+        lines.Add(
+            $"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except, text)}"
+        );
         lines.Add($"output_features: [{string.Join(", ", Outputs.Select(Write))}]");
         lines.Add($"cross_validation: {SearchFolds.Write(Folds)}");
         return string.Join('\n', lines) + '\n';
@@ -142,17 +174,23 @@ internal sealed class SharedKeys
             );
     }
 
-    private string WriteInputs(List<string> except)
+    private string WriteInputs(List<string> except, TextFeatures text)
     {
         List<string> keys = [];
         if (except.Count > 0)
             keys.Add($"except: {Write(except)}");
         if (_inputs.Exists(input => input.Type is FeatureType.Text or FeatureType.Tags))
             keys.Add("text: true");
-        if (_document.EncoderFiles.Count > 0)
-            keys.Add(
-                $"encoders: {Write(_document.EncoderFiles.Select(file => $"{file.Encoder.Version}"))}"
-            );
+        var encoders = _document
+            .EncoderFiles.Where(file =>
+                (text, file.InputType()) is not (TextFeatures.Ngrams, FeatureType.Text)
+            )
+            .Select(file => $"{file.Encoder.Version}")
+            .ToList();
+        if (encoders.Count > 0)
+            keys.Add($"encoders: {Write(encoders)}");
+        if (text is TextFeatures.Both)
+            keys.Add("keep_ngrams: true");
         return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
     }
 

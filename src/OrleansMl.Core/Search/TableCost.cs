@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -67,6 +69,18 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
 
     /// <summary>Whether an input is text without an encoder.</summary>
     public bool HasText { get; private init; }
+
+    /// <summary>The text inputs for which a solved linear model gets a vocabulary.</summary>
+    public int Vocabularies { get; init; }
+
+    /// <summary>Whether a linear model with vocabularies is solved, by the rule of a single training run.</summary>
+    public bool SolvesVocabularies =>
+        Vocabularies > 0
+        && Rows * (Columns + (Vocabularies * TextDefaults.VocabularyWidth)) * Classes
+            <= AutomaticSettings.MaxVocabularyWork;
+
+    /// <summary>Whether the first target is a number.</summary>
+    public bool IsRegression { get; init; }
 
     /// <summary>Whether some of the columns are the outputs of frozen encoders.</summary>
     public bool HasEmbeddings { get; private init; }

@@ -22,6 +22,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     /// <summary>Part of the document's hash, so that scores from an earlier way of forming folds are not reused.</summary>
     public int FoldsVersion { get; init; }
 
+    /// <summary>See <see cref="Contracts.Search.SearchState.UsesTextVocabulary"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UsesTextVocabulary { get; init; }
+
     /// <summary>The version that every fold fine-tunes; null if it trains from scratch.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelVersionId? Start { get; init; }

@@ -39,6 +39,8 @@ public sealed class ModelInputs
             places.TryAdd(Encoding.UTF8.GetBytes(ColumnOf(i)), i);
         }
 
+        HasOneColumn = byColumn.Count == 1;
+
         // An exact column name wins over an input's name, which may be a normalized form of another column.
         var shadowed = new HashSet<string>();
         for (var i = 0; i < _names.Length; i++)
@@ -99,6 +101,9 @@ public sealed class ModelInputs
 
     /// <summary>Whether several inputs were trained on one column.</summary>
     public bool SharesColumns { get; }
+
+    /// <summary>Whether all inputs were trained on the same column.</summary>
+    public bool HasOneColumn { get; }
 
     /// <summary>Returns the first input trained on the same column, whose value is this input's fallback; -1 if there is none.</summary>
     public int SharedWith(int place) => _shares[place];

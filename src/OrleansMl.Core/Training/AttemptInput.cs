@@ -84,12 +84,16 @@ public sealed record AttemptInput
     /// </summary>
     public bool UsesRevisedDefaults { get; init; } = true;
 
+    /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.UsesTextVocabulary"/>.</summary>
+    public bool UsesTextVocabulary { get; init; } = true;
+
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
     /// <param name="open">Opens the files of <see cref="Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
             UsesRevisedDefaults = UsesRevisedDefaults,
+            UsesTextVocabulary = UsesTextVocabulary,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 

@@ -100,6 +100,11 @@ internal sealed class BatchAssembler : IDisposable
             case FeatureColumn.Dense dense:
                 Gather(dense.Values, rows, destination);
                 break;
+            case FeatureColumn.Sparse { Values: var sparse }:
+                var values = MemoryMarshal.Cast<byte, float>(destination);
+                for (var i = 0; i < rows.Length; i++)
+                    sparse.Expand(rows[i], values[(i * sparse.Width)..]);
+                break;
         }
     }
 
@@ -213,6 +218,7 @@ internal sealed class BatchAssembler : IDisposable
             ),
             FeatureColumn.Category => torch.empty(rows, dtype: torch.ScalarType.Int64),
             FeatureColumn.Dense dense => torch.empty(rows, dense.Values.Width),
+            FeatureColumn.Sparse sparse => torch.empty(rows, sparse.Values.Width),
             _ => throw new NotSupportedException(
                 $"{column.GetType().Name} cannot be converted to a tensor."
             ),

@@ -109,7 +109,7 @@ internal sealed class DuplicateRows
         var (combinations, needed) = (1.0, Sparsity * distinct.Count);
         foreach (var feature in table.Features)
         {
-            if (feature is FeatureColumn.Image)
+            if (feature is FeatureColumn.Image or FeatureColumn.Sparse)
                 return true;
             if (feature is FeatureColumn.Category category)
                 combinations /= MatchProbability([
@@ -146,6 +146,7 @@ internal sealed class DuplicateRows
             {
                 FeatureColumn.Image image => image.Rows[row],
                 FeatureColumn.Category category => MemoryMarshal.AsBytes(category.Index[row]),
+                FeatureColumn.Sparse sparse => MemoryMarshal.AsBytes(sparse.Values[row]),
                 _ => MemoryMarshal.AsBytes(((FeatureColumn.Dense)feature).Values[row]),
             };
     }

@@ -15,6 +15,7 @@ internal abstract record FeatureColumn
         {
             Image image => image.Rows,
             Category category => category.Index,
+            Sparse sparse => sparse.Values,
             _ => ((Dense)this).Values,
         };
 
@@ -24,6 +25,7 @@ internal abstract record FeatureColumn
         {
             (Image a, Image b) => a with { Rows = a.Rows.Concat(b.Rows) },
             (Category a, Category b) => new Category(a.Index.Concat(b.Index)),
+            (Sparse a, Sparse b) => new Sparse(a.Values.Concat(b.Values)),
             (Dense a, Dense b) => new Dense(a.Values.Concat(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
         };
@@ -34,6 +36,7 @@ internal abstract record FeatureColumn
         {
             Image image => image with { Rows = image.Rows.First(rows) },
             Category category => new Category(category.Index.First(rows)),
+            Sparse sparse => new Sparse(sparse.Values.First(rows)),
             _ => new Dense(((Dense)this).Values.First(rows)),
         };
 
@@ -43,6 +46,7 @@ internal abstract record FeatureColumn
         {
             Image image => image with { Rows = image.Rows.Take(rows) },
             Category category => new Category(category.Index.Take(rows)),
+            Sparse sparse => new Sparse(sparse.Values.Take(rows)),
             _ => new Dense(((Dense)this).Values.Take(rows)),
         };
 
@@ -83,4 +87,7 @@ internal abstract record FeatureColumn
 
     /// <summary>Numbers, booleans and vectors, imputed and scaled.</summary>
     public sealed record Dense(RowStore<float> Values) : FeatureColumn;
+
+    /// <summary>The same without zeros, for a text with a vocabulary and the inputs that share its tensor.</summary>
+    public sealed record Sparse(SparseRowStore Values) : FeatureColumn;
 }

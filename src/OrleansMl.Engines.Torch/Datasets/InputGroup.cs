@@ -16,6 +16,16 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             input.Transform is CategoryTransform && IsForTrees ? 1 : DenseWidthOf(input.Transform)
         );
 
+    /// <summary>The expected non-zero floats per row if the group is stored sparsely in memory; otherwise null.</summary>
+    public int? SparseEntries =>
+        !IsForTrees && Inputs.Any(input => input.Transform is TextTransform { HasVocabulary: true })
+            ? Inputs.Sum(input =>
+                input.Transform is TextTransform { HasVocabulary: true } text
+                    ? text.MeanTerms
+                    : DenseWidthOf(input.Transform)
+            )
+            : null;
+
     /// <summary>Whether the group feeds trees, which take a category as a single number.</summary>
     public bool IsForTrees { get; init; }
 

@@ -213,31 +213,43 @@ internal sealed class TableFiller
                     input++;
                     break;
                 case FeatureColumn.Dense dense:
-                    var values = dense.Values[index];
-                    foreach (var member in _groups[g].Inputs)
-                    {
-                        if (member.Transform is CategoryTransform)
-                        {
-                            values[0] = IndexOf(input, columns[input], row);
-                            input++;
-                            values = values[1..];
-                            continue;
-                        }
-                        if (member.Transform is TagsTransform tags)
-                            WriteTags(tags, input, columns[input].Texts![row] ?? "", values);
-                        else
-                            TableColumnWriter.WriteDense(
-                                member.Transform,
-                                columns[input],
-                                row,
-                                values
-                            );
-                        input++;
-                        values = values[InputGroup.DenseWidthOf(member.Transform)..];
-                    }
+                    input = WriteGroup(_groups[g], input, columns, row, dense.Values[index]);
+                    break;
+                case FeatureColumn.Sparse { Values: var sparse }:
+                    input = WriteGroup(_groups[g], input, columns, row, sparse.Buffer);
+                    sparse.Set(index, sparse.Buffer);
                     break;
             }
         }
+    }
+
+    /// <summary>Writes the floats of a group that begins with <paramref name="input"/>, and returns the input after it.</summary>
+    private int WriteGroup(
+        InputGroup group,
+        int input,
+        IReadOnlyList<ColumnBatch> columns,
+        int row,
+        Span<float> values
+    )
+    {
+        foreach (var member in group.Inputs)
+        {
+            if (member.Transform is CategoryTransform)
+                values[0] = IndexOf(input, columns[input], row);
+            else if (member.Transform is TagsTransform tags)
+                WriteTags(tags, input, columns[input].Texts![row] ?? "", values);
+            else
+                TableColumnWriter.WriteDense(member.Transform, columns[input], row, values);
+            input++;
+            values = values[
+                (
+                    member.Transform is CategoryTransform
+                        ? 1
+                        : InputGroup.DenseWidthOf(member.Transform)
+                )..
+            ];
+        }
+        return input;
     }
 
     private static Dictionary<string, int> PlacesOf(IReadOnlyList<string> values) =>

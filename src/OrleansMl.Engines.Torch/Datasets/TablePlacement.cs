@@ -120,6 +120,8 @@ internal sealed class TablePlacement(
                 ImageTransform { Resize: not null } => sizeof(long),
                 ImageTransform image => (long)image.Height * image.Width * image.Channels,
                 CategoryTransform => sizeof(int),
+                TextTransform { HasVocabulary: true } text when model.Trees is null =>
+                    SparseRowStore.BytesOf(text.MeanTerms),
                 var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),
             }
         ) + (sizeof(float) * (long)model.Heads.Count);

@@ -35,6 +35,7 @@ internal sealed record InputSlice(InputPlan Input, FeatureColumn Column, int Off
         {
             FeatureColumn.Image image => image.Pixels(row)[index],
             FeatureColumn.Category category => category.Index[row][0],
+            FeatureColumn.Sparse sparse => sparse.Values.Read(row, Offset + index),
             _ => ((FeatureColumn.Dense)Column).Values[row][Offset + index],
         };
 

@@ -272,6 +272,8 @@ internal sealed class FittedTraining : ITrainingAttempt
         {
             _models.Insert(done.Count(other => other < member), model);
             done.Add(member);
+            if (model is LinearModel linear && _members[member].Plan.Trainer.Optimizer.TunesPenalty)
+                _warnings.Add(PenaltyTuning.Describe(linear.Penalty));
             _done++;
             _clock.Count(GetTrainingRows(member).Rows);
             _observer.OnProgress(Progress, []);

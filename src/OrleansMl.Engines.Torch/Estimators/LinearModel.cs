@@ -14,6 +14,12 @@ namespace OrleansMl.Engines.Torch.Estimators;
 /// <param name="arrays">The weights and then the biases of each output.</param>
 internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays) : IFittedModel
 {
+    /// <summary>Newton's method converges quadratically, so the step after one with this gain would change next to nothing.</summary>
+    private const double FinalGain = 0.01;
+
+    /// <summary>The L2 penalty that it was fitted with.</summary>
+    public double Penalty { get; private init; }
+
     /// <inheritdoc/>
     public double Length => 1;
 
@@ -35,28 +41,51 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     /// <param name="plan">The model and its penalty.</param>
     /// <param name="table">The training rows.</param>
     /// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
-    public static LinearModel Fit(TrainingPlan plan, SplitTable table, Action pulse)
+    public static LinearModel Fit(TrainingPlan plan, SplitTable table, Action pulse) =>
+        Fit(
+            plan.Model,
+            table,
+            PenaltyTuning.Choose(plan, table, pulse),
+            Zeros(plan.Model),
+            FinalGain,
+            pulse
+        );
+
+    /// <summary>Returns the weights and then the biases of each output, all zero.</summary>
+    public static List<double[]> Zeros(ModelPlan model) =>
+        [.. ParameterNames.Of(model).Select(spec => new double[spec.Elements])];
+
+    /// <summary>Fits a model, beginning at <paramref name="arrays"/> and leaving the solution there. With a vocabulary, a step whose relative gain is below <paramref name="lastGain"/> is the last.</summary>
+    public static LinearModel Fit(
+        ModelPlan model,
+        SplitTable table,
+        double penalty,
+        List<double[]> arrays,
+        double lastGain,
+        Action pulse
+    )
     {
-        var rows = new DesignRows(table, plan.Model);
-        List<double[]> arrays =
-        [
-            .. ParameterNames.Of(plan.Model).Select(spec => new double[spec.Elements]),
-        ];
-        foreach (var (i, head) in plan.Model.Heads.Index())
+        var rows = new DesignRows(table, model);
+        foreach (var (i, head) in model.Heads.Index())
         {
-            var penalty = plan.Trainer.Optimizer.Penalty;
             var solver = new SolvedHead(head, table.Targets[i], rows, penalty, pulse);
             for (var step = 0; step < NewtonTrainer.MaxSteps; step++)
             {
-                if (!solver.Step(arrays[2 * i], arrays[(2 * i) + 1]))
+                if (
+                    !solver.Step(arrays[2 * i], arrays[(2 * i) + 1])
+                    || (rows.HasVocabulary && solver.RelativeGain < lastGain)
+                )
                     break;
             }
         }
 
         return new LinearModel(
-            plan.Model,
+            model,
             arrays.ConvertAll(array => Array.ConvertAll(array, value => (float)value))
-        );
+        )
+        {
+            Penalty = penalty,
+        };
     }
 
     /// <inheritdoc/>

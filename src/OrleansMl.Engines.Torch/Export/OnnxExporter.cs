@@ -113,6 +113,7 @@ internal static class OnnxExporter
                         is CategoryTransform
                             or TagsTransform
                             or TextTransform { HasCharacterNgrams: true }
+                            or TextTransform { HasVocabulary: true }
                 )
         )
             model.OpsetImport.Add(

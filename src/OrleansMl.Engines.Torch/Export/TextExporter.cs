@@ -14,6 +14,9 @@ internal sealed class TextExporter(GraphWriter graph)
     /// <summary>The domain of ONNX Runtime's own operators.</summary>
     public const string Domain = "com.microsoft";
 
+    /// <summary>The longest piece of a text that one pattern matches. RE2 runs out of memory on much longer repetitions.</summary>
+    private const int PieceCharacters = 256;
+
     /// <summary>Writes the features of the graph input <paramref name="x"/>.</summary>
     public string Write(TextTransform text, string x)
     {
@@ -28,36 +31,35 @@ internal sealed class TextExporter(GraphWriter graph)
             ]
         );
         var hash = Hash(Part(lower, TextTransform.Word));
-        List<string> places = [ToBuckets(hash, hash, text.Width)];
+        List<string> places = [Term(hash, hash, text)];
         var row = hash;
         for (var more = 1; more < text.Ngrams; more++)
         {
             var next = Columns(hash, more, long.MaxValue);
             row = Extend(Columns(row, 0, -1), next);
-            places.Add(ToBuckets(row, next, text.Width));
+            places.Add(Term(row, next, text));
         }
 
         if (text.HasCharacterNgrams)
         {
-            var characters = Characters(lower, x);
-            foreach (var length in TextTransform.CharacterNgramLengths)
-                places.Add(CharacterNgrams(characters, length, text.Width));
+            var characters = Characters(lower, x, text);
+            foreach (var length in text.CharacterNgramLengths)
+                places.Add(CharacterNgrams(characters, length, text));
         }
 
         var buckets =
             places.Count == 1 ? places[0] : graph.Node("Concat", places, [Integer("axis", 1)]);
+        if (text.Vocabulary is { } vocabulary)
+            return WeighSparsely(LookUp(buckets, vocabulary), text);
         return text.IsTfIdf ? Weigh(buckets, text) : Mark(buckets, text.Width);
     }
 
     /// <summary>The hashes of each text's leading characters, with 0 before, between and after the words.</summary>
-    private string Characters(string lower, string x)
+    private string Characters(string lower, string x, TextTransform text)
     {
-        // If all texts are empty, the tokenizer returns no column, and the input itself is the first.
-        var leading = Part(lower, $"(?s)^.{{1,{TextTransform.MaxCharacters}}}");
-        var first = Columns(graph.Node("Concat", [leading, x], [Integer("axis", 1)]), 0, 1);
         var characters = graph.Node(
             "Tokenizer",
-            [graph.Node("Reshape", [first, graph.Integers(-1)])],
+            [Leading(lower, x, text.MaxCharacters)],
             [
                 Integer("mark", 0),
                 Integer("mincharnum", 1),
@@ -67,10 +69,7 @@ internal sealed class TextExporter(GraphWriter graph)
             domain: Domain
         );
 
-        int[] separators =
-        [
-            .. Enumerable.Range(0, 128).Where(code => !TextTransform.IsWordCharacter(code)),
-        ];
+        int[] separators = [.. Enumerable.Range(0, 128).Where(text.IsBoundary)];
         var isInWord = graph.Node(
             "LabelEncoder",
             [characters],
@@ -84,26 +83,43 @@ internal sealed class TextExporter(GraphWriter graph)
         return graph.Node(
             "Pad",
             [
-                graph.Node("Mul", [Hash(characters), isInWord]),
-                graph.Integers(0, 1, 0, TextTransform.CharacterNgramLengths[^1]),
+                graph.Node("Flatten", [graph.Node("Mul", [Hash(characters), isInWord])]),
+                graph.Integers(0, 1, 0, text.CharacterNgramLengths[^1]),
             ]
         );
     }
 
-    /// <summary>The bucket of the n-gram at each position. One that spans a word boundary counts as padding.</summary>
-    private string CharacterNgrams(string characters, int length, int width)
+    /// <summary>N × pieces: each text's first <paramref name="count"/> characters, a multiple of <see cref="PieceCharacters"/>.</summary>
+    private string Leading(string lower, string x, int count)
+    {
+        var pieces = Part(
+            lower,
+            $"(?s){(count == PieceCharacters ? "^" : "")}.{{1,{PieceCharacters}}}"
+        );
+
+        // If all texts are empty, the tokenizer returns no column, and the input itself is the first.
+        var first = Columns(graph.Node("Concat", [pieces, x], [Integer("axis", 1)]), 0, 1);
+        return graph.Node(
+            "Concat",
+            [first, Columns(pieces, 1, count / PieceCharacters)],
+            [Integer("axis", 1)]
+        );
+    }
+
+    /// <summary>The term of the n-gram at each position. One that spans a word boundary counts as padding.</summary>
+    private string CharacterNgrams(string characters, int length, TextTransform text)
     {
         string[] elements =
         [
             .. Enumerable.Range(0, length).Select(i => Columns(characters, i, i - length)),
         ];
-        var isInWord = elements[1..^1]
+        var isInWord = (length > 2 ? elements[1..^1] : elements)
             .Select(element => Cast(element, DataType.Bool))
-            .Aggregate((left, right) => graph.Node("And", [left, right]));
-        return ToBuckets(
+            .Aggregate((left, right) => graph.Node(length > 2 ? "And" : "Or", [left, right]));
+        return Term(
             elements.Aggregate(graph.Integers(length), Extend),
             Cast(isInWord, DataType.Int64),
-            width
+            text
         );
     }
 
@@ -128,12 +144,62 @@ internal sealed class TextExporter(GraphWriter graph)
                 [weights, Cast(graph.Floats([text.Width], [.. idf]), DataType.Double)]
             );
 
+        return Normalize(
+            weights,
+            graph.Node("ReduceSumSquare", [weights], [IntegerList("axes", 1)])
+        );
+    }
+
+    /// <summary>Computes the same as <see cref="Weigh"/> for each term of a text, instead of for each term of the much larger vocabulary.</summary>
+    private string WeighSparsely(string places, TextTransform text)
+    {
+        var counts = graph.MultiHot(places, text.Width + 1, countsRepeats: true);
+        var repeats = Cast(
+            graph.Node("GatherElements", [counts, places], [Integer("axis", 1)]),
+            DataType.Double
+        );
+
+        // Padding and unknown terms weigh nothing.
+        var idf = graph.Node("Gather", [graph.Floats([text.Width + 1], [.. text.Idf!, 0]), places]);
+        var one = graph.Double(1);
+        var weights = graph.Node(
+            "Mul",
+            [graph.Node("Add", [one, graph.Node("Log", [repeats])]), Cast(idf, DataType.Double)]
+        );
+        var shares = graph.Node("Div", [graph.Node("Mul", [weights, weights]), repeats]);
+        var values = Normalize(weights, graph.Node("ReduceSum", [shares, graph.Integers(1)]));
+
+        // Every non-zero count is overwritten, and the repeats of a term write the same value.
+        return Columns(
+            graph.Node("ScatterElements", [counts, places, values], [Integer("axis", 1)]),
+            0,
+            text.Width
+        );
+    }
+
+    private string Normalize(string weights, string squares)
+    {
         // Each term weighs at least 1, so the lower bound only affects texts without terms.
-        var squares = graph.Node("ReduceSumSquare", [weights], [IntegerList("axes", 1)]);
-        var length = graph.Node("Sqrt", [graph.Node("Max", [squares, one])]);
+        var length = graph.Node("Sqrt", [graph.Node("Max", [squares, graph.Double(1)])]);
         var scale = graph.Node("Div", [graph.Double(TextTransform.Norm), length]);
         return Cast(graph.Node("Mul", [weights, scale]), DataType.Float);
     }
+
+    /// <summary>Maps hashes to their positions in a vocabulary. All others go to an extra position that is dropped.</summary>
+    private string LookUp(string hashes, IReadOnlyList<long> vocabulary) =>
+        graph.Node(
+            "LabelEncoder",
+            [hashes],
+            [
+                IntegerList("keys_int64s", vocabulary),
+                IntegerList(
+                    "values_int64s",
+                    Enumerable.Range(0, vocabulary.Count).Select(i => (long)i)
+                ),
+                Integer("default_int64", vocabulary.Count),
+            ],
+            domain: TransformExporter.MlDomain
+        );
 
     private string Hash(string strings) =>
         Cast(
@@ -147,14 +213,19 @@ internal sealed class TextExporter(GraphWriter graph)
     private string Cast(string x, DataType type) =>
         graph.Node("Cast", [x], [Integer("to", (long)type)]);
 
-    /// <summary>Maps hashes to buckets. Padding hashes to 0 and goes to an extra bucket that is dropped.</summary>
-    private string ToBuckets(string hash, string last, int width) =>
+    /// <summary>
+    /// Maps hashes to buckets, or keeps them for a vocabulary. Padding, where <paramref name="last"/> is 0, goes to an extra bucket that is
+    /// dropped, or gets a hash that no term has.
+    /// </summary>
+    private string Term(string hash, string last, TextTransform text) =>
         graph.Node(
             "Where",
             [
                 graph.Node("Equal", [last, graph.Integers(0)]),
-                graph.Integers(width),
-                graph.Node("Mod", [hash, graph.Integers(width)]),
+                graph.Integers(text.Vocabulary is null ? text.Width : -1),
+                text.Vocabulary is null
+                    ? graph.Node("Mod", [hash, graph.Integers(text.Width)])
+                    : hash,
             ]
         );
 

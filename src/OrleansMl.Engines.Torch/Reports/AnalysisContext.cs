@@ -41,9 +41,10 @@ internal sealed class AnalysisContext
         torch.set_num_threads(job.Threads);
         Batcher = new MicroBatcher(openDevice(job.Device));
         _training = new(() =>
-            DocumentFrequencies.Copy(
-                TrainingPlanner.Plan(job.ParseConfig(), job.Dataset, dataDecides: job.DataDecides),
-                job.Analysis!.OnnxPath
+            TrainingPlanner.Plan(
+                DocumentFrequencies.Copy(job.ParseConfig(), job.Analysis!.OnnxPath),
+                job.Dataset,
+                dataDecides: job.DataDecides
             )
         );
     }

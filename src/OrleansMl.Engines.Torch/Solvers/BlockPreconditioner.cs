@@ -34,7 +34,7 @@ internal sealed class BlockPreconditioner
     public static int CostInPasses(DesignRows rows, int outputs)
     {
         var (numbers, marks, size) = (rows.Numbers, rows.MarksOfRow + 1.0, rows.Places.Count + 1.0);
-        if (outputs * size * size * sizeof(double) > MaxBytes)
+        if (rows.HasVocabulary || outputs * size * size * sizeof(double) > MaxBytes)
             return int.MaxValue;
 
         var vectors = (double)numbers / Kernels.Lanes;

@@ -4,7 +4,7 @@ using System.Runtime.Intrinsics;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
-/// The weights of the category values and their gradient during a pass, with all classes of a value side by side. One vector addition
+/// The weights of the category values and sparse columns, and their gradient during a pass, with all classes of a value side by side. One vector addition
 /// then serves eight classes. Every sum has the same order as without it.
 /// </summary>
 /// <param name="outputs">The number of classes.</param>
@@ -24,9 +24,9 @@ internal sealed class CategoryWeights(DesignRows rows, int outputs)
     {
         Array.Clear(_gradient);
         var places = rows.Places.Count;
-        for (var k = 0; k < outputs; k++)
+        for (var place = rows.Numbers; place < places; place++)
         {
-            for (var place = rows.Numbers; place < places; place++)
+            for (var k = 0; k < outputs; k++)
                 _weights[(place * _width) + k] = weights[(k * (places + 1)) + place];
         }
     }
@@ -59,14 +59,36 @@ internal sealed class CategoryWeights(DesignRows rows, int outputs)
         }
     }
 
+    /// <summary>Adds the weighted sum of a row's sparse columns to its scores, which are padded to whole vectors.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void AddSparseTo(Span<double> scores, int row)
+    {
+        foreach (var (values, start) in rows.SparseColumns)
+        {
+            foreach (var (place, value) in values[row])
+                Kernels.Add(value, _weights.AsSpan((start + place) * _width, _width), scores);
+        }
+    }
+
+    /// <summary>Adds a row's slopes, padded to whole vectors, to the gradient of its sparse columns.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void AccumulateSparse(ReadOnlySpan<double> slopes, int row)
+    {
+        foreach (var (values, start) in rows.SparseColumns)
+        {
+            foreach (var (place, value) in values[row])
+                Kernels.Add(value, slopes, _gradient.AsSpan((start + place) * _width, _width));
+        }
+    }
+
     /// <summary>Ends a pass: writes the values' part of the gradient.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void End(double[] gradient)
     {
         var places = rows.Places.Count;
-        for (var k = 0; k < outputs; k++)
+        for (var place = rows.Numbers; place < places; place++)
         {
-            for (var place = rows.Numbers; place < places; place++)
+            for (var k = 0; k < outputs; k++)
                 gradient[(k * (places + 1)) + place] = _gradient[(place * _width) + k];
         }
     }

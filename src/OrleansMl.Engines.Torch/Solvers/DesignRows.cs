@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -6,7 +7,7 @@ namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
 /// A linear model's design matrix, loaded in chunks: dense features as doubles, and one-hot categories as indices. A category costs one index
-/// per row regardless of its cardinality.
+/// per row regardless of its cardinality. Sparse columns are read from the table itself.
 /// </summary>
 internal sealed class DesignRows
 {
@@ -16,6 +17,7 @@ internal sealed class DesignRows
     private readonly SplitTable _table;
     private readonly List<(FeatureColumn Column, PixelConverter? Pixels, int Start)> _dense = [];
     private readonly List<(FeatureColumn.Category Column, int Start)> _marked = [];
+    private readonly List<(SparseRowStore Rows, int Start)> _sparseColumns = [];
     private readonly float[] _pixels;
     private readonly Lazy<SparseNumbers?> _sparse;
 
@@ -26,8 +28,11 @@ internal sealed class DesignRows
         _table = table;
         var places = new List<int>();
         var widths = InputGroup.Of(plan).Select(group => group.Inputs.Sum(i => i.Width)).ToList();
-        // Dense features first, padded to whole vectors; then the categories.
-        foreach (var (column, joined, width) in Columns(widths).Where(c => !IsCategory(c.Column)))
+        // Dense features first, padded to whole vectors; then the categories and the sparse columns.
+        foreach (
+            var (column, joined, width) in Columns(widths)
+                .Where(c => c.Column is FeatureColumn.Dense or FeatureColumn.Image)
+        )
         {
             var image = (column as FeatureColumn.Image)?.Transform;
             _dense.Add((column, image is null ? null : new PixelConverter(image), places.Count));
@@ -40,7 +45,16 @@ internal sealed class DesignRows
             _marked.Add(((FeatureColumn.Category)column, places.Count));
             places.AddRange(Enumerable.Range(joined, width));
         }
+        foreach (
+            var (column, joined, width) in Columns(widths)
+                .Where(c => c.Column is FeatureColumn.Sparse)
+        )
+        {
+            _sparseColumns.Add((((FeatureColumn.Sparse)column).Values, places.Count));
+            places.AddRange(Enumerable.Range(joined, width));
+        }
         Places = [.. places];
+        HasVocabulary = plan.HasVocabulary();
         Values = new double[ChunkRows * Numbers];
         Marks = new int[ChunkRows * _marked.Count];
         _pixels = new float[_dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Length) ?? 0];
@@ -49,6 +63,13 @@ internal sealed class DesignRows
     }
 
     public int Rows => _table.Rows;
+
+    /// <summary>Whether the columns include the terms of a vocabulary.</summary>
+    public bool HasVocabulary { get; }
+
+    /// <summary>The table's sparse columns, each with the index in <see cref="Places"/> at which it begins.</summary>
+    public ReadOnlySpan<(SparseRowStore Rows, int Start)> SparseColumns =>
+        CollectionsMarshal.AsSpan(_sparseColumns);
 
     /// <summary>Where the rows are stored if they are on disk.</summary>
     public SpillDirectory? Spill => _table.Spill;
@@ -118,21 +139,47 @@ internal sealed class DesignRows
     {
         var scores = new double[rows * bias.Length];
         var width = weight.Length / bias.Length;
-        double[][] weights =
-        [
-            .. bias.Select(
-                (_, k) => Places.Select(i => i < 0 ? 0.0 : weight[(k * width) + i]).ToArray()
-            ),
-        ];
+        var weights = new double[bias.Length][];
+        for (var k = 0; k < bias.Length; k++)
+        {
+            weights[k] = new double[Places.Count];
+            for (var i = 0; i < Places.Count; i++)
+                weights[k][i] = Places[i] < 0 ? 0 : weight[(k * width) + Places[i]];
+        }
         for (var row = 0; row < rows; row++)
         {
             var i = row % ChunkRows;
             if (i == 0)
                 Load(first + row);
             for (var k = 0; k < bias.Length; k++)
-                scores[(row * bias.Length) + k] = bias[k] + Dot(i, weights[k]);
+                scores[(row * bias.Length) + k] =
+                    bias[k] + Dot(i, weights[k]) + SparseDot(first + row, weights[k]);
         }
         return scores;
+    }
+
+    /// <summary>Returns the weighted sum of a row's sparse columns, for weights in the order of <see cref="Places"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public double SparseDot(int row, ReadOnlySpan<double> weights)
+    {
+        var sum = 0.0;
+        foreach (var (rows, start) in SparseColumns)
+        {
+            foreach (var (place, value) in rows[row])
+                sum += value * weights[start + place];
+        }
+        return sum;
+    }
+
+    /// <summary>Adds a multiple of a row's sparse columns to <paramref name="sums"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void SparseAdd(double factor, int row, Span<double> sums)
+    {
+        foreach (var (rows, start) in SparseColumns)
+        {
+            foreach (var (place, value) in rows[row])
+                sums[start + place] += value * factor;
+        }
     }
 
     /// <summary>Returns the weighted sum of a loaded row, for weights in the order of <see cref="Places"/>.</summary>

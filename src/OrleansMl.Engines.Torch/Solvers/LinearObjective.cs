@@ -26,7 +26,7 @@ internal sealed class LinearObjective
         Stride = rows.Places.Count + 1;
         _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
         _scores = new double[Kernels.WholeVectors(loss.Outputs)];
-        if (loss.Outputs > 1 && rows.MarksOfRow > 0)
+        if (loss.Outputs > 1 && (rows.MarksOfRow > 0 || !rows.SparseColumns.IsEmpty))
             _categories = new CategoryWeights(rows, loss.Outputs);
         _squares = Squares();
     }
@@ -38,6 +38,9 @@ internal sealed class LinearObjective
     public int Length => Stride * _loss.Outputs;
 
     public int Rows => _rows.Rows;
+
+    /// <inheritdoc cref="DesignRows.HasVocabulary"/>
+    public bool HasVocabulary => _rows.HasVocabulary;
 
     /// <summary>Whether one Newton step solves the objective.</summary>
     public bool IsQuadratic => _loss.IsQuadratic;
@@ -106,15 +109,17 @@ internal sealed class LinearObjective
         return Array.ConvertAll(sums, sum => sum / Rows);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private double AddPenalty(double[] weights, double[] gradient)
     {
         var sum = 0.0;
-        for (var i = 0; i < weights.Length; i++)
+        for (var first = 0; first < weights.Length; first += Stride)
         {
-            if (i % Stride == Stride - 1)
-                continue;
-            gradient[i] += _penalty * weights[i];
-            sum += _penalty * weights[i] * weights[i];
+            for (var i = first; i < first + Stride - 1; i++)
+            {
+                gradient[i] += _penalty * weights[i];
+                sum += _penalty * weights[i] * weights[i];
+            }
         }
         return sum;
     }
@@ -140,13 +145,17 @@ internal sealed class LinearObjective
                     var score = own[^1] + (sparse?.Dot(start + i, own) ?? Kernels.Dot(values, own));
                     foreach (var mark in marks)
                         score += own[mark];
-                    scores[k] = score;
+                    scores[k] = _categories is null
+                        ? score + _rows.SparseDot(start + i, own)
+                        : score;
                 }
                 _categories?.AddTo(_scores, allMarks);
+                _categories?.AddSparseTo(_scores, start + i);
 
                 step(start + i, scores);
 
                 _categories?.Accumulate(_scores, allMarks);
+                _categories?.AccumulateSparse(_scores, start + i);
                 for (var k = 0; k < scores.Length; k++)
                 {
                     var own = gradient.AsSpan(k * Stride, Stride);
@@ -158,6 +167,8 @@ internal sealed class LinearObjective
                         sparse.Add(score, start + i, own);
                     foreach (var mark in marks)
                         own[mark] += score;
+                    if (_categories is null)
+                        _rows.SparseAdd(score, start + i, own);
                 }
             }
         }
@@ -181,6 +192,11 @@ internal sealed class LinearObjective
                 }
                 foreach (var mark in _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow))
                     squares[mark]++;
+                foreach (var (values, first) in _rows.SparseColumns)
+                {
+                    foreach (var (place, value) in values[start + i])
+                        squares[first + place] += value * value;
+                }
             }
         }
         return squares;

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>
@@ -11,6 +13,9 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     /// <summary>The convergence threshold on the remaining gain per row: an error of one millionth of the target's standard deviation.</summary>
     private const double Tolerance = 1e-12;
 
+    /// <summary>The same with a vocabulary, as a fraction of the objective. Its weights are so uncertain that further digits would only cost passes.</summary>
+    private const double VocabularyTolerance = 1e-4;
+
     private const double SufficientShare = 1e-4;
     private const int MaxPasses = 1_000;
     private const int MaxHalvings = 40;
@@ -20,6 +25,9 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
 
     /// <summary>The mean loss before the last step.</summary>
     public double Loss { get; private set; }
+
+    /// <summary>The last step's squared Newton decrement, as a fraction of the objective before it.</summary>
+    public double RelativeGain { get; private set; }
 
     /// <summary>Takes a step. Returns false, leaving the weights unchanged, if they have converged.</summary>
     public bool Take(double[] weights)
@@ -31,8 +39,18 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         var gain = 0.0;
         for (var i = 0; i < direction.Length; i++)
             gain -= direction[i] * _gradient[i];
-        if (!(gain > Tolerance * objective.Rows))
+        if (
+            !(
+                gain
+                > (
+                    objective.HasVocabulary
+                        ? VocabularyTolerance * value
+                        : Tolerance * objective.Rows
+                )
+            )
+        )
             return false;
+        RelativeGain = gain / value;
         var length = objective.IsQuadratic ? 1 : FindLength(weights, direction, value, gain);
         if (length == 0)
             return false;
@@ -63,6 +81,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     }
 
     /// <summary>Runs preconditioned conjugate gradients on a direction and its residual. Returns false if the passes ran out.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Improve(
         double[] direction,
         double[] rest,
@@ -74,8 +93,9 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         precondition(_gradient, scaled);
         var slope = Math.Sqrt(Dot(_gradient, scaled));
         // Tighten the tolerance near the solution; a quadratic is solved in one step.
-        var accuracy = objective.IsQuadratic
-            ? 1e-9
+        var accuracy =
+            objective.HasVocabulary ? 0.1
+            : objective.IsQuadratic ? 1e-9
             : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
 
         var conjugate = new double[rest.Length];
@@ -108,6 +128,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static double Dot(double[] x, double[] y)
     {
         var sum = 0.0;

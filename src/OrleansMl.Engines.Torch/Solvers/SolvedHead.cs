@@ -49,6 +49,9 @@ internal sealed class SolvedHead
     /// <summary>The mean loss before the last step.</summary>
     public double Loss => _newton.Loss;
 
+    /// <inheritdoc cref="NewtonStep.RelativeGain"/>
+    public double RelativeGain => _newton.RelativeGain;
+
     /// <summary>Takes a step. Returns false, leaving the arrays unchanged, if they have converged.</summary>
     /// <param name="weight">Outputs × joined features.</param>
     /// <param name="bias">One value per output.</param>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
@@ -17,7 +18,7 @@ internal sealed class SparseNumbers
     private const int MinTfIdfNumbersPerEntry = 4;
 
     private readonly List<int> _rowStarts = [0];
-    private readonly List<Entry> _entries = [];
+    private readonly List<SparseEntry> _entries = [];
 
     private SparseNumbers() { }
 
@@ -59,7 +60,7 @@ internal sealed class SparseNumbers
             sums[place] += value * factor;
     }
 
-    private ReadOnlySpan<Entry> EntriesOf(int row) =>
+    private ReadOnlySpan<SparseEntry> EntriesOf(int row) =>
         CollectionsMarshal.AsSpan(_entries)[_rowStarts[row].._rowStarts[row + 1]];
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -67,13 +68,10 @@ internal sealed class SparseNumbers
     {
         for (var place = 0; place < numbers.Length; place++)
         {
+            // The table stores its numbers in single precision, so nothing is rounded.
             if (numbers[place] != 0)
-                _entries.Add(new Entry(place, (float)numbers[place]));
+                _entries.Add(new SparseEntry(place, (float)numbers[place]));
         }
         _rowStarts.Add(_entries.Count);
     }
-
-    // The table stores its numbers in single precision, so nothing is rounded.
-    [StructLayout(LayoutKind.Auto)]
-    private readonly record struct Entry(int Place, float Value);
 }

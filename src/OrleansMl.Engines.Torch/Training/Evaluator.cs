@@ -18,6 +18,9 @@ internal sealed class Evaluator(
     TrainerConfig config
 )
 {
+    /// <summary>A batch is dense, so each row of a vocabulary takes up to 1 MiB.</summary>
+    private const int MaxVocabularyRows = 64;
+
     /// <summary>Scores all rows of a table.</summary>
     /// <param name="table">One or more rows.</param>
     /// <param name="stop">Checked between batches.</param>
@@ -44,8 +47,9 @@ internal sealed class Evaluator(
             ? new BatchAssembler(table, network.Plan, config.Augmentation, config.Seed)
             : new BatchAssembler(table, network.Plan);
         // Contrastive matching is harder in larger batches, so scores are comparable only at one batch size.
-        var batchSize = network.Plan.LearnsFromPairs()
-            ? config.BatchSize
+        var batchSize =
+            network.Plan.LearnsFromPairs() ? config.BatchSize
+            : network.Plan.HasVocabulary() ? Math.Min(config.EvaluationBatchSize, MaxVocabularyRows)
             : config.EvaluationBatchSize;
         var batchRows = new int[Math.Min(batchSize, rows)];
         for (var start = first; start < first + rows; start += batchRows.Length)

@@ -209,6 +209,7 @@ internal sealed class BundleImport(
             Config = lineage.Config,
             DataDecides = lineage.DataDecides,
             UsesRevisedDefaults = lineage.UsesRevisedDefaults,
+            UsesTextVocabulary = lineage.UsesTextVocabulary,
             Original = lineage.Original,
             Privacy = lineage.Privacy,
             Encoders = lineage.Encoders?.Select(encoder => _imported[encoder]).ToArray(),

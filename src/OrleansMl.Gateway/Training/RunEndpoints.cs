@@ -169,7 +169,7 @@ internal static class RunEndpoints
         var templateRequest = await RequestBodies.ReadJsonAsync<RunTemplateRequest>(context);
         Caller.Require(context, ResourceKind.Dataset, templateRequest.Dataset ?? "");
         return Results.Text(
-            await RunTemplates.WriteAsync(context.Grains, templateRequest, context.RequestAborted),
+            await RunTemplates.WriteAsync(context, templateRequest),
             DocumentText.AllTypes[0],
             Encoding.UTF8
         );

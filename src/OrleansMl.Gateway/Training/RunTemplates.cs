@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orleans;
+using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
@@ -8,17 +8,13 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Training;
 
-/// <summary>Resolves the dataset for a training configuration template.</summary>
+/// <summary>Resolves the dataset and the encoders for a training configuration template.</summary>
 internal static class RunTemplates
 {
     /// <summary>Generates the template's YAML.</summary>
     /// <exception cref="NotFoundException">No such dataset.</exception>
     /// <exception cref="InvalidInputException">The column does not exist or cannot be used as a target.</exception>
-    public static async Task<string> WriteAsync(
-        IGrainFactory grains,
-        RunTemplateRequest request,
-        CancellationToken cancellationToken
-    )
+    public static async Task<string> WriteAsync(HttpContext context, RunTemplateRequest request)
     {
         var parts = (request.Dataset ?? "").Split('@', 2);
         var name = QueryReading.Name(parts[0], "dataset");
@@ -37,10 +33,17 @@ internal static class RunTemplates
                         $"'{request.Dataset}' is not a valid dataset reference: expected name, name@3 or name@latest."
                     );
         var dataset =
-            await grains.GetGrain<IDatasetGrain>(name).GetVersionAsync(version, cancellationToken)
+            await context
+                .Grain<IDatasetGrain>(name)
+                .GetVersionAsync(version, context.RequestAborted)
             ?? throw new NotFoundException(
                 $"Dataset '{request.Dataset}' was not found. Import it first."
             );
-        return TrainingTemplate.Write(dataset, request.Targets ?? []);
+        var targets = request.Targets ?? [];
+        return TrainingTemplate.Write(
+            dataset,
+            targets,
+            await RegisteredEncoders.ChooseAsync(context, dataset, targets, name)
+        );
     }
 }

@@ -62,6 +62,7 @@ internal static class RunViews
                 Config = spec.Config,
                 DataDecides = spec.DataDecides,
                 UsesRevisedDefaults = spec.UsesRevisedDefaults,
+                UsesTextVocabulary = spec.UsesTextVocabulary,
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,

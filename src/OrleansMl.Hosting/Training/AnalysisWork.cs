@@ -93,6 +93,7 @@ internal sealed class AnalysisWork(
             Config = version.Lineage.Config ?? "",
             DataDecides = version.Lineage.DataDecides,
             UsesRevisedDefaults = version.Lineage.UsesRevisedDefaults,
+            UsesTextVocabulary = version.Lineage.UsesTextVocabulary,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],
             ScratchDirectory = scratch,

@@ -71,6 +71,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             Config = spec.Config,
             DataDecides = spec.DataDecides,
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
+            UsesTextVocabulary = spec.UsesTextVocabulary,
             ChecksSanity = spec.ChecksSanity,
             Dataset = spec.DatasetPolicy is { } policy
                 ? PrivacyPolicies.ToPublicView(dataset, policy)

@@ -91,6 +91,7 @@ internal sealed class TrialWork(
                     Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
                     UsesRevisedDefaults = true,
+                    UsesTextVocabulary = document.UsesTextVocabulary,
                     Encoders = await encoders.PinAsync(document.ListEncoders(), stop),
                     Start = document.Start is { } start
                         ? await starts.FindAsync($"{start}", stop)

@@ -54,7 +54,7 @@ internal sealed class MemberSelection(
         return TimeSpan.FromSeconds(Math.Min(seconds, limit.TotalSeconds));
     }
 
-    /// <summary>Returns the best ensemble that can be scored on one fold and trained on all rows in time, or else a single trial.</summary>
+    /// <summary>Returns the best ensemble that can be scored on one fold and trained on all rows in time, or else the best trial.</summary>
     public async Task<List<(SearchTrial Trial, int Weight)>> SelectInTimeAsync(
         List<SearchTrial> finalists,
         SearchState state,
@@ -69,14 +69,8 @@ internal sealed class MemberSelection(
                 return members;
         }
 
-        // If even the quickest trial is late, a better one that takes little longer is worth the wait.
-        var allowed = Math.Max(
-            seconds,
-            finalists.Min(SecondsOf) + (0.1 * search.Budget.TotalSeconds)
-        );
-        return [(finalists.First(trial => SecondsOf(trial) <= allowed), 1)];
-
-        double SecondsOf(SearchTrial trial) => FinalSeconds([trial], folds: 1);
+        // A late model is better than a worse one.
+        return [(finalists[0], 1)];
     }
 
     private async Task<List<(SearchTrial Trial, int Weight)>> SelectAsync(
@@ -87,7 +81,7 @@ internal sealed class MemberSelection(
     )
     {
         // Members share their inputs. The best of each space are included, because models that err alike help little.
-        var alike = finalists.FindAll(trial => OmitsTime(trial) == OmitsTime(finalists[0]));
+        var alike = finalists.FindAll(trial => InputsOf(trial) == InputsOf(finalists[0]));
         var candidates = alike
             .Take(Candidates)
             .Concat(alike.GroupBy(trial => trial.Space).SelectMany(space => space.Take(2)))
@@ -113,8 +107,11 @@ internal sealed class MemberSelection(
         return members;
     }
 
-    private bool OmitsTime(SearchTrial trial) =>
-        spaces.Single(space => space.Name == trial.Space).OmitsTime;
+    private (bool, TextFeatures) InputsOf(SearchTrial trial)
+    {
+        var space = spaces.Single(space => space.Name == trial.Space);
+        return (space.OmitsTime, space.Text);
+    }
 
     private async Task<EnsembleChoice> ReadPredictionsAsync(
         List<SearchTrial> candidates,

@@ -49,10 +49,13 @@ public sealed class SearchFinalizer(
             - FinalTrainingCost.OverheadSeconds(state, document.Budget);
         var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
         if (chosen is [var (only, _)] && only != ranked[0])
-        {
-            var isLate = selection.FinalSeconds([ranked[0]], folds: 1) > seconds;
-            state = Finalists.NotePassedOver(state, ranked[0], only, isLate);
-        }
+            state = Finalists.NotePassedOver(state, ranked[0], only);
+        // The estimate is rough, so only a clear overrun is worth a note.
+        if (
+            selection.FinalSeconds(chosen.Select(choice => choice.Trial), folds: 1)
+            > seconds + (document.Budget * Tolerance).TotalSeconds
+        )
+            state = Finalists.NoteLate(state, chosen[0].Trial);
 
         state = Finalists.NoteUnfinished(state, chosen.Select(choice => choice.Trial));
         var members = chosen

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
@@ -20,7 +21,8 @@ public sealed class SearchSetup(
     DataResolver resolver,
     TimeDetection detection,
     TrainingStarts starts,
-    TrainingEncoders encoders
+    TrainingEncoders encoders,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>The minimum row count for pruning trials.</summary>
@@ -52,7 +54,10 @@ public sealed class SearchSetup(
             cancellationToken
         );
         var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
-        document = document.WithEncoders(pinned);
+        document = document.WithEncoders(pinned) with
+        {
+            UsesTextVocabulary = upgrade is null || !await upgrade.IsOpenAsync(cancellationToken),
+        };
         var config = SearchSubject.ConfigOf(document, source);
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
@@ -190,6 +195,7 @@ public sealed class SearchSetup(
         return SearchSubject.SpacesOf(
             document.WithEncoders(state.Encoders) with
             {
+                UsesTextVocabulary = state.UsesTextVocabulary,
                 Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start
                     ? document.Training!.WithStart(start)

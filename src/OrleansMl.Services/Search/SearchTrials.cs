@@ -52,6 +52,7 @@ internal sealed class SearchTrials(
                 new TrialDocument(config, state.TrainingSet ?? state.Dataset, until)
                 {
                     FoldsVersion = FoldsVersion,
+                    UsesTextVocabulary = state.UsesTextVocabulary,
                     Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
                     Rival = document.Halving is null && !_halves ? rival : null,

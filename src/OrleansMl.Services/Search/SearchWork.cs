@@ -115,7 +115,7 @@ public sealed partial class SearchWork(
                 }
 
                 // Until one trial has a score, the search waits past its budget.
-                var remaining = state.Trials.Any(trial => trial.Folds > 0)
+                var remaining = HasFirstScore(state)
                     ? document.Budget - Elapsed() - reserved
                     : document.Budget
                         + (state.Encoders is null ? FirstTrialGrace : EmbeddingGrace)
@@ -250,6 +250,11 @@ public sealed partial class SearchWork(
             return current;
         }
     }
+
+    /// <summary>The first trial computes the embeddings, and must not lose to a quicker one that does without them.</summary>
+    private static bool HasFirstScore(SearchState state) =>
+        state.Trials.Any(trial => trial.Folds > 0)
+        && (state.Encoders is null || state.Trials[0] is { Folds: > 0 } or { IsEnded: true });
 
     private static int LengthOf(SearchTrial trial) =>
         JsonSerializer.Serialize(trial, ContractsJson.Options).Length;

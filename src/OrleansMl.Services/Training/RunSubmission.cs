@@ -7,6 +7,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Architectures;
@@ -36,6 +37,7 @@ namespace OrleansMl.Services.Training;
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="events">The event log for online training, or null if there is none.</param>
 /// <param name="availability">Present in an application's silo, which may be built without the worker.</param>
+/// <param name="upgrade">Tells whether a silo of the previous release might get the run.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
@@ -46,7 +48,8 @@ public sealed class RunSubmission(
     IProjects projects,
     ProjectStorage storage,
     IEventLog? events = null,
-    ITrainingAvailability? availability = null
+    ITrainingAvailability? availability = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Submits a run. Repeating the call with the same id and configuration returns the same run.</summary>
@@ -253,6 +256,7 @@ public sealed class RunSubmission(
             requireModel,
             cancellationToken
         );
+        config = await WithClusterDefaultsAsync(config, cancellationToken);
         var (data, plan, _, _) = await PlanAsync(config, cancellationToken);
         if (data.Rows.Policy is not null)
         {
@@ -300,6 +304,16 @@ public sealed class RunSubmission(
         return version is null ? Parse(FirstTraining.Of(config), requireModel) : config;
     }
 
+    /// <summary>Keeps the previous release's defaults while one of its silos might train or resume the run.</summary>
+    private async Task<TrainingConfig> WithClusterDefaultsAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    ) =>
+        config with
+        {
+            UsesTextVocabulary = upgrade is null || !await upgrade.IsOpenAsync(cancellationToken),
+        };
+
     private TrainingConfig Parse(string yaml, Action<string> requireModel)
     {
         if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
@@ -319,6 +333,7 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
+        config = await WithClusterDefaultsAsync(config, cancellationToken);
         var (data, plan, start, pinned) = await PlanAsync(config, cancellationToken);
         return (
             config.ToSpec(data.Rows.Id) with

@@ -13,7 +13,7 @@ namespace OrleansMl.Benchmarks.Auto;
 internal static class OmlAuto
 {
     private const int LatencyCalls = 101;
-    private const int RowsPerRequest = 500;
+    private const int RowsPerRequest = 50;
 
     public static async Task<AutoResult> RunAsync(
         BenchSilo silo,
@@ -46,13 +46,7 @@ internal static class OmlAuto
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
         var model = client.Model(search.Model);
-        var signature = await model.GetSignatureAsync(cancellationToken);
-        var (rows, truths) = table.ReadTest([
-            .. signature.Inputs.Select(input => input.Column ?? input.Name),
-        ]);
-        List<string?> predictions = [];
-        foreach (var chunk in rows.Chunk(RowsPerRequest))
-            predictions.AddRange(await PredictAsync(model, chunk, cancellationToken));
+        var (rows, predictions, score) = await TestAsync(model, table, cancellationToken);
 
         var accepted = rows.Where((_, i) => predictions[i] is not null).ToList();
         List<double> latencies = [];
@@ -63,11 +57,7 @@ internal static class OmlAuto
             latencies.Add(Stopwatch.GetElapsedTime(started).TotalSeconds);
         }
 
-        return new AutoResult(
-            table.Score(predictions, truths),
-            seconds,
-            BenchRow.Median(latencies[warmUpCalls..])
-        )
+        return new AutoResult(score, seconds, BenchRow.Median(latencies[warmUpCalls..]))
         {
             Trials = search.Trials.Count(trial => trial.Folds > 0),
             UntriedFamilies = search.UntriedFamilies.Count,
@@ -79,6 +69,23 @@ internal static class OmlAuto
                 )
             ),
         };
+    }
+
+    /// <summary>Predicts a table's test rows with a served model.</summary>
+    public static async Task<(
+        List<Dictionary<string, object?>> Rows,
+        List<string?> Predictions,
+        double Score
+    )> TestAsync(IModelClient model, AutoTable table, CancellationToken cancellationToken)
+    {
+        var signature = await model.GetSignatureAsync(cancellationToken);
+        var (rows, truths) = table.ReadTest([
+            .. signature.Inputs.Select(input => input.Column ?? input.Name),
+        ]);
+        List<string?> predictions = [];
+        foreach (var chunk in rows.Chunk(RowsPerRequest))
+            predictions.AddRange(await PredictAsync(model, chunk, cancellationToken));
+        return (rows, predictions, table.Score(predictions, truths));
     }
 
     /// <summary>Returns null for a row that the model rejects, such as one with a missing value in a column that had none in training.</summary>

@@ -76,6 +76,22 @@ public sealed class PretrainedEncoderTests(CasesSilo silo) : IClassFixture<Cases
             await SearchAsync("language, language@latest")
         );
 
+        // The template gives the column two inputs, and callers still send it once.
+        var template = (await silo.Oml("train", "--template", "notes", "--target", "color"))
+            .Done()
+            .Out;
+        Assert.Matches("(?s)pretrained, model: \"?language@2.*name: note_ngrams", template);
+        await File.WriteAllTextAsync(silo.Scratch("template.yaml"), template, Token);
+        (await silo.Oml("train", silo.Scratch("template.yaml"), "--follow")).Done();
+        var predicted = await silo.Oml(
+            "predict",
+            "notes-color",
+            "--row",
+            $"note={RandomEncoders.Sentence(1, 1_000)}",
+            "--json"
+        );
+        Assert.Matches("\"label\": ?\"green\"", predicted.Done().Out);
+
         async Task ImportAsync(int opset) =>
             (
                 await silo.Oml(

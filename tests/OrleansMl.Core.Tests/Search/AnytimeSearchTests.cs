@@ -240,14 +240,12 @@ public sealed class AnytimeSearchTests
         );
     }
 
-    [Theory]
-    [InlineData(true, "Increase the budget")]
-    [InlineData(false, "set 'ensemble: 1'")]
-    public void A_note_says_how_to_get_a_best_trial_that_was_passed_over(bool isLate, string advice)
+    [Fact]
+    public void A_note_says_how_to_get_a_best_trial_that_was_passed_over()
     {
-        var state = Finalists.NotePassedOver(State(), Trial(1, "trees"), Trial(2, "trees"), isLate);
+        var state = Finalists.NotePassedOver(State(), Trial(1, "trees"), Trial(2, "trees"));
 
-        Assert.Contains(advice, Assert.Single(state.Notes), StringComparison.Ordinal);
+        Assert.Contains("set 'ensemble: 1'", Assert.Single(state.Notes), StringComparison.Ordinal);
     }
 
     [Fact]

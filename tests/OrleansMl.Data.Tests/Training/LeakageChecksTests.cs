@@ -51,6 +51,38 @@ public sealed class LeakageChecksTests : IDisposable
         Assert.Equal(leaks.Keys, warnings.Select(warning => warning.Column).Distinct());
     }
 
+    [Theory]
+    [InlineData("{often}", "", false)]
+    [InlineData("pin", "rate", false)]
+    [InlineData("billing", "shipping", true)]
+    [InlineData("status open", "status closed", true)]
+    public async Task Typical_words_of_a_class_are_no_leak_but_a_label_in_the_text_is(
+        string first,
+        string second,
+        bool isLeak
+    )
+    {
+        var lines = Draw(
+            400,
+            row =>
+            {
+                var cue = (row % 2 == 0 ? first : second).Replace(
+                    "{often}",
+                    row % 5 < 3 ? "billing" : "",
+                    StringComparison.Ordinal
+                );
+                return $"w{_random.Next(50)} w{_random.Next(50)} {cue} w{_random.Next(50)} w{_random.Next(50)},{(row % 2 == 0 ? "billing" : "shipping")}";
+            }
+        );
+
+        var warnings = await CheckAsync(["message,y", .. lines], "category");
+
+        Assert.Equal(
+            isLeak ? [TrainingWarningCodes.TargetLeakage] : [],
+            warnings.Select(warning => warning.Code)
+        );
+    }
+
     [Fact]
     public async Task An_input_that_only_identifies_an_entity_is_no_leak_once_entities_are_held_out()
     {

@@ -64,6 +64,11 @@ public sealed class TfIdfTests : IDisposable
     [Theory]
     [InlineData("", "")]
     [InlineData("ngrams: 3, hash_buckets: 1500", "")]
+    [InlineData("ngrams: 3, vocabulary_size: 40", "combiner: { hidden: [4] }")]
+    [InlineData(
+        "vocabulary_size: 300",
+        "model_type: trees\ntrees: { min_data_in_leaf: 1, num_iterations: 5 }"
+    )]
     [InlineData(
         "weighting: tfidf",
         "model_type: trees\ntrees: { min_data_in_leaf: 1, num_iterations: 5 }"
@@ -92,9 +97,13 @@ public sealed class TfIdfTests : IDisposable
             new('é', 257),
             string.Join(' ', Enumerable.Range(0, 2_000)),
             new string(' ', 300) + "late",
+            ":-) $5 " + new string('y', 2_040) + "z ab",
+            new string('ü', 512),
         ];
         var outcome = _bench.Train(
-            Texts(row => texts[row % texts.Length]),
+            new MemoryDataset(2 * texts.Length)
+                .Text("text", row => texts[row % texts.Length])
+                .Boolean("label", row => row % 2 == 0),
             Config(keys, more),
             _observer
         );
@@ -109,6 +118,81 @@ public sealed class TfIdfTests : IDisposable
                 .Zip(TensorBatches.Split(sample.Outputs, ones))
         )
             GoldenCheck.Verify(session, new GoldenSample(inputs, outputs));
+    }
+
+    // Each class has 40 words of its own. scikit-learn scores 1 with a vocabulary, and 0.5 with 4,096 buckets.
+    [Theory]
+    [InlineData(true, 0.95, 1)]
+    [InlineData(false, 0, 0.8)]
+    public void A_vocabulary_finds_the_rare_words_of_long_texts(
+        bool isCurrentRelease,
+        double min,
+        double max
+    )
+    {
+        var data = new MemoryDataset(100, test: 100)
+            .Text("text", Article)
+            .Text("label", row => $"topic{row % 4}");
+        var job = _bench.Job(data, Config("character_ngrams: false", type: "category")) with
+        {
+            UsesTextVocabulary = isCurrentRelease,
+        };
+
+        var outcome = TrainingBench.Engine(data).Train(job, _observer);
+
+        Assert.InRange(
+            outcome.Evaluations.Single(e => e.Split == "test").Metrics["accuracy"],
+            min,
+            max
+        );
+
+        static string Article(int row)
+        {
+            var random = new Random(row);
+            return string.Join(
+                ' ',
+                Enumerable
+                    .Range(0, 600)
+                    .Select(i =>
+                        i % 50 == 0 ? $"t{row % 4}w{random.Next(40)}" : $"w{random.Next()}"
+                    )
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("cross_validation: 2")]
+    public void The_penalty_is_chosen_so_that_noisy_ratings_are_not_memorized(string more)
+    {
+        var data = new MemoryDataset(300, test: 300)
+            .Text("text", row => $"{(row % 2 == 0 ? "good" : "bad")} {Words(row)}")
+            .Number("label", row => (row % 2) + (2 * new Random(-row - 1_000).NextDouble()));
+
+        var (tuned, weak) = (Train(""), Train("penalty: 1"));
+
+        Assert.Contains(tuned.Notes, note => note.Contains("chose the L2 penalty"));
+        Assert.DoesNotContain(weak.Notes, note => note.Contains("chose the L2 penalty"));
+        Assert.InRange(R2(tuned) - R2(weak), 0.03, 1);
+
+        TrainingOutcome Train(string penalty) =>
+            _bench.Train(
+                data,
+                Config(
+                    more: $"{more}\ntrainer: {{ optimizer: {{ type: newton, {penalty} }} }}",
+                    type: "number"
+                ),
+                _observer
+            );
+
+        static double R2(TrainingOutcome outcome) =>
+            outcome.Evaluations.Single(e => e.Split == "test").Metrics["r2"];
+
+        static string Words(int row)
+        {
+            var random = new Random(row);
+            return string.Join(' ', Enumerable.Range(0, 6).Select(_ => $"w{random.Next(300)}"));
+        }
     }
 
     [Theory]
@@ -138,17 +222,18 @@ public sealed class TfIdfTests : IDisposable
         Assert.Equal(isCurrentRelease, before != new TextTransform(256));
         Assert.True(before.HasSameFeatures(after));
         Assert.Equal(before.Idf, after.Idf);
+        Assert.Equal(before.Vocabulary, after.Vocabulary);
     }
 
     private static MemoryDataset Texts(Func<int, string?> text, int test = 0) =>
         new MemoryDataset(20, test: test).Text("text", text).Boolean("label", row => row % 2 == 0);
 
-    private static string Config(string keys = "", string more = "") =>
+    private static string Config(string keys = "", string more = "", string type = "binary") =>
         $$"""
             model: m
             dataset: memory
             input_features: [{ name: text, type: text, preprocessing: { {{keys}} } }]
-            output_features: [{ name: label, type: binary }]
+            output_features: [{ name: label, type: {{type}} }]
             {{more}}
             """;
 

@@ -208,13 +208,14 @@ public sealed class FrozenEncoderTests : IDisposable
         {
             Dataset = "memory",
             Targets = ["color"],
+            Except = ["note"],
             Budget = TimeSpan.FromSeconds(1),
-        }.WithEncoders([.. _encoders.Select(file => file.Encoder)]);
+        }.WithEncoders([_encoders[0].Encoder]);
 
         var space = SearchSubject.SpacesOf(search, data, "m")[0].Space;
 
         var config = SearchSubject.ConfigOf(space);
-        Assert.Equal(["vision@1", "language@1"], config.EncoderReferences);
+        Assert.Equal(["vision@1"], config.EncoderReferences);
         Assert.Equal(OptimizerKind.Adam, config.Trainer.Optimizer.Kind);
         Assert.InRange(config.Trainer.Optimizer.WeightDecay, 0.01, 0.1);
     }

@@ -72,7 +72,7 @@ public sealed class StreamedTrainingTests : IDisposable
             """
                 model: sorted
                 dataset: memory
-                input_features: [{ name: x, type: number }, { name: note, type: text }, { name: shop, type: category }]
+                input_features: [{ name: x, type: number }, { name: note, type: text, preprocessing: { hash_buckets: 4096 } }, { name: shop, type: category }]
                 output_features: [{ name: label, type: category }]
 
                 """ + Linear;
@@ -88,6 +88,29 @@ public sealed class StreamedTrainingTests : IDisposable
             var job = _bench.Job(data, Config) with { MemoryLimitBytes = limit };
             return Engine(data).Train(job, observer);
         }
+    }
+
+    [Theory]
+    [InlineData(Linear)]
+    [InlineData("trainer: { epochs: 3, optimizer: { learning_rate: 0.05 } }")]
+    public void A_model_with_a_vocabulary_can_be_streamed(string model)
+    {
+        var data = Sorted(new MemoryDataset(900, 100, 100))
+            .Text("note", row => $"word{row % 11} term{row % 17} class{Math.Min(row / 300, 2)}");
+        var config = $$"""
+            model: sorted
+            dataset: memory
+            input_features: [{ name: note, type: text, preprocessing: { vocabulary_size: 500 } }, { name: shop, type: category }]
+            output_features: [{ name: label, type: category }]
+            {{model}}
+            """;
+        using var observer = new RecordingObserver();
+
+        var streamed = Engine(data)
+            .Train(_bench.Job(data, config) with { MemoryLimitBytes = 200_000 }, observer);
+
+        Assert.Contains(streamed.Notes, note => note.Contains("streamed from disk"));
+        Assert.InRange(streamed.Evaluations[0].Metrics["accuracy"], 0.95, 1);
     }
 
     [Theory]

@@ -19,6 +19,9 @@ internal static class AutomaticSettings
     /// <summary>The maximum multiplications per data pass for fitting a linear model with the solver, which needs on the order of a hundred passes.</summary>
     private const long MaxSolvedWork = 250_000_000;
 
+    /// <summary>The same with a vocabulary, for which the solver stops at a looser tolerance.</summary>
+    public const long MaxVocabularyWork = 1_000_000_000;
+
     /// <summary>The per-row overhead in addition to the inputs. It also bounds rows × outputs, which are held in memory.</summary>
     private const long MinWidth = 8;
 
@@ -75,17 +78,8 @@ internal static class AutomaticSettings
             return Private(config, RowsOf(dataset, "train"));
         if (start is not null)
             return WarmStart(config, dataset, start);
-        var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
-        var solved =
-            newton
-            || config.Combiner.Kind is CombinerKind.Kernel
-            || (
-                IsLinear(config)
-                && !StepKeys.Any(config.HasKey)
-                && WorkOf(config, dataset) <= MaxSolvedWork
-            );
-        if (solved)
-            return Solve(config, dataset, newton);
+        if (IsSolved(config, dataset))
+            return Solve(config, dataset);
 
         var (stepped, chosen) = Step(config, dataset);
         (stepped, chosen) = LinearProbeDefaults.Apply(stepped, chosen, RowsOf(dataset, "train"));
@@ -123,6 +117,17 @@ internal static class AutomaticSettings
         return (decided, [.. replay, .. chosen]);
     }
 
+    /// <summary>Checks whether a network that is trained from scratch gets a solver instead of gradient descent.</summary>
+    public static bool IsSolved(TrainingConfig config, DatasetManifest dataset) =>
+        config.Trainer.Optimizer.Kind is OptimizerKind.Newton
+        || config.Combiner.Kind is CombinerKind.Kernel
+        || (
+            IsLinear(config)
+            && !StepKeys.Any(config.HasKey)
+            && WorkOf(config, dataset)
+                <= (TextDefaults.HasVocabulary(config) ? MaxVocabularyWork : MaxSolvedWork)
+        );
+
     /// <summary>Checks whether the model is linear in its inputs and Newton's method supports its losses.</summary>
     public static bool IsLinear(TrainingConfig config) =>
         config.Combiner.Hidden.Count == 0
@@ -145,23 +150,32 @@ internal static class AutomaticSettings
 
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) Solve(
         TrainingConfig config,
-        DatasetManifest dataset,
-        bool newton
+        DatasetManifest dataset
     )
     {
+        var newton = config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
         var (inputs, chosen) = SpreadCategories(config);
         var optimizer = newton
             ? config.Trainer.Optimizer
             : new OptimizerConfig { Kind = OptimizerKind.Newton };
         if (!newton && config.Combiner.Kind is CombinerKind.Kernel)
             optimizer = optimizer with { Penalty = KernelPlanner.DefaultPenalty };
+        // With more terms than rows, the best penalty varies a thousandfold between datasets.
+        else if (
+            TextDefaults.HasVocabulary(config)
+            && config.Combiner.Kind is not CombinerKind.Kernel
+            && !config.HasKey("trainer.optimizer.penalty")
+        )
+            optimizer = optimizer with { TunesPenalty = true };
         else if (!newton && TargetPrecision.NeedsExactFit(config, dataset))
             optimizer = optimizer with { Penalty = TargetPrecision.NegligiblePenalty };
         if (!newton)
             chosen.Add(
                 new ChosenKey(
                     "trainer.optimizer",
-                    $"{{ type: newton, penalty: {Write(optimizer.Penalty)} }}"
+                    optimizer.TunesPenalty
+                        ? "{ type: newton }"
+                        : $"{{ type: newton, penalty: {Write(optimizer.Penalty)} }}"
                 )
             );
         return (
@@ -393,7 +407,12 @@ internal static class AutomaticSettings
             : input.Preprocessing is TagPreprocessing tags ? tags.MaxValues
             : 1
         );
-        var outputs = config.Outputs.Sum(output =>
+        return RowsOf(dataset, "train") * Math.Max(width, MinWidth) * CountOutputs(config, dataset);
+    }
+
+    /// <summary>Counts the scores that a model computes for a row.</summary>
+    public static int CountOutputs(TrainingConfig config, DatasetManifest dataset) =>
+        config.Outputs.Sum(output =>
             output.Preprocessing is TagPreprocessing tags ? tags.MaxValues
             : output.Type is FeatureType.Category or FeatureType.Ordinal
                 ? dataset
@@ -404,8 +423,6 @@ internal static class AutomaticSettings
                     .Max()
             : 1
         );
-        return RowsOf(dataset, "train") * Math.Max(width, MinWidth) * outputs;
-    }
 
     private static long RowsOf(DatasetManifest dataset, string split) =>
         dataset.Statistics.FirstOrDefault(s => s.Split == split)?.Rows ?? 0;

@@ -28,13 +28,15 @@ internal static class InputPlanner
     /// <param name="knowsMissing">Whether a missing category is a value of its own.</param>
     /// <param name="then">The corresponding input of the base model, or null.</param>
     /// <param name="encoder">The input's frozen encoder, or null.</param>
+    /// <param name="fitText">Fits a TF-IDF transform to the training rows, or null.</param>
     public static InputPlan? Plan(
         InputFeatureConfig input,
         string path,
         PlannedColumns columns,
         bool knowsMissing,
         InputPlan? then = null,
-        EncoderFile? encoder = null
+        EncoderFile? encoder = null,
+        Func<InputFeatureConfig, TextTransform, TextTransform>? fitText = null
     )
     {
         var column = columns.Find(input.Column, input.Type, path);
@@ -67,6 +69,8 @@ internal static class InputPlanner
             transform = same;
         else
             then = null;
+        if (transform is TextTransform { IsTfIdf: true, Idf: null } text && fitText is not null)
+            transform = fitText(input, text);
         var encoderPath = path + ".encoder";
         var (layers, width) =
             then is not null && !columns.Reading.Places.ContainsKey(encoderPath)

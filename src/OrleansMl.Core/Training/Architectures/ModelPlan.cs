@@ -30,6 +30,10 @@ public sealed record ModelPlan(
         Graph?.Inputs.Any(input => input.Preprocessing is not null)
         ?? Inputs.Any(input => input.Tuning is not null);
 
+    /// <summary>Returns whether a text input has a vocabulary, which makes the features many and sparse.</summary>
+    public bool HasVocabulary() =>
+        Inputs.Any(input => input.Transform is TextTransform { HasVocabulary: true });
+
     /// <summary>Returns whether training reads the pixels of image files.</summary>
     public bool DecodesImages() =>
         Inputs.Any(input => input.RowTransform() is ImageTransform { Resize: not null });

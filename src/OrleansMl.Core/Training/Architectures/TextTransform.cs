@@ -5,10 +5,10 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// BYTES N×1 → N×Width: hashes a text's terms into buckets. Words are runs of letters, digits and non-ASCII characters, with ASCII
+/// BYTES N×1 → N×Width: gives each of a text's terms a position, by a vocabulary or by hashing. Words are runs of letters, digits and non-ASCII characters, with ASCII
 /// letters in lower case. A missing text has no terms.
 /// </summary>
-/// <param name="Width">The number of buckets.</param>
+/// <param name="Width">The number of buckets, or of terms in the vocabulary.</param>
 /// <param name="AllowsMissing">Whether callers may omit the text, because the dataset has rows without it.</param>
 public sealed record TextTransform(int Width, bool AllowsMissing = false) : InputTransform
 {
@@ -18,17 +18,45 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
     /// <summary>The hash of an n-gram is multiplied by this before the hash of its next word or character is added.</summary>
     public const long Factor = 31;
 
-    /// <summary>Character n-grams come from this many leading characters. Those of a long text would fill every bucket.</summary>
-    public const int MaxCharacters = 256;
-
     /// <summary>
     /// The Euclidean length of a TF-IDF vector: that of a binary bag of 16 words. The default penalties and learning rates are meant
     /// for standardized columns, and underfit vectors of length 1.
     /// </summary>
     public const double Norm = 4;
 
+    private static readonly int[] HashedLengths = [3, 4];
+    private static readonly int[] ListedLengths = [1, 2, 3, 4];
+
+    private readonly long[]? _vocabulary;
+
+    /// <summary>The most terms in the vocabulary; 0 if terms are hashed into buckets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int MaxTerms { get; init; }
+
+    /// <summary>The hashes of the known terms, in ascending order. Terms are hashed into buckets until the worker has read the training rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<long>? Vocabulary
+    {
+        get => _vocabulary;
+        init => _vocabulary = value?.ToArray();
+    }
+
+    /// <summary>The mean number of known terms in a training text, which determines the size of the sparse rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int MeanTerms { get; init; }
+
+    /// <summary>Whether the terms get positions of their own instead of buckets.</summary>
+    [JsonIgnore]
+    public bool HasVocabulary => MaxTerms > 0;
+
+    /// <summary>Character n-grams come from this many leading characters. Those of a long text would fill every bucket.</summary>
+    [JsonIgnore]
+    public int MaxCharacters => HasVocabulary ? 2_048 : 256;
+
     /// <summary>The lengths of character n-grams. The start and the end of a word each count as a character.</summary>
-    public static ReadOnlySpan<int> CharacterNgramLengths => [3, 4];
+    [JsonIgnore]
+    public IReadOnlyList<int> CharacterNgramLengths =>
+        HasVocabulary ? ListedLengths : HashedLengths;
 
     /// <summary>The most words per n-gram.</summary>
     public int Ngrams { get; init; } = 1;
@@ -48,9 +76,11 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
     public static bool IsWordCharacter(int code) =>
         code is >= '0' and <= '9' or >= 'a' and <= 'z' or >= 0x80;
 
-    /// <summary>Returns whether another transform has the same terms, buckets and kind of weighting.</summary>
-    public bool HasSameFeatures(TextTransform other) =>
-        this with { AllowsMissing = other.AllowsMissing, Idf = other.Idf } == other;
+    /// <summary>Returns whether a character separates character n-grams. A vocabulary has room for punctuation, such as that of emoticons and prices.</summary>
+    public bool IsBoundary(int code) => HasVocabulary ? code <= ' ' : !IsWordCharacter(code);
+
+    /// <summary>Returns whether another transform has the same settings, whatever rows the two were fitted to.</summary>
+    public bool HasSameFeatures(TextTransform other) => Settings() == other.Settings();
 
     /// <summary>Writes a text's <see cref="Width"/> features.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -76,9 +106,9 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
             destination[bucket] = (float)(Weigh(bucket, destination[bucket]) * scale);
     }
 
-    /// <summary>Writes the number of a text's terms in each bucket, and returns the buckets that have any.</summary>
+    /// <summary>Adds the hashes of a text's terms to two lists, which may be the same.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public ReadOnlySpan<int> Count(string? text, Span<float> counts)
+    internal void AddTerms(string? text, List<long> words, List<long> characters)
     {
         var bytes = Encoding.UTF8.GetBytes(text ?? "");
         foreach (ref var code in bytes.AsSpan())
@@ -87,21 +117,40 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
                 code += 'a' - 'A';
         }
 
-        List<long> terms = [];
-        AddWordNgrams(bytes, terms);
+        AddWordNgrams(bytes, words);
         if (HasCharacterNgrams)
-            AddCharacterNgrams(bytes, terms);
+            AddCharacterNgrams(bytes, characters);
+    }
+
+    /// <summary>Writes the number of a text's terms at each position, and returns the positions that have any.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ReadOnlySpan<int> Count(string? text, Span<float> counts)
+    {
+        List<long> terms = [];
+        AddTerms(text, terms, terms);
 
         counts.Clear();
         var (buckets, filled) = (new int[Math.Min(terms.Count, Width)], 0);
         foreach (var term in terms)
         {
-            var bucket = (int)(term % Width);
-            if (counts[bucket]++ == 0)
+            var bucket = _vocabulary is null
+                ? (int)(term % Width)
+                : Array.BinarySearch(_vocabulary, term);
+            if (bucket >= 0 && counts[bucket]++ == 0)
                 buckets[filled++] = bucket;
         }
         return buckets.AsSpan(0, filled);
     }
+
+    private TextTransform Settings() =>
+        this with
+        {
+            Width = HasVocabulary ? MaxTerms : Width,
+            AllowsMissing = false,
+            Idf = null,
+            Vocabulary = null,
+            MeanTerms = 0,
+        };
 
     private double Weigh(int bucket, float count) => (1 + Math.Log(count)) * (Idf?[bucket] ?? 1);
 
@@ -131,7 +180,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void AddCharacterNgrams(ReadOnlySpan<byte> text, List<long> terms)
+    private void AddCharacterNgrams(ReadOnlySpan<byte> text, List<long> terms)
     {
         // The hash 0 marks a word boundary, which may only be the first or last element of an n-gram.
         Span<long> characters = stackalloc long[MaxCharacters + 2];
@@ -139,7 +188,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
         while (count < MaxCharacters && !text.IsEmpty)
         {
             Rune.DecodeFromUtf8(text, out _, out var size);
-            characters[++count] = IsWordCharacter(text[0]) ? Murmur3.Hash(text[..size]) : 0;
+            characters[++count] = IsBoundary(text[0]) ? 0 : Murmur3.Hash(text[..size]);
             text = text[size..];
         }
 
@@ -148,7 +197,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
             for (var first = 0; first + length <= count + 2; first++)
             {
                 var ngram = characters.Slice(first, length);
-                if (ngram[1..^1].Contains(0))
+                if (length > 2 ? ngram[1..^1].Contains(0) : !ngram.ContainsAnyExcept(0))
                     continue;
 
                 long hash = length;

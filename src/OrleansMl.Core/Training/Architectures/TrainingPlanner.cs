@@ -93,7 +93,7 @@ public static class TrainingPlanner
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
         PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
         (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
-        (listed, var texts) = TextDefaults.Decide(listed, dataset.Rows, start, reading);
+        (listed, var texts) = TextDefaults.Decide(listed, dataset, start, reading);
         var (completed, chosen) =
             EncoderDefaults.AppliesTo(listed, start)
                 ? EncoderDefaults.Decide(listed, dataset, start)
@@ -180,7 +180,8 @@ public static class TrainingPlanner
                         knowsMissing: trees is not null
                             || config.Trainer.Optimizer.Kind is OptimizerKind.Newton,
                         start?.Input(input.Name),
-                        config.EncoderOf(input)
+                        config.EncoderOf(input),
+                        config.FitText
                     )
             )
             .Select(

@@ -21,6 +21,9 @@ public static class ColumnChooser
     /// <summary>The minimum mean length of free text in a script without spaces.</summary>
     private const double RemarkCharacters = 8;
 
+    /// <summary>The minimum number of spaces in a value that is a sentence and not a name.</summary>
+    private const int SentenceSpaces = 4;
+
     private const int FewValues = 12;
 
     private static readonly HashSet<string> NamesOfIds =
@@ -42,13 +45,15 @@ public static class ColumnChooser
     /// <param name="takesRemarks">Whether free text becomes text inputs and tag lists become tags inputs.</param>
     /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
     /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
+    /// <param name="findsLongText">False for a run of release 0.4.0 or earlier, which overlooks text that the statistics do not list.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
         IEnumerable<string> taken,
         bool takesRemarks = false,
         IReadOnlyDictionary<string, string>? inherited = null,
-        bool findsMostlyUniqueText = true
+        bool findsMostlyUniqueText = true,
+        bool findsLongText = true
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -77,7 +82,8 @@ public static class ColumnChooser
                         column,
                         statistics?.GetValueOrDefault(column.Name),
                         takesRemarks,
-                        findsMostlyUniqueText
+                        findsMostlyUniqueText,
+                        findsLongText
                     )
                 ),
         ];
@@ -91,11 +97,51 @@ public static class ColumnChooser
         );
     }
 
+    /// <summary>Follows each free-text input with a second one, for the n-grams of a column whose first input has an encoder.</summary>
+    internal static List<ColumnChoice> AddNgrams(
+        IReadOnlyList<ColumnChoice> choices,
+        IEnumerable<string> taken
+    )
+    {
+        var names = new FeatureNames([.. taken, .. choices.Select(choice => choice.Name)]);
+        return
+        [
+            .. choices.SelectMany<ColumnChoice, ColumnChoice>(choice =>
+                choice.Type is FeatureType.Text
+                    ? [choice, choice with { Name = names.Of($"{choice.Name}_ngrams") }]
+                    : [choice]
+            ),
+        ];
+    }
+
+    /// <summary>
+    /// Returns the choices with which templates, the console's form and automatic searches begin: all usable columns, free text
+    /// included, except the group column.
+    /// </summary>
+    public static IReadOnlyList<ColumnChoice> Suggest(
+        DatasetManifest dataset,
+        IReadOnlyCollection<string> without,
+        IEnumerable<string> taken
+    ) =>
+        [
+            .. Choose(dataset, without, taken, takesRemarks: true)
+                .Select(choice =>
+                    choice.Column == dataset.Splits.Group
+                        ? new ColumnChoice(
+                            choice.Column,
+                            null,
+                            "is the group column, so its values in held-out rows never occur in training"
+                        )
+                        : choice
+                ),
+        ];
+
     private static ColumnChoice Choose(
         DatasetColumn column,
         ColumnStatistics? train,
         bool takesRemarks,
-        bool findsMostlyUniqueText
+        bool findsMostlyUniqueText,
+        bool findsLongText
     )
     {
         if (train is null || train.Count == 0)
@@ -113,7 +159,8 @@ public static class ColumnChooser
             case ColumnKind.Text when takesRemarks && HasOwnValues(train) && HasWords(train):
             case ColumnKind.Text
                 when takesRemarks && findsMostlyUniqueText && IsMostlyUniqueText(train):
-                return With(FeatureType.Text, "bag of words");
+            case ColumnKind.Text when takesRemarks && findsLongText && IsUnlistedText(train):
+                return With(FeatureType.Text, "free text");
             case ColumnKind.Text when HasOwnValues(train):
                 return Without("has a unique value in nearly every row, like a name or free text");
             case ColumnKind.Integer when IsIdentifier(column.Name, train):
@@ -179,6 +226,23 @@ public static class ColumnChooser
             || train.Values.Average(value => value.Value.Count(IsWrittenWithoutSpaces))
                 >= RemarkCharacters
         );
+
+    /// <summary>
+    /// Returns whether the statistics omit most rows because these are long or varied sentences. The listed values are then the
+    /// shortest or the most common ones, such as "Great!", so a few sentences among them are enough.
+    /// </summary>
+    private static bool IsUnlistedText(ColumnStatistics train) =>
+        train.ValuesTruncated
+        && 2 * train.Values.Sum(value => value.Count) < train.Count
+        && (
+            // A list that was cut short of its limit lacks only values that are too long.
+            train.Values.Count < new StatisticsLimits().KeptWhenTruncated
+            || 10 * train.Values.Count(value => IsSentence(value.Value)) >= train.Values.Count
+        );
+
+    private static bool IsSentence(string text) =>
+        text.Count(char.IsWhiteSpace) >= SentenceSpaces
+        || text.Count(IsWrittenWithoutSpaces) >= RemarkCharacters;
 
     /// <summary>Matches Thai, Lao, kana and Han characters.</summary>
     private static bool IsWrittenWithoutSpaces(char letter) =>

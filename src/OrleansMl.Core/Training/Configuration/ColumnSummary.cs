@@ -32,6 +32,9 @@ internal static class ColumnSummary
 
     private static string Values(DatasetColumn column, ColumnStatistics train)
     {
+        if (train is { ValuesTruncated: true, Values: [] })
+            return "long texts";
+
         var named = train
             .Values.Take(MaxValues)
             .Select(v => $"{Shorten(FormatValue(column, v.Value))} {Count(v.Count)}");

@@ -64,8 +64,12 @@ public sealed record OptimizerConfig
     /// <summary>Newton only: the coefficient of ½‖w‖², added to the loss summed over all rows. Biases are not penalized.</summary>
     [Key(
         "L2 regularization strength, like alpha in ridge regression and 1/C in logistic regression.",
-        For = "newton"
+        For = "newton",
+        Unset = "1; chosen by cross-validation if a text input has a vocabulary"
     )]
     [Range(0, 1e9, Above = true)]
     public double Penalty { get; init; } = 1;
+
+    /// <summary>Whether the worker replaces <see cref="Penalty"/> with the one that cross-validation finds best.</summary>
+    public bool TunesPenalty { get; init; }
 }

@@ -195,6 +195,16 @@ public sealed record TrainingConfig : IUsesResources
     /// </summary>
     public bool UsesRevisedDefaults { get; init; } = true;
 
+    /// <summary>See <see cref="TrainingRunSpec.UsesTextVocabulary"/>.</summary>
+    public bool UsesTextVocabulary { get; init; } = true;
+
+    /// <summary>Fits a TF-IDF input to the training rows. Null where the rows are not at hand.</summary>
+    public Func<
+        InputFeatureConfig,
+        Architectures.TextTransform,
+        Architectures.TextTransform
+    >? FitText { get; init; }
+
     /// <summary>Whether it, or a member of its ensemble, is a kernel model.</summary>
     public bool HasKernel =>
         Combiner.Kind is CombinerKind.Kernel
@@ -278,6 +288,7 @@ public sealed record TrainingConfig : IUsesResources
             RequiredLabels = Compute.Labels,
             DataDecides = true,
             UsesRevisedDefaults = UsesRevisedDefaults,
+            UsesTextVocabulary = UsesTextVocabulary,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };

@@ -91,6 +91,18 @@ internal static class TrainingConfigRules
     )
     {
         if (
+            input.Preprocessing
+            is TextPreprocessing { VocabularySize: not null }
+                and ({ Places: not null } or { Weighting: TextWeighting.Binary })
+        )
+        {
+            reading.ReportKey(
+                path + ".preprocessing",
+                "vocabulary_size",
+                "a vocabulary cannot be combined with 'hash_buckets' or 'weighting: binary'; remove one of them."
+            );
+        }
+        if (
             input.Encoder is ImageEncoder { Kind: EncoderKind.Cnn, KernelSize: var kernel }
             && kernel % 2 == 0
         )

@@ -5,6 +5,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -15,18 +16,24 @@ namespace OrleansMl.Core.Training.Configuration;
 public static class TrainingTemplate
 {
     /// <param name="targets">Columns to predict, one or more.</param>
+    /// <param name="encoders">The encoders of the image-file and free-text columns.</param>
     /// <exception cref="InvalidInputException">A target column is missing or cannot be predicted.</exception>
-    public static string Write(DatasetManifest dataset, IReadOnlyList<string> targets)
+    public static string Write(
+        DatasetManifest dataset,
+        IReadOnlyList<string> targets,
+        IReadOnlyList<EncoderFile>? encoders = null
+    )
     {
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(targets);
         var statistics = dataset.Statistics.FirstOrDefault(s => s.Split == "train");
         var outputs = TargetChooser.Choose(dataset, targets);
-        var choices = ColumnChooser.Choose(
-            dataset,
-            targets,
-            outputs.SelectMany(o => ModelOutputs.ReservedNames(o.Name))
-        );
+        var reserved = outputs.SelectMany(o => ModelOutputs.ReservedNames(o.Name));
+        var choices = ColumnChooser.Suggest(dataset, targets, reserved);
+        var files = encoders ?? [];
+        // An encoder may not know the texts' language, and reads only the start of a long text.
+        if (files.Any(file => file.InputType() is FeatureType.Text))
+            choices = ColumnChooser.AddNgrams(choices, reserved);
 
         var text = new StringBuilder();
         Line(
@@ -37,7 +44,13 @@ public static class TrainingTemplate
         Line($"dataset: {Scalar(dataset.Id.Name)}");
         Line("input_features:");
         foreach (var choice in choices.Where(choice => choice.Type is not null))
-            Feature(choice.Name, choice.Column, choice.Type!.Value, choice.Reason);
+            Feature(
+                choice.Name,
+                choice.Column,
+                choice.Type!.Value,
+                choice.Reason,
+                EncoderOf(choice)
+            );
         foreach (var choice in choices.Where(choice => choice.Type is null))
             Line($"  # excluded: '{choice.Column}' {choice.Reason}");
         Line("output_features:");
@@ -58,25 +71,44 @@ public static class TrainingTemplate
             );
         var yaml = text.ToString();
         // Plan now to report the same errors that training would.
-        var config = TrainingConfigParser.Parse(yaml);
+        var config = TrainingConfigParser.Parse(yaml) with
+        {
+            Encoders = files,
+        };
         TrainingPlanner.Plan(config, dataset);
         return yaml + Chosen(config, dataset);
 
         void Line(string line) => text.Append(ColumnSummary.Line(line)).Append('\n');
 
-        void Feature(string name, string column, FeatureType type, string remark)
+        void Feature(
+            string name,
+            string column,
+            FeatureType type,
+            string remark,
+            string encoder = ""
+        )
         {
             var source = name == column ? "" : $"column: {Scalar(column, quoted: true)}, ";
-            var values = ColumnSummary.Of(
-                Find(column),
-                statistics?.Columns.FirstOrDefault(s => s.Column == column)
-            );
+            var values =
+                type is FeatureType.Text
+                    ? "free text"
+                    : ColumnSummary.Of(
+                        Find(column),
+                        statistics?.Columns.FirstOrDefault(s => s.Column == column)
+                    );
             // Omit notes that only repeat the summary's distinct-value count.
             var more = remark.Contains(';') || remark.StartsWith("type", StringComparison.Ordinal);
             Line(
-                $"  - {{ name: {Scalar(name)}, {source}type: {$"{type}".ToLowerInvariant()} }} # {values}{(more ? $" ({remark})" : "")}"
+                $"  - {{ name: {Scalar(name)}, {source}type: {$"{type}".ToLowerInvariant()}{encoder} }} # {values}{(more ? $" ({remark})" : "")}"
             );
         }
+
+        string EncoderOf(ColumnChoice choice) =>
+            choices.First(first => first.Column == choice.Column) == choice
+            && Find(choice.Column).Kind is not ColumnKind.Image
+            && files.FirstOrDefault(file => file.InputType() == choice.Type) is { } file
+                ? $", encoder: {{ type: pretrained, model: {Scalar(file.Encoder.Reference, quoted: true)} }}"
+                : "";
 
         DatasetColumn Find(string column) => dataset.Schema.First(c => c.Name == column);
     }

@@ -27,7 +27,13 @@ public sealed record FormSetting(
             "Early stopping rounds",
             "off"
         ),
-        new(FormModelType.Linear, "penalty", "trainer.optimizer.penalty", "L2 penalty", "1"),
+        new(
+            FormModelType.Linear,
+            "penalty",
+            "trainer.optimizer.penalty",
+            "L2 penalty",
+            "automatic"
+        ),
         new(FormModelType.Network, "hidden", "combiner.hidden", "Hidden layers", "128, 64"),
         new(FormModelType.Network, "epochs", "trainer.epochs", "Epochs", "automatic"),
         new(

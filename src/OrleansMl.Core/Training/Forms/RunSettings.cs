@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Pretrained;
@@ -50,6 +51,7 @@ public sealed record RunSettings(
         {
             UsesRevisedDefaults = spec.UsesRevisedDefaults,
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
+            UsesTextVocabulary = spec.UsesTextVocabulary,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);
@@ -158,7 +160,12 @@ public sealed record RunSettings(
             ],
             _ when trainer.Optimizer.Kind is OptimizerKind.Newton =>
             [
-                ("trainer.optimizer.penalty", Text(trainer.Optimizer.Penalty)),
+                (
+                    "trainer.optimizer.penalty",
+                    TextDefaults.HasVocabulary(config)
+                        ? "cross-validated"
+                        : Text(trainer.Optimizer.Penalty)
+                ),
             ],
             _ =>
             [

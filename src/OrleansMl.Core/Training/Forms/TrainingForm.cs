@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Forms;
 
@@ -13,6 +14,8 @@ namespace OrleansMl.Core.Training.Forms;
 public sealed record TrainingForm
 {
     private const string HiddenLayers = "combiner.hidden";
+
+    private static readonly ScalarNode True = new(1, 1, "true", Quoted: false);
 
     /// <summary>The dataset version, to which the document is pinned.</summary>
     public required DatasetManifest Dataset { get; init; }
@@ -39,6 +42,32 @@ public sealed record TrainingForm
     /// <summary>The model's name; null derives one from the dataset and the target.</summary>
     public string? Model { get; init; }
 
+    /// <summary>The registered encoders that suit the image-file and free-text inputs.</summary>
+    public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
+
+    /// <summary>Whether to train without <see cref="Encoders"/>.</summary>
+    public bool SkipsEncoders { get; init; }
+
+    /// <summary>The encoders that the document names.</summary>
+    public IReadOnlyList<EncoderFile> UsedEncoders => SkipsEncoders ? [] : Encoders;
+
+    /// <summary>Returns the kind of model that suits the inputs. Trees do poorly on n-grams and on embeddings.</summary>
+    public FormModelType SuggestType()
+    {
+        var types = ListColumns()
+            .Where(column => !Excluded.Contains(column.Name))
+            .Select(column => column.Type)
+            .ToList();
+        if (
+            types.Contains(FeatureType.Image)
+            && UsedEncoders.All(file => file.InputType() is not FeatureType.Image)
+        )
+            return FormModelType.Network;
+        return types.Contains(FeatureType.Image) || types.Contains(FeatureType.Text)
+            ? FormModelType.Linear
+            : FormModelType.Trees;
+    }
+
     /// <summary>Returns the columns other than the target, in the dataset's order.</summary>
     public IReadOnlyList<FormColumn> ListColumns()
     {
@@ -48,20 +77,11 @@ public sealed record TrainingForm
         var columns = Dataset.Schema.ToDictionary(column => column.Name);
         return
         [
-            .. ColumnChooser
-                .Choose(Dataset, Target is null ? [] : [Target], [], takesRemarks: true)
-                .Select(Describe),
+            .. ColumnChooser.Suggest(Dataset, Target is null ? [] : [Target], []).Select(Describe),
         ];
 
         FormColumn Describe(ColumnChoice choice)
         {
-            if (choice.Column == Dataset.Splits.Group)
-                return new(
-                    choice.Column,
-                    null,
-                    "is the group column, so its values in held-out rows never occur in training"
-                );
-
             return new(
                 choice.Column,
                 choice.Type,
@@ -100,6 +120,8 @@ public sealed record TrainingForm
             Put("targets", List([Text(target.Column)]));
             if (excluded.Length > 0)
                 Put("except", List(excluded.Select(Text)));
+            if (UsedEncoders.Count > 0)
+                Put("encoders", WriteEncoders());
         }
         else
         {
@@ -153,13 +175,16 @@ public sealed record TrainingForm
                     && !excluded.Contains(column.Name)
                 )
         )
-            inputs = DocumentWriter.Put(
-                inputs,
-                "text",
-                new ScalarNode(1, 1, "true", Quoted: false)
-            );
+            inputs = DocumentWriter.Put(inputs, "text", True);
+        if (UsedEncoders.Count > 0)
+            inputs = DocumentWriter.Put(inputs, "encoders", WriteEncoders());
+        if (UsedEncoders.Any(file => file.InputType() is FeatureType.Text))
+            inputs = DocumentWriter.Put(inputs, "keep_ngrams", True);
         return inputs;
     }
+
+    private SequenceNode WriteEncoders() =>
+        List(UsedEncoders.Select(file => Text(file.Encoder.Reference)));
 
     private DocumentNode WriteOutput((string Column, string Name, FeatureType Type) target)
     {

@@ -23,6 +23,7 @@ internal sealed class CheckedData
     private readonly AttemptInput _job;
     private readonly Dictionary<string, DatasetColumn> _schema;
     private readonly HashSet<string> _freeTexts;
+    private readonly HashSet<string> _tagLists;
     private readonly byte _heldOut;
 
     public CheckedData(IDatasetReader reader, AttemptInput job, TrainingPlan plan, Action pulse)
@@ -44,6 +45,12 @@ internal sealed class CheckedData
                             or TokenTransform
                             or VectorTransform { Encoder.Type: FeatureType.Text }
                 )
+                .Select(input => input.Column),
+        ];
+        _tagLists =
+        [
+            .. inputs
+                .Where(input => input.Transform is TagsTransform)
                 .Select(input => input.Column),
         ];
         Targets =
@@ -89,6 +96,10 @@ internal sealed class CheckedData
     public bool IsHeldOut(byte split) => split == _heldOut;
 
     public bool IsFreeText(DatasetColumn column) => _freeTexts.Contains(column.Name);
+
+    /// <summary>Whether a column holds sentences, whose words are supposed to reveal the target.</summary>
+    public bool IsProse(DatasetColumn column) =>
+        IsFreeText(column) && !_tagLists.Contains(column.Name);
 
     public DatasetColumn Column(string name) => _schema[name];
 

@@ -77,12 +77,18 @@ internal static class TargetLeakageCheck
         SampledTarget target
     )
     {
+        // That equal sentences have equal labels is no leak, but that some rows lack a text can be one.
         foreach (var view in InputView.Of(column, sample))
-            yield return view;
-        if (data.IsFreeText(column))
-            yield return target.IsNumber
-                ? TextViews.FirstNumber(column, sample)
-                : TextViews.Keywords(column, sample, target.Rows, target.Outcome.Slots);
+            yield return data.IsProse(column) && view.DistinctValues > InputView.FewValues
+                ? TextViews.Presence(view)
+                : view;
+        if (!data.IsFreeText(column))
+            yield break;
+
+        if (target.IsNumber)
+            yield return TextViews.FirstNumber(column, sample);
+        else if (TextViews.Keywords(column, sample, target, data.IsProse(column)) is { } keywords)
+            yield return keywords;
     }
 
     private static string FixOf(CheckedData data, DatasetColumn column, InputView view)

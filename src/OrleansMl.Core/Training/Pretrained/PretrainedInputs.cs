@@ -27,9 +27,12 @@ internal static class PretrainedInputs
         {
             var path = $"input_features[{i}].encoder";
             var earlier = start?.Input(input.Name)?.FindEncoder();
+            // The second input of a column holds its n-grams.
+            var isFirst = i == 0 || config.Inputs[i - 1].Column != input.Column;
             var model =
-                shared.FirstOrDefault(name => config.FindEncoder(name)?.InputType() == input.Type)
-                ?? (earlier?.Type == input.Type ? FindVersion(config, earlier) : null);
+                shared.FirstOrDefault(name =>
+                    isFirst && config.FindEncoder(name)?.InputType() == input.Type
+                ) ?? (earlier?.Type == input.Type ? FindVersion(config, earlier) : null);
             if (
                 earlier is not null
                 && config.FindEncoder(config.HasKey(path) ? input.Encoder.Model : model)

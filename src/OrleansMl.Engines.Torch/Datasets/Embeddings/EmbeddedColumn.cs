@@ -44,7 +44,9 @@ internal sealed class EmbeddedColumn(string path, int width) : IDisposable
     /// Centers the training rows and gives their elements a mean variance of 1, so that the usual penalties and learning rates suit any
     /// encoder. All elements share the scale, which preserves the distances that the encoder was trained to produce.
     /// </summary>
-    public VectorTransform Standardize(VectorTransform transform)
+    /// <param name="transform">The unscaled transform.</param>
+    /// <param name="norm">The root mean square length that the centered embeddings get instead.</param>
+    public VectorTransform Standardize(VectorTransform transform, double? norm = null)
     {
         if (_squares == 0)
             return transform;
@@ -53,6 +55,8 @@ internal sealed class EmbeddedColumn(string path, int width) : IDisposable
         var meanSquare = _squares / _trainRows / width;
         var variance = meanSquare - means.Average(mean => mean * mean);
         var scale = Math.Sqrt(Math.Max(variance, MinRelativeScale * MinRelativeScale * meanSquare));
+        if (norm is { } length)
+            scale *= Math.Sqrt(width) / length;
         return transform with
         {
             Shift = Array.ConvertAll(means, mean => (float)mean),

@@ -161,6 +161,14 @@ internal sealed class FrozenEmbeddings(
             .Any(target => TableColumnWriter.IsMissing(target, row))
         select (isUnlabelled ? null : batch.Columns[0].Texts![row] ?? "", batch.Splits[row] == 0);
 
+    /// <summary>One penalty applies to a text's embedding and to its n-grams, so neither may be longer than the other.</summary>
+    private static double? NormOf(InputPlan input, ModelPlan model) =>
+        model.Inputs.Any(other =>
+            other.Column == input.Column && other.Transform is TextTransform { HasVocabulary: true }
+        )
+            ? TextTransform.Norm
+            : null;
+
     private TrainingPlan Standardize(TrainingPlan plan)
     {
         // Trees need no scaling, and a warm start keeps the one that its weights were trained with.
@@ -170,7 +178,10 @@ internal sealed class FrozenEmbeddings(
             && _columns.TryGetValue(input.Name, out var column)
                 ? input with
                 {
-                    Transform = column.Standardize((VectorTransform)input.Transform),
+                    Transform = column.Standardize(
+                        (VectorTransform)input.Transform,
+                        NormOf(input, plan.Model)
+                    ),
                 }
                 : input
         );

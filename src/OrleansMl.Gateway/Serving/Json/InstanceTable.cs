@@ -60,6 +60,8 @@ internal sealed class InstanceTable
                 ReadObject(ref cursor, count, rows);
             else if (_columns.Length == 1)
                 _columns[0].Append(ref cursor, count, rows);
+            else if (_inputs.HasOneColumn)
+                ReadShared(ref cursor, count, rows);
             else
                 throw new InvalidInputException(
                     $"{InstanceReader.Instances}[{count}]: expected an object with {Names()}, got {cursor.Reader.TokenType}."
@@ -108,6 +110,14 @@ internal sealed class InstanceTable
         }
         if (given < _columns.Length)
             FillIn(ref cursor, index, rows);
+    }
+
+    /// <summary>Gives a bare value to all inputs, such as a text's embedding and its n-grams.</summary>
+    private void ReadShared(ref JsonCursor cursor, int index, int rows)
+    {
+        (_given[0], _starts[0]) = (index + 1, cursor.TokenStart);
+        _columns[0].Append(ref cursor, index, rows);
+        FillIn(ref cursor, index, rows);
     }
 
     /// <summary>Looks ahead through an object's keys, on a copy of the reader.</summary>

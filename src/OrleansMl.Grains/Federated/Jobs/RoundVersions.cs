@@ -76,6 +76,7 @@ internal static class RoundVersions
                             Config = origin.Config,
                             DataDecides = origin.DataDecides,
                             UsesRevisedDefaults = origin.UsesRevisedDefaults,
+                            UsesTextVocabulary = origin.UsesTextVocabulary,
                             Dataset = origin.Dataset,
                             Data = origin.Data,
                             Encoders = origin.Encoders,

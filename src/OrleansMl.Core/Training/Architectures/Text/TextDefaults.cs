@@ -1,4 +1,5 @@
 using System.Numerics;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
@@ -20,10 +21,21 @@ internal static class TextDefaults
     /// <summary>A short text fills few buckets, and Newton's method skips the empty ones.</summary>
     private const int MaxSolvedBuckets = 1_024;
 
+    private const int MaxTerms = 65_536;
+
+    /// <summary>The most terms × outputs, of which Newton's method holds a dozen arrays.</summary>
+    private const int MaxWeights = 1 << 23;
+
+    /// <summary>The sparse rows take up to 40 times the size of the stored texts.</summary>
+    private const long MaxBytesForVocabulary = 64L << 20;
+
+    /// <summary>What the sparse row of a typical text costs Newton's method, in dense features.</summary>
+    public const int VocabularyWidth = 256;
+
     /// <summary>Fills in the keys that the text inputs omit. A warm start keeps those of its version.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
         TrainingConfig config,
-        long rows,
+        DatasetManifest dataset,
         ModelStart? start,
         PlanReading reading
     )
@@ -32,6 +44,46 @@ internal static class TextDefaults
         if (!config.UsesRevisedDefaults || config.Members.Count > 0 || start?.Graph is not null)
             return (config, []);
 
+        // Only Newton's method works on sparse rows. Other models would train on every zero of a vocabulary.
+        if (
+            config
+                is {
+                    UsesTextVocabulary: true,
+                    ModelType: ModelKind.Network,
+                    Online: null,
+                    Privacy: null,
+                    TrainsEncoders: false,
+                    Combiner.Kind: not CombinerKind.Kernel
+                }
+            && start is null
+            && dataset.Bytes <= MaxBytesForVocabulary
+            && config.Inputs.Any(IsHashed)
+        )
+        {
+            var outputs = Math.Max(1, AutomaticSettings.CountOutputs(config, dataset));
+            var terms = Math.Clamp(MaxWeights / outputs, MaxBuckets, MaxTerms);
+            var listed = Fill(config, dataset.Rows, terms, start, reading);
+            if (AutomaticSettings.IsSolved(listed.Config, dataset))
+                return listed;
+        }
+
+        return Fill(config, dataset.Rows, terms: null, start, reading);
+    }
+
+    /// <summary>Returns whether a text input has a vocabulary.</summary>
+    public static bool HasVocabulary(TrainingConfig config) =>
+        config.Inputs.Any(input =>
+            input.Preprocessing is TextPreprocessing { VocabularySize: not null }
+        );
+
+    private static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Fill(
+        TrainingConfig config,
+        long rows,
+        int? terms,
+        ModelStart? start,
+        PlanReading reading
+    )
+    {
         var inputs = config.Inputs.ToList();
         var texts = rows * inputs.Count(IsHashed);
         List<ChosenKey> chosen = [];
@@ -43,7 +95,7 @@ internal static class TextDefaults
             var keys =
                 earlier is null
                 || (written.Weighting ?? WeightingOf(earlier)) != WeightingOf(earlier)
-                    ? Complete(written, config, texts)
+                    ? Complete(written, config, texts, terms)
                     : Inherit(written, earlier);
             var transform = TransformOf(keys, allowsMissing: false);
             if (
@@ -55,6 +107,13 @@ internal static class TextDefaults
                     path,
                     "weighting",
                     "tfidf would store term frequencies of the private rows in the model; set weighting: binary."
+                );
+
+            if (transform.HasVocabulary && config.Combiner.Kind is CombinerKind.Kernel)
+                reading.ReportKey(
+                    path,
+                    "vocabulary_size",
+                    "a kernel model does not support a vocabulary; use hash_buckets."
                 );
 
             if (keys == written || transform == new TextTransform(TextPreprocessing.BinaryBuckets))
@@ -76,8 +135,9 @@ internal static class TextDefaults
 
     /// <summary>Creates the transform. Keys that are still omitted have the defaults of release 0.3.0.</summary>
     public static TextTransform TransformOf(TextPreprocessing keys, bool allowsMissing) =>
-        new(keys.Places ?? TextPreprocessing.BinaryBuckets, allowsMissing)
+        new(keys.VocabularySize ?? keys.Places ?? TextPreprocessing.BinaryBuckets, allowsMissing)
         {
+            MaxTerms = keys.VocabularySize ?? 0,
             Ngrams = keys.Ngrams ?? 1,
             HasCharacterNgrams = keys.CharacterNgrams ?? false,
             IsTfIdf = keys.Weighting is TextWeighting.Tfidf,
@@ -87,7 +147,9 @@ internal static class TextDefaults
     public static int SolvedWidth(TextPreprocessing keys)
     {
         var text = TransformOf(keys, allowsMissing: false);
-        return text.IsTfIdf ? Math.Min(text.Width, MaxSolvedBuckets) : text.Width;
+        return text.HasVocabulary ? VocabularyWidth
+            : text.IsTfIdf ? Math.Min(text.Width, MaxSolvedBuckets)
+            : text.Width;
     }
 
     private static bool IsHashed(InputFeatureConfig input) =>
@@ -100,9 +162,22 @@ internal static class TextDefaults
     private static TextPreprocessing Complete(
         TextPreprocessing keys,
         TrainingConfig config,
-        long texts
+        long texts,
+        int? terms
     )
     {
+        if (
+            keys is { Places: null, Weighting: not TextWeighting.Binary }
+            && (keys.VocabularySize ?? terms) is { } size
+        )
+            return keys with
+            {
+                Weighting = TextWeighting.Tfidf,
+                VocabularySize = size,
+                Ngrams = keys.Ngrams ?? 2,
+                CharacterNgrams = keys.CharacterNgrams ?? true,
+            };
+
         // Trees ignore the scale of a feature, and kernel models learn it. Online and private training cannot count terms in advance.
         var isTfIdf = keys.Weighting is { } weighting
             ? weighting is TextWeighting.Tfidf
@@ -138,8 +213,15 @@ internal static class TextDefaults
     private static TextPreprocessing Inherit(TextPreprocessing keys, TextTransform earlier) =>
         keys with
         {
-            Weighting = WeightingOf(earlier),
-            Places = keys.Places ?? earlier.Width,
+            Weighting = keys.VocabularySize is null ? WeightingOf(earlier) : TextWeighting.Tfidf,
+            VocabularySize =
+                keys.VocabularySize
+                ?? (earlier.HasVocabulary && keys.Places is null ? earlier.MaxTerms : null),
+            Places =
+                keys.Places
+                ?? (
+                    earlier.HasVocabulary || keys.VocabularySize is not null ? null : earlier.Width
+                ),
             Ngrams = keys.Ngrams ?? earlier.Ngrams,
             CharacterNgrams = keys.CharacterNgrams ?? earlier.HasCharacterNgrams,
         };
@@ -148,5 +230,5 @@ internal static class TextDefaults
         text.IsTfIdf ? TextWeighting.Tfidf : TextWeighting.Binary;
 
     private static string ToYaml(TextTransform text) =>
-        $"{{ weighting: {(text.IsTfIdf ? "tfidf" : "binary")}, hash_buckets: {text.Width}, ngrams: {text.Ngrams}, character_ngrams: {(text.HasCharacterNgrams ? "true" : "false")} }}";
+        $"{{ weighting: {(text.IsTfIdf ? "tfidf" : "binary")}, {(text.HasVocabulary ? "vocabulary_size" : "hash_buckets")}: {text.Width}, ngrams: {text.Ngrams}, character_ngrams: {(text.HasCharacterNgrams ? "true" : "false")} }}";
 }

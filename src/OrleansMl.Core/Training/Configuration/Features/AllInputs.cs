@@ -35,17 +35,26 @@ internal static class AllInputs
                     $"{dataset.Id} has no column '{except[i]}'{NearestName.Hint(except[i], [.. dataset.Schema.Select(c => c.Name)])}"
                 );
         }
+        var reserved = config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name));
         var choices = ColumnChooser.Choose(
             dataset,
             [.. except, .. config.Outputs.Select(output => output.Column)],
-            config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name)),
+            reserved,
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
-            config.UsesRevisedDefaults
+            config.UsesRevisedDefaults,
+            config.UsesTextVocabulary
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
+        if (
+            config.InputFeatures.KeepNgrams
+            && config.InputFeatures.Encoders.Any(name =>
+                config.FindEncoder(name)?.InputType() is FeatureType.Text
+            )
+        )
+            choices = ColumnChooser.AddNgrams(choices, reserved);
         if (config.LearnsRepresentation)
             choices =
             [

@@ -28,4 +28,10 @@ public sealed record InputsConfig
     [Count(0, 2)]
     [Text(ConfigTexts.Encoder, ConfigTexts.EncoderLength, ConfigTexts.EncoderPattern)]
     public IReadOnlyList<string> Encoders { get; init; } = [];
+
+    /// <summary>Whether a text encoder adds to the n-grams instead of replacing them.</summary>
+    [Key(
+        "If true, each free-text column with an encoder also gets an input 'NAME_ngrams' with its TF-IDF features. Both inputs read the same column."
+    )]
+    public bool KeepNgrams { get; init; }
 }

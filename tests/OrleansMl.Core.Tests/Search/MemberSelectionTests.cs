@@ -1,0 +1,71 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Search;
+using OrleansMl.Core.Search;
+using OrleansMl.Services.Search;
+
+namespace OrleansMl.Core.Tests.Search;
+
+public sealed class MemberSelectionTests
+{
+    [Fact]
+    public async Task The_best_trial_becomes_the_model_even_if_only_a_worse_one_fits_in_the_time_left()
+    {
+        var document = new SearchDocument { Budget = TimeSpan.FromSeconds(30) };
+        NamedSpace[] spaces =
+        [
+            new(
+                "linear",
+                SearchSpace.Read(
+                    "{ model: m, dataset: d, input_features: all, output_features: [{ name: y, type: number }], cross_validation: 5 }"
+                ),
+                []
+            ),
+        ];
+        var state = new SearchState
+        {
+            Dataset = new DatasetVersionId("d", 1),
+            Model = "m",
+            Metrics = ["rmse"],
+            Folds = 5,
+            Rows = 1_000,
+            Parallel = 1,
+            Trials = [Trial(1, rmse: 2, seconds: 1), Trial(2, rmse: 1, seconds: 25)],
+        };
+        var trials = new SearchTrials(
+            null!,
+            "search",
+            document,
+            state,
+            spaces,
+            TimeProvider.System
+        );
+
+        var chosen = await SearchFinalizer.ChooseAsync(
+            state,
+            document,
+            spaces,
+            new MemberSelection(null!, document, spaces, trials),
+            left: TimeSpan.FromSeconds(4),
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal([2], chosen.Chosen.Keys);
+        Assert.Contains(
+            "exceeds the time budget",
+            Assert.Single(chosen.Notes),
+            StringComparison.Ordinal
+        );
+    }
+
+    private static SearchTrial Trial(int number, double rmse, double seconds) =>
+        new()
+        {
+            Number = number,
+            Space = "linear",
+            Values = new Dictionary<string, string>(),
+            Folds = 5,
+            IsDone = true,
+            Metrics = new Dictionary<string, double> { ["rmse"] = rmse },
+            Seconds = seconds,
+        };
+}
