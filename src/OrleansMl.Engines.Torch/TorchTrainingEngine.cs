@@ -1,11 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Checks;
@@ -16,10 +16,7 @@ using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Online;
-using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Privacy;
-using OrleansMl.Engines.Torch.Reports;
-using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Solvers.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
@@ -30,16 +27,13 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch;
 
-/// <summary>Trains with LibTorch. Only one run per process at a time, since torch's random generator and threads are process-wide.</summary>
-public sealed class TorchTrainingEngine : ITrainingEngine
+/// <summary>Trains a model on one device with LibTorch.</summary>
+public sealed class TorchTrainingEngine
 {
-    // Process-wide: two runs would share one generator, and neither would be reproducible.
-    private static int s_busy;
     private readonly IDatasetReader _reader;
     private readonly TimeProvider _time;
     private readonly TorchTrainingOptions _options;
     private readonly IInferenceEngine? _reference;
-    private readonly IGraphRunner? _graphs;
     private readonly TableCache _tables = new();
 
     /// <summary>Creates the engine. LibTorch is loaded by the first run.</summary>
@@ -47,13 +41,11 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     /// <param name="time">Measures training time and checkpoint intervals.</param>
     /// <param name="options">Limits; null: the defaults.</param>
     /// <param name="reference">The serving engine, which runs frozen encoders and checks the graph interpreter. Other trainings do not need it.</param>
-    /// <param name="graphs">Runs the graphs that are derived for devices. Trainings do not need it.</param>
     public TorchTrainingEngine(
         IDatasetReader reader,
         TimeProvider time,
         TorchTrainingOptions? options = null,
-        IInferenceEngine? reference = null,
-        IGraphRunner? graphs = null
+        IInferenceEngine? reference = null
     )
     {
         ArgumentNullException.ThrowIfNull(reader);
@@ -61,13 +53,16 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         _reader = reader;
         _time = time;
         _reference = reference;
-        _graphs = graphs;
         _options = options ?? new TorchTrainingOptions();
         _options.Validate();
     }
 
-    /// <inheritdoc/>
-    /// <exception cref="ConflictException">Another training is running in this process.</exception>
+    /// <summary>Trains to completion on the calling thread. On a CPU, resuming the same job from any checkpoint gives a result bit-identical to an uninterrupted run.</summary>
+    /// <param name="observer">Receives progress and may stop training.</param>
+    /// <param name="rounds">The link to the other slots in distributed training.</param>
+    /// <param name="events">The event source for online learning.</param>
+    /// <exception cref="InvalidInputException">The configuration does not fit the data. Not retryable.</exception>
+    /// <exception cref="OperationCanceledException">The observer's token was cancelled.</exception>
     public TrainingOutcome Train(
         AttemptInput job,
         ITrainingObserver observer,
@@ -77,88 +72,11 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     {
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(observer);
-        if (Interlocked.Exchange(ref s_busy, 1) == 1)
-            throw new ConflictException("This process is already executing another training run.");
-        try
-        {
-            // Both torch and LightGBM bring OpenMP. Torch's must come first, even if only a later job of this process uses torch.
-            TorchOpenMp.Load();
-            if (job.Screening is { } screening)
-                return Screen(job, screening, observer);
-
-            if (job.Package is not null)
-            {
-                PackageBuilder.Run(
-                    job,
-                    _graphs
-                        ?? throw new InvalidOperationException(
-                            "Deriving device files needs a graph runner."
-                        ),
-                    observer
-                );
-                return new TrainingOutcome();
-            }
-
-            if (job.Analysis is null)
-                return PlanAndTrain(job, observer, rounds, events);
-
-            var context = new AnalysisContext(
-                job,
-                observer,
-                _time,
-                BudgetOf(job),
-                _options.OpenDevice
-            );
-            WorkerAnalyses.Run(job.Analysis, context);
-            return new TrainingOutcome();
-        }
-        catch (Exception e) when (DeviceErrors.IsDeviceError(e))
-        {
-            throw DeviceErrors.Translate(e, job.Device);
-        }
-        finally
-        {
-            Volatile.Write(ref s_busy, 0);
-        }
+        return TorchProcess.Run(job, () => PlanAndTrain(job, observer, rounds, events));
     }
 
-    private TrainingOutcome Screen(
-        AttemptInput job,
-        ScreeningJob screening,
-        ITrainingObserver observer
-    )
-    {
-        torch.set_num_threads(job.Threads);
-        var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
-        var trainer = new NetworkTrainer(
-            job,
-            new QuietObserver(observer, () => NetworkTrainer.InitialProgress),
-            _time,
-            () => batcher
-        );
-        Directory.CreateDirectory(job.ScratchDirectory);
-        using var embeddings = new FrozenEmbeddings(
-            _reader,
-            job,
-            BudgetOf(job),
-            new QuietObserver(observer, () => NetworkTrainer.InitialProgress),
-            _time
-        );
-        new RowScreening(_reader, job, trainer, BudgetOf(job), observer, embeddings).Run(
-            screening,
-            _reference
-        );
-        return new TrainingOutcome();
-    }
-
-    private MemoryBudget BudgetOf(AttemptInput job) =>
-        new(
-            Math.Min(
-                GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-                job.MemoryLimitBytes ?? long.MaxValue
-            ),
-            _options.DatasetMemoryShare
-        );
+    private MemoryBudget BudgetOf(WorkerJob job) =>
+        MemoryBudget.Of(job, _options.DatasetMemoryShare);
 
     private TrainingOutcome PlanAndTrain(
         AttemptInput job,
@@ -168,7 +86,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     )
     {
         // Planning may run an imported graph.
-        if (job.Start?.GraphSignature is not null)
+        if (job.Start is ImportedGraphInput)
             torch.set_num_threads(job.Threads);
 
         var plan = TrainingPlanner.Plan(

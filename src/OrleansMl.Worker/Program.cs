@@ -2,13 +2,9 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
-using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Platform;
 using OrleansMl.Worker.Training;
@@ -43,17 +39,8 @@ await using var services = new ServiceCollection()
     )
     .BuildServiceProvider();
 
-// One engine does all jobs of the process, because it keeps a search's table from trial to trial.
-var engine = new Lazy<TorchTrainingEngine>(() =>
-    new(
-        services.GetRequiredService<IDatasetReader>(),
-        services.GetRequiredService<TimeProvider>(),
-        reference: services.GetRequiredService<IInferenceEngine>(),
-        graphs: services.GetRequiredService<IGraphRunner>()
-    )
-);
 return new WorkerHost(
-    () => engine.Value,
+    new WorkerJobs(services),
     TimeProvider.System,
     HostPlatform.Processes.ExitImmediately
 ).Run(socketPath);

@@ -11,7 +11,7 @@ if (args is ["--socket", var socketPath])
 {
     HostPlatform.Processes.IsolateWorker();
     return new WorkerHost(
-        () => new ScriptedEngine(),
+        new ScriptedEngine(),
         TimeProvider.System,
         HostPlatform.Processes.ExitImmediately
     ).Run(socketPath);

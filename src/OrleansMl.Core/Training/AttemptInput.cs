@@ -1,31 +1,18 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
-using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>An engine's input for one training attempt.</summary>
-public sealed record AttemptInput
+/// <summary>Trains a model: one attempt of a run, one slot's part of it, or a search trial.</summary>
+public sealed record AttemptInput : DatasetJob, IProduces<TrainingOutcome>
 {
     /// <summary>The run's configuration, YAML, already validated once on the way in.</summary>
     public required string Config { get; init; }
 
-    /// <summary>The dataset version.</summary>
-    public required DatasetManifest Dataset { get; init; }
-
-    /// <summary>For a private dataset: the complete manifest, only for loading the rows. <see cref="Dataset"/> is then the public view.</summary>
+    /// <summary>For a private dataset: the complete manifest, only for loading the rows. <see cref="DatasetJob.Dataset"/> is then the public view.</summary>
     public DatasetManifest? PrivateRows { get; init; }
-
-    /// <summary>Local paths of the manifest's shards, in their order.</summary>
-    public required IReadOnlyList<string> ShardPaths { get; init; }
-
-    /// <summary>Local paths of the manifest's image packs.</summary>
-    public IReadOnlyList<LocalImagePack> ImagePacks { get; init; } = [];
-
-    /// <summary>An analysis of a trained model to run instead of a training; null for a training.</summary>
-    public AnalysisInput? Analysis { get; init; }
 
     /// <summary>A checkpoint file to resume from.</summary>
     public string? ResumeFrom { get; init; }
@@ -33,17 +20,8 @@ public sealed record AttemptInput
     /// <summary>This slot's partition of the rows in distributed training.</summary>
     public TrainingPart Part { get; init; } = TrainingPart.Whole;
 
-    /// <summary>The base version for fine-tuning; null to train from scratch.</summary>
+    /// <summary>The earlier version or the imported graph that training starts from; null to train from scratch.</summary>
     public StartInput? Start { get; init; }
-
-    /// <summary>The pretrained encoders of the model's inputs.</summary>
-    public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
-
-    /// <summary>The folder in which a silo's workers share the outputs of frozen encoders; null disables the cache.</summary>
-    public string? EmbeddingCacheDirectory { get; init; }
-
-    /// <summary>The size limit of that folder.</summary>
-    public long EmbeddingCacheBytes { get; init; }
 
     /// <summary>The counts of completed cross-validation folds at which training checkpoints and pauses.</summary>
     public IReadOnlyList<int> Pauses { get; init; } = [];
@@ -60,21 +38,6 @@ public sealed record AttemptInput
     /// <summary>The training time accumulated up to the resumed checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 
-    /// <summary>A folder for checkpoints and results; the engine owns what it puts there until it reports it.</summary>
-    public required string ScratchDirectory { get; init; }
-
-    /// <summary><c>cpu:0</c>, <c>cuda:1</c>, …</summary>
-    public required string Device { get; init; }
-
-    /// <summary>Threads for tensor operations; part of what makes a run repeatable.</summary>
-    public int Threads { get; init; } = 1;
-
-    /// <summary>Threads for work whose result does not depend on the thread count.</summary>
-    public int Cores { get; init; } = 1;
-
-    /// <summary>The resident bytes that the worker may use; larger tables are streamed from disk. Null: the memory of the process.</summary>
-    public long? MemoryLimitBytes { get; init; }
-
     /// <summary>Whether to derive unset values from the dataset instead of using the defaults of release 0.1.0.</summary>
     public bool DataDecides { get; init; } = true;
 
@@ -88,7 +51,7 @@ public sealed record AttemptInput
     public bool UsesTextVocabulary { get; init; } = true;
 
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
-    /// <param name="open">Opens the files of <see cref="Encoders"/>.</param>
+    /// <param name="open">Opens the files of <see cref="DatasetJob.Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
@@ -102,10 +65,4 @@ public sealed record AttemptInput
 
     /// <summary>Whether to fit a handful of rows first.</summary>
     public bool ChecksSanity { get; init; }
-
-    /// <summary>The screening to run instead of a training; <see cref="Config"/> is then not read.</summary>
-    public ScreeningJob? Screening { get; init; }
-
-    /// <summary>The device files to derive from <see cref="Start"/> instead of a training; <see cref="Config"/> is then not read.</summary>
-    public PackageJob? Package { get; init; }
 }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>The part of a screening that a worker runs instead of a training. It writes its files to the scratch directory.</summary>
+/// <summary>The document of the task that ranks the rows for a screening, on a compute slot.</summary>
 /// <param name="Dataset">The version to screen.</param>
 /// <param name="Target">The label column.</param>
 /// <param name="Except">The columns to ignore.</param>
@@ -20,9 +20,6 @@ public sealed record ScreeningJob(
 {
     /// <summary>The task type.</summary>
     public const string Kind = "screen-rows";
-
-    /// <summary>The file with the result, as JSON.</summary>
-    public const string ResultFile = "result.json";
 
     /// <summary>The file with the numbers of the rows that a cleaned dataset leaves out, as a JSON array.</summary>
     public const string RemovedFile = "removed.json";

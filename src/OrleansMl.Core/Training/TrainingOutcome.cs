@@ -1,9 +1,10 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Core.Training;
 
-public sealed record TrainingOutcome
+public sealed record TrainingOutcome : WorkerOutcome
 {
     /// <summary>Whether the attempt checkpointed and stopped for a requested hand-over. If so, the other properties are empty.</summary>
     public bool HandedOver { get; init; }

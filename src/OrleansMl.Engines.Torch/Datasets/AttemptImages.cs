@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -7,6 +7,6 @@ namespace OrleansMl.Engines.Torch.Datasets;
 public static class AttemptImages
 {
     /// <summary>Opens the files that the dataset's image columns refer to. The result is thread-safe.</summary>
-    public static PackedImages OpenImages(this AttemptInput job) =>
+    public static PackedImages OpenImages(this DatasetJob job) =>
         new(job.ImagePacks, File.OpenRead);
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -29,6 +30,16 @@ internal sealed record MemoryBudget(long Limit, double DatasetShare)
 
     /// <summary>The bytes that may be allocated between two garbage collections during a pass over the rows.</summary>
     public long GarbageBytes => Math.Max(8L << 20, Limit / 32);
+
+    /// <summary>Returns the budget of a job's worker.</summary>
+    public static MemoryBudget Of(WorkerJob job, double datasetShare) =>
+        new(
+            Math.Min(
+                GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+                job.MemoryLimitBytes ?? long.MaxValue
+            ),
+            datasetShare
+        );
 
     /// <summary>Returns how many rows of a split can be scored. ROC AUC and confidence intervals need every prediction in memory.</summary>
     public int ScoredRows(ModelPlan model)

@@ -9,6 +9,7 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
@@ -67,16 +68,20 @@ internal sealed class PackageBuilder
         _weightInputs = PackageGraphs.ToInputs(_weights);
     }
 
-    /// <summary>Writes the files of an attempt's <see cref="AttemptInput.Package"/>.</summary>
+    /// <summary>Writes a job's files.</summary>
     /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
-    public static void Run(AttemptInput attempt, IGraphRunner runner, ITrainingObserver observer)
+    public static PackageOutcome Run(
+        PackageJob job,
+        IGraphRunner runner,
+        ITrainingObserver observer
+    )
     {
-        torch.set_num_threads(attempt.Threads);
-        var (job, start) = (attempt.Package!, attempt.Start!);
+        torch.set_num_threads(job.Threads);
+        var start = job.Start;
         var tuning = ModelTuning.FromJson(job.Tuning);
         var plan = PackagePlanner.Plan(
             StartWeights.Read(start)!,
-            [.. attempt.Encoders.Select(file => file with { Open = File.OpenRead })],
+            [.. job.Encoders.Select(file => file with { Open = File.OpenRead })],
             tuning,
             job.Seed
         );
@@ -87,12 +92,13 @@ internal sealed class PackageBuilder
             var package = new PackageBuilder(
                 plan,
                 reference,
-                new PackageFolder(job.Folder),
+                new PackageFolder(job.ScratchDirectory),
                 runner,
                 Heartbeat
             ).Build(start);
+            var path = Path.Combine(job.ScratchDirectory, PackageRequest.ResultFile);
             File.WriteAllBytes(
-                Path.Combine(job.Folder, PackageJob.ResultFile),
+                path,
                 JsonSerializer.SerializeToUtf8Bytes(
                     package with
                     {
@@ -101,6 +107,7 @@ internal sealed class PackageBuilder
                     ContractsJson.Options
                 )
             );
+            return new PackageOutcome(path);
         }
         catch (InvalidDataException error)
         {

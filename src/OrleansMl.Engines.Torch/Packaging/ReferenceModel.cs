@@ -25,7 +25,7 @@ internal sealed class ReferenceModel : IDisposable
     public ReferenceModel(PackagePlan plan, StartInput start)
     {
         _plan = plan;
-        if (plan.Start.Graph is null)
+        if (start is WarmStartInput configured)
         {
             var network = plan.Model with
             {
@@ -50,7 +50,7 @@ internal sealed class ReferenceModel : IDisposable
                 ],
             };
             _model = TrainableModel.Create(plan.Training with { Model = network }, torch.CPU);
-            LoadWeights(start.WeightsPath);
+            LoadWeights(configured.WeightsPath);
         }
         else
         {
@@ -60,7 +60,7 @@ internal sealed class ReferenceModel : IDisposable
                 plan.Training.Trainer.Seed,
                 torch.CPU
             );
-            StartWeights.Set(_model, plan.Training.Continuation!, start.WeightsPath);
+            StartWeights.Set(_model, plan.Training.Continuation!, start);
         }
 
         foreach (var parameter in _model.Parameters.Trained)

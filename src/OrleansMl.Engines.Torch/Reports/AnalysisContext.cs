@@ -7,6 +7,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Devices;
@@ -21,14 +22,14 @@ namespace OrleansMl.Engines.Torch.Reports;
 /// <summary>What an analysis in a worker may use: the trained model, tables of rows, and the training of further models.</summary>
 internal sealed class AnalysisContext
 {
-    private readonly AttemptInput _job;
+    private readonly AnalysisJob _job;
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
     private readonly MemoryBudget _budget;
     private readonly Lazy<TrainingPlan> _training;
 
     public AnalysisContext(
-        AttemptInput job,
+        AnalysisJob job,
         ITrainingObserver observer,
         TimeProvider time,
         MemoryBudget budget,
@@ -42,9 +43,9 @@ internal sealed class AnalysisContext
         Batcher = new MicroBatcher(openDevice(job.Device));
         _training = new(() =>
             TrainingPlanner.Plan(
-                DocumentFrequencies.Copy(job.ParseConfig(), job.Analysis!.OnnxPath),
-                job.Dataset,
-                dataDecides: job.DataDecides
+                DocumentFrequencies.Copy(job.Training.ParseConfig(), job.OnnxPath),
+                job.Training.Dataset,
+                dataDecides: job.Training.DataDecides
             )
         );
     }
@@ -86,7 +87,7 @@ internal sealed class AnalysisContext
         {
             var loader = new GraphLoader(
                 graph,
-                TrainableGraph.Read(() => File.OpenRead(_job.Analysis!.OnnxPath)),
+                TrainableGraph.Read(() => File.OpenRead(_job.OnnxPath)),
                 _budget,
                 Device
             );
@@ -120,10 +121,17 @@ internal sealed class AnalysisContext
             );
         var batch = new DatasetBatch(rows.Count, new byte[rows.Count], [.. columns]);
         var table = TableLoader.Allocate(plan, "train", rows.Count);
-        var hardLabels = new ProbabilityLoader(plan, _job.Dataset with { Schema = [] }, []);
+        var hardLabels = new ProbabilityLoader(
+            plan,
+            _job.Training.Dataset with
+            {
+                Schema = [],
+            },
+            []
+        );
         var filler = new TableFiller(
             plan,
-            _job.Dataset.Id,
+            _job.Training.Dataset.Id,
             [table],
             [rows.Count],
             choice: null,
@@ -131,7 +139,7 @@ internal sealed class AnalysisContext
             hardLabels
         )
         {
-            Version = _job.Dataset.Id.Version,
+            Version = _job.Training.Dataset.Id.Version,
         };
 
         for (var row = 0; row < rows.Count; row++)
@@ -149,11 +157,15 @@ internal sealed class AnalysisContext
     /// <param name="rows">The training rows, encoded for that plan's model.</param>
     /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
     public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>
-        new NetworkTrainer(_job, _observer, _time, () => Batcher).Fit(plan, rows, validation);
+        new NetworkTrainer(_job.OnSameSlot(_job.Training), _observer, _time, () => Batcher).Fit(
+            plan,
+            rows,
+            validation
+        );
 
     private ModelPlan ReadPlan()
     {
-        using var onnx = File.OpenRead(_job.Analysis!.OnnxPath);
+        using var onnx = File.OpenRead(_job.OnnxPath);
         return PlanFile.Find(onnx)
             ?? throw new InvalidInputException(
                 "This analysis needs a model that consists of a single neural network."
@@ -166,7 +178,7 @@ internal sealed class AnalysisContext
         if (plan.Trees is not null)
             throw new InvalidInputException("A tree model has no gradients.");
 
-        var file = SafetensorsFile.Read(_job.Analysis!.WeightsPath!);
+        var file = SafetensorsFile.Read(_job.WeightsPath!);
         var parameters = NetworkParameters.Initialize(plan, seed: 0, Device);
         parameters.Set([
             .. parameters.All.Select(parameter =>

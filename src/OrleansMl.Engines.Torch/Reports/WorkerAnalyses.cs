@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Robustness;
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Reports.Explanations;
 using OrleansMl.Engines.Torch.Reports.Membership;
 using OrleansMl.Engines.Torch.Reports.Robustness;
@@ -14,16 +14,19 @@ namespace OrleansMl.Engines.Torch.Reports;
 internal static class WorkerAnalyses
 {
     /// <summary>Runs the job's analysis and writes its result.</summary>
-    public static void Run(AnalysisInput analysis, AnalysisContext context)
+    public static AnalysisOutcome Run(AnalysisJob analysis, AnalysisContext context)
     {
         if (!All().TryGetValue(analysis.Name, out var run))
             throw new InvalidInputException(
                 $"This worker does not support the analysis '{analysis.Name}'. Install the same release on all silos."
             );
 
+        Directory.CreateDirectory(analysis.ScratchDirectory);
+        var path = Path.Combine(analysis.ScratchDirectory, "result.json");
         using var request = File.OpenRead(analysis.RequestPath);
-        using var result = File.Create(analysis.ResultPath);
+        using var result = File.Create(path);
         run(context, request, result);
+        return new AnalysisOutcome(path);
     }
 
     private static Dictionary<string, Action<AnalysisContext, Stream, Stream>> All()

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Screening;
@@ -22,7 +22,7 @@ internal readonly record struct RowOrigin(
     /// <summary>Lists the rows that have a value in the target column, which are the rows that a table holds.</summary>
     public static IReadOnlyList<RowOrigin> ReadAll(
         IDatasetReader reader,
-        AttemptInput job,
+        DatasetJob job,
         string target,
         Action pulse
     )

@@ -6,6 +6,7 @@ using OrleansMl.Core.Screening;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
@@ -14,10 +15,10 @@ using OrleansMl.Engines.Torch.Estimators;
 
 namespace OrleansMl.Engines.Torch.Screening;
 
-/// <summary>Ranks the rows of a dataset by how likely they are poisoned or mislabeled, and writes the result to the scratch directory.</summary>
+/// <summary>Ranks the rows of a dataset by how likely they are poisoned or mislabeled, and writes the ranking to the scratch directory.</summary>
 internal sealed class RowScreening(
     IDatasetReader reader,
-    AttemptInput job,
+    DatasetJob job,
     NetworkTrainer trainer,
     MemoryBudget budget,
     ITrainingObserver observer,
@@ -33,7 +34,7 @@ internal sealed class RowScreening(
     private readonly WorkerPulse _pulse = new(budget, observer);
 
     /// <exception cref="InvalidInputException">The dataset cannot be screened.</exception>
-    public void Run(ScreeningJob request, IInferenceEngine? engine)
+    public RowScreeningOutcome Run(ScreeningJob request, IInferenceEngine? engine)
     {
         var plan = Embed(ScreeningPlan.Create(job.Dataset, request, job.Encoders), engine);
         var tables = Load(plan);
@@ -70,7 +71,7 @@ internal sealed class RowScreening(
             Top = files.Top(),
             Notes = [.. plan.Notes, .. ScreeningNotes.Of(plan, ranking, labels)],
         };
-        files.Write(job.ScratchDirectory, result, _pulse.Beat);
+        return files.Write(job.ScratchDirectory, result, _pulse.Beat);
     }
 
     // All models have the same inputs, so they share the embeddings and their scaling.

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Screening;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Engines.Torch.Screening;
 
@@ -24,24 +24,26 @@ internal sealed class ScreeningFiles(
     /// <summary>Returns the first rows of the ranking.</summary>
     public IReadOnlyList<SuspectRow> Top() => [.. ranking.Rows.Take(TopRows).Select(Describe)];
 
-    /// <summary>Writes the result, the ranking and the rows that a cleaned dataset leaves out.</summary>
-    public void Write(string directory, ScreeningResult result, Action pulse)
+    /// <summary>Writes the ranking and the rows that a cleaned dataset leaves out.</summary>
+    public RowScreeningOutcome Write(string directory, ScreeningResult result, Action pulse)
     {
+        var outcome = new RowScreeningOutcome(
+            result,
+            Path.Combine(directory, ScreeningResult.RowsFile),
+            Path.Combine(directory, ScreeningJob.RemovedFile)
+        );
+
         // Removing the held-out rows that a model gets wrong would inflate its scores.
         var removed = ranking.Rows.Where(row =>
             row.Reason is SuspectReason.Backdoor
             || (row.Reason is not null && origins[row.Index].Split == 0)
         );
         File.WriteAllText(
-            Path.Combine(directory, ScreeningJob.RemovedFile),
+            outcome.RemovedPath,
             JsonSerializer.Serialize(removed.Select(row => origins[row.Index].Row))
         );
-        File.WriteAllText(
-            Path.Combine(directory, ScreeningJob.ResultFile),
-            JsonSerializer.Serialize(result, ContractsJson.Options)
-        );
 
-        using var csv = new StreamWriter(Path.Combine(directory, ScreeningResult.RowsFile));
+        using var csv = new StreamWriter(outcome.RowsPath);
         csv.Write("row,split,given_label,suggested_label,score,flagged,reason,file,line\n");
         var line = new StringBuilder();
         foreach (var ranked in ranking.Rows)
@@ -58,6 +60,7 @@ internal sealed class ScreeningFiles(
             CsvText.Append(line, origin.File ?? origin.Image ?? "", isFirst: false);
             csv.Write(line.Append(CultureInfo.InvariantCulture, $",{origin.Line}\n"));
         }
+        return outcome;
     }
 
     private SuspectRow Describe(RankedRow row) =>

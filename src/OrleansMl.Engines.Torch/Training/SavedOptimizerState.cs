@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Models;
@@ -38,11 +39,13 @@ internal static class SavedOptimizerState
         Optimizer optimizer,
         NetworkParameters parameters,
         Continuation continuation,
-        string path
+        StartInput start
     )
     {
-        // An imported version has no weights file.
-        if (path.Length == 0)
+        var path = start is ImportedGraphInput graph
+            ? graph.OptimizerStatePath
+            : ((WarmStartInput)start).WeightsPath;
+        if (path is null)
             return 0;
 
         var file = SafetensorsFile.Read(path);

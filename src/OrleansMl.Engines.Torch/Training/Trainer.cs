@@ -116,7 +116,7 @@ internal sealed class Trainer : TrainingAttempt
                 _optimizer,
                 Network.Parameters,
                 _continuation,
-                job.Start!.WeightsPath
+                job.Start!
             );
         if (job.ResumeFrom is { } path)
             Restore(TrainingCheckpoint.Read(path, plan.Model, Slots, Fingerprint));

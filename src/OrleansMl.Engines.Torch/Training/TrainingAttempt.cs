@@ -44,7 +44,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         Network = TrainableModel.Create(plan, Device);
         _continuation = plan.Continuation;
         if (_continuation is not null)
-            _start = StartWeights.Set(Network, _continuation, job.Start!.WeightsPath);
+            _start = StartWeights.Set(Network, _continuation, job.Start!);
         Loss = new HeadLoss(plan.Model.Heads, Device);
         _baselines =
             tables.Train.Rows == 0 ? [] : TargetBaselines.Of(plan.Model.Heads, tables.Train);

@@ -21,9 +21,7 @@ internal static class StartWeights
     {
         if (start is null)
             return null;
-        var version = start.GraphSignature is { } signature
-            ? ReadGraph(start, signature)
-            : ReadPlan(start);
+        var version = start is ImportedGraphInput graph ? ReadGraph(graph) : ReadPlan(start);
         return version with
         {
             TrainedUntil = start.TrainedUntil,
@@ -32,12 +30,12 @@ internal static class StartWeights
         };
     }
 
-    private static ModelStart ReadGraph(StartInput start, Contracts.Models.ModelSignature signature)
+    private static ModelStart ReadGraph(ImportedGraphInput start)
     {
         var version = GraphStart.Read(
             start.Version,
             () => File.OpenRead(start.OnnxPath),
-            signature,
+            start.Signature,
             start.Dataset
         );
         var source = version.Graph!.Source;
@@ -71,15 +69,15 @@ internal static class StartWeights
     public static IReadOnlyList<float[]> Set(
         TrainableModel model,
         Continuation continuation,
-        string path
+        StartInput start
     )
     {
         var parameters = model.Parameters;
         var arrays = parameters.ToArrays();
-        if (continuation.Start.Graph is { } graph)
+        if (start is not WarmStartInput configured)
         {
             // A graph's own weights were loaded with it.
-            var replaced = GraphStartWeights.Read(model.Plan, graph.Source);
+            var replaced = GraphStartWeights.Read(model.Plan, continuation.Start.Graph!.Source);
             foreach (
                 var (parameter, array) in parameters
                     .All.Zip(arrays)
@@ -92,7 +90,7 @@ internal static class StartWeights
             return arrays;
         }
 
-        var file = SafetensorsFile.Read(path);
+        var file = SafetensorsFile.Read(configured.WeightsPath);
         continuation.Weights.Apply(
             [.. parameters.All.Select(parameter => parameter.Spec)],
             arrays,

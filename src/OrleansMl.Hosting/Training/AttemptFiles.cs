@@ -22,18 +22,43 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
     }
 
     /// <summary>Fetches a start version.</summary>
-    public async Task<StartInput> FetchAsync(TrainingStart start) =>
-        new StartInput
+    public async Task<StartInput> FetchAsync(TrainingStart start)
+    {
+        var (version, onnx) = ($"{start.Version}", await FetchAsync(start.Onnx));
+
+        // The spec of a version without a weights file names the ONNX file twice.
+        StartInput input = start.GraphSignature is { } signature
+            ? new ImportedGraphInput
+            {
+                Version = version,
+                OnnxPath = onnx,
+                Signature = signature,
+                OptimizerStatePath =
+                    start.Weights == start.Onnx ? null : await FetchAsync(start.Weights),
+            }
+            : new WarmStartInput
+            {
+                Version = version,
+                OnnxPath = onnx,
+                WeightsPath = await FetchAsync(start.Weights),
+            };
+        return input with
         {
-            Version = $"{start.Version}",
-            OnnxPath = await FetchAsync(start.Onnx),
-            WeightsPath = start.Weights == start.Onnx ? "" : await FetchAsync(start.Weights),
-            GraphSignature = start.GraphSignature,
             Dataset = start.Dataset,
             TrainedUntil = start.TrainedUntil,
             IsCrossValidated = start.IsCrossValidated,
             KeepsInputTypes = start.KeepsInputTypes,
         };
+    }
+
+    /// <summary>Fetches the shards of a dataset version.</summary>
+    public async Task<IReadOnlyList<string>> FetchShardsAsync(DatasetManifest dataset)
+    {
+        var paths = new List<string>(dataset.Shards.Count);
+        foreach (var shard in dataset.Shards)
+            paths.Add(await FetchAsync(shard.Artifact));
+        return paths;
+    }
 
     /// <summary>Fetches pretrained encoders.</summary>
     public async Task<IReadOnlyList<EncoderFile>> FetchAsync(IReadOnlyList<PinnedEncoder> encoders)
@@ -62,10 +87,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         SupervisorServices services
     )
     {
-        var paths = new List<string>(dataset.Shards.Count);
-        foreach (var shard in dataset.Shards)
-            paths.Add(await FetchAsync(shard.Artifact));
-
+        var paths = await FetchShardsAsync(dataset);
         return new AttemptInput
         {
             Config = spec.Config,

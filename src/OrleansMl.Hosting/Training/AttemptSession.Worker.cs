@@ -32,7 +32,7 @@ internal sealed partial class AttemptSession
             await using var killing = _kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, _options, _kill.Token);
             await link.Channel.SendAsync(
-                new StartTraining { Job = job, Reconnects = warm is not null },
+                new StartJob { Job = job, Reconnects = warm is not null },
                 _kill.Token
             );
             Attach(link.Channel);

@@ -181,7 +181,7 @@ internal sealed partial class AttemptSession(
     {
         if (await reports == AttemptDirective.Stale || _verdict is { MustReport: false })
             return AttemptOutcome.LeaseLost;
-        if (_last is WorkerCompleted { Outcome: { HandedOver: false } outcome })
+        if (_last is WorkerCompleted { Outcome: TrainingOutcome { HandedOver: false } outcome })
         {
             if (await CheckAsync(outcome) is { } rejected)
                 return await EndAsync(rejected);

@@ -1,9 +1,10 @@
-using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Work;
+using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Work;
 
@@ -31,58 +32,28 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
             await grains.GetGrain<IDatasetGrain>(id.Name).GetVersionAsync(id.Version, stop)
             ?? throw new NotFoundException($"Dataset version {id} was not found.");
 
-        var scratch = services.Directories.CreateScratch(work.Id, work.Attempt);
-        using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        try
+        using var slot = new SlotSession(services, work.Slots[0], work.Id, work.Attempt, stop);
+        var job = new RowScreeningJob
         {
-            using var files = new AttemptFiles(artifact =>
-                services.Local.AcquireAsync(artifact, kill.Token)
-            );
-            List<string> paths = [];
-            foreach (var shard in dataset.Shards)
-                paths.Add(await files.FetchAsync(shard.Artifact));
+            Request = work.Document,
+            Dataset = dataset,
+            ShardPaths = await slot.Files.FetchShardsAsync(dataset),
+            ImagePacks = await slot.Files.FetchImagesAsync(dataset),
+            Encoders = await slot.Files.FetchAsync(
+                work.Document.Encoder is { } encoder ? [encoder] : []
+            ),
+            EmbeddingCacheDirectory = services.Directories.Embeddings,
+            EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
+        };
+        var outcome = await slot.RunAsync(
+            job,
+            progress => work.ReportAsync(progress.Step, progress.TotalSteps, "models")
+        );
 
-            var job = new AttemptInput
-            {
-                Config = "",
-                Dataset = dataset,
-                ShardPaths = paths,
-                ImagePacks = await files.FetchImagesAsync(dataset),
-                ScratchDirectory = scratch,
-                Device = "cpu:0",
-                Threads = services.Options.Threads,
-                Cores = services.Cores,
-                MemoryLimitBytes = services.MemoryLimitBytes,
-                Screening = work.Document,
-                Encoders = work.Document.Encoder is { } encoder
-                    ? [new(encoder, await files.FetchAsync(encoder.Onnx))]
-                    : [],
-                EmbeddingCacheDirectory = services.Directories.Embeddings,
-                EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
-            };
-            await AnalysisWork.RunWorkerAsync(
-                services,
-                work.Slots[0],
-                job,
-                progress => work.ReportAsync(progress.Step, progress.TotalSteps, "models"),
-                kill,
-                stop
-            );
-
-            foreach (var name in (string[])[ScreeningResult.RowsFile, ScreeningJob.RemovedFile])
-            {
-                await using var file = File.OpenRead(Path.Combine(scratch, name));
-                await work.StoreAsync(name, file);
-            }
-            var result = await File.ReadAllTextAsync(
-                Path.Combine(scratch, ScreeningJob.ResultFile),
-                stop
-            );
-            return JsonSerializer.Deserialize<ScreeningResult>(result, ContractsJson.Options)!;
-        }
-        finally
-        {
-            Directory.Delete(scratch, recursive: true);
-        }
+        await using var rows = File.OpenRead(outcome.RowsPath);
+        await work.StoreAsync(ScreeningResult.RowsFile, rows);
+        await using var removed = File.OpenRead(outcome.RemovedPath);
+        await work.StoreAsync(ScreeningJob.RemovedFile, removed);
+        return outcome.Result;
     }
 }

@@ -183,7 +183,7 @@ internal sealed class TrialWork(
                         checkpoint = await MoveToStoreAsync(work, "checkpoint", written.Path);
                         await work.ReportAsync(written.Step, null, "steps", PartialResult());
                         break;
-                    case WorkerCompleted { Outcome: var outcome }:
+                    case WorkerCompleted { Outcome: TrainingOutcome outcome }:
                         return await CreateResultAsync(work, outcome, checkpoint) with
                         {
                             // The search estimates later trainings from this, and they find the embeddings cached.

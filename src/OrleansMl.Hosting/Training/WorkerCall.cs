@@ -1,4 +1,4 @@
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Hosting.Training;
@@ -15,7 +15,7 @@ internal static class WorkerCall
     public static async Task<T> RunAsync<T>(
         SupervisorServices services,
         string slot,
-        AttemptInput job,
+        WorkerJob job,
         CancellationTokenSource kill,
         Action<AttemptVerdict> rejected,
         Func<WorkerChannel, WorkerProcess, WorkerWatch, Task<T>> follow,
@@ -33,7 +33,7 @@ internal static class WorkerCall
             await using var killing = kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, services.Options, kill.Token);
             await link.Channel.SendAsync(
-                new StartTraining { Job = job, Reconnects = warm is not null },
+                new StartJob { Job = job, Reconnects = warm is not null },
                 kill.Token
             );
             var watch = new WorkerWatch(

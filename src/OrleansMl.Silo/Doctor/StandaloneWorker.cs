@@ -30,12 +30,12 @@ internal static class StandaloneWorker
                 PingTimeoutSeconds = 2 * options.StartTimeoutSeconds,
             };
             await link.ConnectAsync(process, timeouts, cancellationToken);
-            await link.Channel.SendAsync(new StartTraining { Job = job }, cancellationToken);
+            await link.Channel.SendAsync(new StartJob { Job = job }, cancellationToken);
 
             while (await link.Channel.ReceiveAsync(cancellationToken) is { } message)
             {
-                if (message is WorkerCompleted completed)
-                    return completed.Outcome;
+                if (message is WorkerCompleted { Outcome: TrainingOutcome outcome })
+                    return outcome;
                 if (message is WorkerFailed failed)
                     throw new InvalidDataException(failed.Message);
             }

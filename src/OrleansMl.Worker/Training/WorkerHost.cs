@@ -1,20 +1,17 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Worker.Training;
 
 /// <summary>
-/// Runs a worker: connects to the silo, trains one job on the calling thread and reports the outcome. Three dedicated threads receive silo
-/// messages, send heartbeats and progress, and exit the process if the silo goes silent, even while training is stuck in native code.
+/// Runs a worker: connects to the silo, runs one job on the calling thread and reports the outcome. Three dedicated threads receive silo
+/// messages, send heartbeats and progress, and exit the process if the silo goes silent, even while the job is stuck in native code.
 /// </summary>
-internal sealed class WorkerHost(
-    Func<ITrainingEngine> createEngine,
-    TimeProvider time,
-    Action<int> exitNow
-)
+internal sealed class WorkerHost(IWorkerJobs jobs, TimeProvider time, Action<int> exitNow)
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
     private readonly object _gate = new();
@@ -27,7 +24,7 @@ internal sealed class WorkerHost(
         // Each job has its own connection and threads, so no late message of one job can reach the next.
         var exitCode = RunJob(socketPath);
         while (exitCode is null)
-            exitCode = new WorkerHost(createEngine, time, exitNow).RunJob(socketPath);
+            exitCode = new WorkerHost(jobs, time, exitNow).RunJob(socketPath);
         return exitCode.Value;
     }
 
@@ -58,7 +55,7 @@ internal sealed class WorkerHost(
                     $"this worker uses protocol version {WorkerProtocol.Version}, but its silo uses version {hello.Version}; install both from the same release"
                 );
             handshake.Change(HandshakeTimeout, Timeout.InfiniteTimeSpan);
-            if (channel.Receive() is not StartTraining start)
+            if (channel.Receive() is not StartJob start)
                 return Reject("expected a job after the silo's hello");
             handshake.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             using var observer = new WorkerObserver(channel);
@@ -93,7 +90,7 @@ internal sealed class WorkerHost(
         WorkerChannel channel,
         WorkerObserver observer,
         SiloReplies replies,
-        AttemptInput job
+        WorkerJob job
     )
     {
         WorkerMessage last;
@@ -101,13 +98,7 @@ internal sealed class WorkerHost(
         {
             last = new WorkerCompleted
             {
-                Outcome = createEngine()
-                    .Train(
-                        job,
-                        observer,
-                        new WorkerRounds(channel, replies),
-                        new WorkerEvents(channel, replies)
-                    ),
+                Outcome = jobs.Run(job, new SiloLink(observer, channel, replies)),
             };
         }
         catch (OperationCanceledException) when (observer.Stop.IsCancellationRequested)
@@ -180,7 +171,7 @@ internal sealed class WorkerHost(
                     case HandOverTraining:
                         observer.RequestHandOver();
                         break;
-                    case EventsDelivered or VersionRegistered or RoundChanges or RoundStarted:
+                    case JobMessage:
                         replies.Add(message);
                         break;
                     default:

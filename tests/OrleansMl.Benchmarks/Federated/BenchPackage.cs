@@ -7,6 +7,7 @@ using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Devices;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Packaging;
@@ -27,7 +28,7 @@ internal sealed class BenchPackage
     public BenchPackage(string folder)
     {
         _folder = folder;
-        Package = Read<DevicePackage>(PackageJob.ResultFile);
+        Package = Read<DevicePackage>(PackageRequest.ResultFile);
         Manifest = Read<DeviceManifest>(Package.Manifest.Sha256.Hex);
         Weights = SafetensorsFile.Read(Path.Combine(folder, Package.Weights.Hex));
     }
@@ -53,25 +54,19 @@ internal sealed class BenchPackage
             .AddOnnxEngine()
             .BuildServiceProvider();
         using var observer = new BenchObserver();
-        var attempt = new AttemptInput
+        var job = new PackageJob
         {
-            Package = new PackageJob((tuning with { Outputs = [label] }).ToJson(), Seed: 1, folder),
-            Start = new StartInput
+            Tuning = (tuning with { Outputs = [label] }).ToJson(),
+            Seed = 1,
+            Start = new ImportedGraphInput
             {
                 Version = "bench@1",
                 OnnxPath = path,
-                WeightsPath = "",
-                GraphSignature = services
-                    .GetRequiredService<IInferenceEngine>()
-                    .ReadSignature(path),
+                Signature = services.GetRequiredService<IInferenceEngine>().ReadSignature(path),
             },
-            Config = "",
-            Dataset = PackageJob.NoDataset,
-            ShardPaths = [],
             ScratchDirectory = folder,
-            Device = "cpu:0",
         };
-        PackageBuilder.Run(attempt, services.GetRequiredService<IGraphRunner>(), observer);
+        PackageBuilder.Run(job, services.GetRequiredService<IGraphRunner>(), observer);
         return new BenchPackage(folder);
     }
 

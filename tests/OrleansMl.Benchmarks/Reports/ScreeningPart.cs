@@ -1,7 +1,8 @@
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Training;
-using OrleansMl.Engines.Torch;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch.Jobs;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Benchmarks.Reports;
@@ -75,16 +76,14 @@ internal static class ScreeningPart
         {
             cancellationToken.ThrowIfCancellationRequested();
             using var observer = new BenchObserver();
-            var job = new AttemptInput
+            var job = new RowScreeningJob
             {
-                Config = "",
                 Dataset = dataset.Manifest,
                 ShardPaths = ["memory"],
                 ScratchDirectory = folder,
-                Device = "cpu:0",
-                Screening = new ScreeningJob(dataset.Manifest.Id, "label", [], null),
+                Request = new ScreeningJob(dataset.Manifest.Id, "label", [], null),
             };
-            new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, observer);
+            new RowScreeningRunner(dataset, TimeProvider.System).Run(job, observer);
 
             var lines = File.ReadLines(Path.Combine(folder, ScreeningResult.RowsFile))
                 .Select(line => line.Split(','))

@@ -26,7 +26,7 @@ internal sealed class TrainedVersions(GrowingFashion dataset) : IDisposable
         var start =
             All.Count == 0
                 ? null
-                : new StartInput
+                : new WarmStartInput
                 {
                     Version = $"fashion@{All.Count}",
                     OnnxPath = All[^1].Outcome.OnnxPath,

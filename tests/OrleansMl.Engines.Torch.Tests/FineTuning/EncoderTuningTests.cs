@@ -130,12 +130,11 @@ public sealed class EncoderTuningTests : IDisposable
         string input
     )
     {
-        var imported = new StartInput
+        var imported = new ImportedGraphInput
         {
             Version = "before@1",
             OnnxPath = _encoders[encoder].Path,
-            WeightsPath = "",
-            GraphSignature = _encoders[encoder].Encoder.Signature,
+            Signature = _encoders[encoder].Encoder.Signature,
         };
         var first = Train(Data(80), input, "start_from: before", imported);
 
@@ -143,10 +142,7 @@ public sealed class EncoderTuningTests : IDisposable
             Data(80, 40),
             input,
             "start_from: before, rows: new",
-            TrainingBench.StartOf(first, Data(80)) with
-            {
-                GraphSignature = first.Signature,
-            }
+            TrainingBench.GraphOf(first, Data(80))
         );
 
         CheckLearnsAndServes(second);

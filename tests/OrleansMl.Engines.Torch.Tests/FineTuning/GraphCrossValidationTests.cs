@@ -65,7 +65,7 @@ public sealed class GraphCrossValidationTests : IDisposable
     public void A_start_version_that_may_have_seen_the_rows_is_rejected_or_noted()
     {
         var tuned = Train("start_from: imported\n" + Fit, TinyGraph.Encoder(3).Import(_bench));
-        var start = TrainingBench.StartOf(tuned, _texts) with { GraphSignature = tuned.Signature };
+        var start = TrainingBench.GraphOf(tuned, _texts);
 
         var other = Train(Folds + Idle, start with { Dataset = new DatasetVersionId("other", 1) });
 

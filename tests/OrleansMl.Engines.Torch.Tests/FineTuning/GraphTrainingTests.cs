@@ -310,7 +310,7 @@ public sealed class GraphTrainingTests : IDisposable
             Binary + From + "trainer: { max_steps: 1, optimizer: { learning_rate: 1e-9 } }",
             Next(trained) with
             {
-                WeightsPath = "",
+                OptimizerStatePath = null,
             },
             table
         );
@@ -351,13 +351,13 @@ public sealed class GraphTrainingTests : IDisposable
     private static float[] Floats(InferenceTensor tensor) =>
         MemoryMarshal.Cast<byte, float>(tensor.Data.Span).ToArray();
 
-    private static StartInput Next(TrainingOutcome outcome) =>
+    private static ImportedGraphInput Next(TrainingOutcome outcome) =>
         new()
         {
             Version = "m@1",
             OnnxPath = outcome.OnnxPath,
-            WeightsPath = outcome.WeightsPath,
-            GraphSignature = outcome.Signature,
+            OptimizerStatePath = outcome.WeightsPath,
+            Signature = outcome.Signature!,
         };
 
     /// <summary>Returns the initializers of the imported file whose values differ in the fine-tuned one.</summary>

@@ -202,7 +202,7 @@ internal sealed class TinyGraph
     }
 
     /// <summary>Saves the graph, and returns it as the start of a run.</summary>
-    public StartInput Import(
+    public ImportedGraphInput Import(
         TrainingBench bench,
         Func<ModelSignature, ModelSignature>? describe = null
     )
@@ -210,12 +210,11 @@ internal sealed class TinyGraph
         var path = bench.NewPath();
         File.WriteAllBytes(path, _model.ToByteArray());
         var signature = TrainingBench.Reference.ReadSignature(path);
-        return new StartInput
+        return new ImportedGraphInput
         {
             Version = "imported@1",
             OnnxPath = path,
-            WeightsPath = "",
-            GraphSignature = describe?.Invoke(signature) ?? signature,
+            Signature = describe?.Invoke(signature) ?? signature,
         };
     }
 

@@ -9,6 +9,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Export;
@@ -45,22 +46,19 @@ internal sealed class TestPackage
         );
         using var observer = new RecordingObserver();
         PackageBuilder.Run(
-            new AttemptInput
+            new PackageJob
             {
-                Package = new PackageJob(tuning.ToJson(), Seed: 1, folder),
                 Start = start,
                 Encoders = encoders ?? [],
-                Config = "",
-                Dataset = PackageJob.NoDataset,
-                ShardPaths = [],
+                Tuning = tuning.ToJson(),
+                Seed = 1,
                 ScratchDirectory = folder,
-                Device = "cpu:0",
             },
             runner ?? Runner,
             observer
         );
 
-        Package = Read<DevicePackage>(PackageJob.ResultFile);
+        Package = Read<DevicePackage>(PackageRequest.ResultFile);
         Manifest = Read<DeviceManifest>(Package.Manifest.Sha256.Hex);
         Weights =
         [
@@ -150,18 +148,24 @@ internal sealed class TestPackage
     /// <summary>Writes the version of the current weights.</summary>
     public StartInput Register()
     {
-        var version = _start with
-        {
-            OnnxPath = Path.Combine(Folder, "version.onnx"),
-            WeightsPath = Path.Combine(Folder, "version.safetensors"),
-            GraphSignature = _start.GraphSignature is null ? null : Package.Signature,
-        };
+        var weights = Path.Combine(Folder, "version.safetensors");
+        StartInput version = _start is ImportedGraphInput graph
+            ? graph with
+            {
+                Signature = Package.Signature,
+                OptimizerStatePath = weights,
+            }
+            : (WarmStartInput)_start with
+            {
+                WeightsPath = weights,
+            };
+        version = version with { OnnxPath = Path.Combine(Folder, "version.onnx") };
         VersionFiles.Write(
             PathOf(Package.Onnx),
             PathOf(Package.AllWeights),
             PathOf(new PackageFolder(Folder).Store(Weights).Sha256),
             version.OnnxPath,
-            version.WeightsPath
+            weights
         );
         return version;
     }

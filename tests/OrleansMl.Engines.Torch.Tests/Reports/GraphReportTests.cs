@@ -113,7 +113,7 @@ public sealed class GraphReportTests
             (long)Column(report, Gradients, "row_number")[0]
         );
         var inputs = context.Model.Encode(context.Evaluated.Take([row]));
-        using var session = TrainingBench.Reference.Load(file.OnnxPath, file.GraphSignature!);
+        using var session = TrainingBench.Reference.Load(file.OnnxPath, file.Signature);
         double[] differences =
         [
             .. Enumerable

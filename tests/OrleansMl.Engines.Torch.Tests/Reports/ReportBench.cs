@@ -12,6 +12,8 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch.Jobs;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
@@ -86,8 +88,8 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
         );
     }
 
-    public ReportContext Import(StartInput file) =>
-        Context(VersionOf(file.GraphSignature!), file.OnnxPath, weights: null);
+    public ReportContext Import(ImportedGraphInput file) =>
+        Context(VersionOf(file.Signature), file.OnnxPath, weights: null);
 
     public void Dispose()
     {
@@ -107,16 +109,14 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
     private ReportContext Context(ModelVersionSnapshot version, string path, string? weights)
     {
         using var file = File.OpenRead(path);
-        var job = Training.Job(data, version.Lineage.Config ?? "") with
+        var job = new AnalysisJob
         {
-            Analysis = new()
-            {
-                Name = "",
-                RequestPath = Training.NewPath(),
-                ResultPath = Training.NewPath(),
-                OnnxPath = path,
-                WeightsPath = weights,
-            },
+            Name = "",
+            RequestPath = Training.NewPath(),
+            Training = Training.Job(data, version.Lineage.Config ?? ""),
+            OnnxPath = path,
+            WeightsPath = weights,
+            ScratchDirectory = Training.NewPath(),
         };
         var context = new ReportContext
         {
@@ -126,7 +126,7 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
             Plan = weights is null ? null : PlanFile.Find(file),
             OpenOnnx = () => File.OpenRead(path),
             Dataset = data.Manifest,
-            Worker = new Worker(job, () => TrainingBench.Engine(data, Engine)),
+            Worker = new Worker(job, () => new AnalysisRunner(TimeProvider.System, Engine)),
             RetrainingObstacle = "it is not tested here",
         };
 
@@ -186,20 +186,19 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
         );
     }
 
-    private sealed class Worker(AttemptInput job, Func<TorchTrainingEngine> engine) : IReportWorker
+    private sealed class Worker(AnalysisJob job, Func<AnalysisRunner> runner) : IReportWorker
     {
         public TResult Run<TRequest, TResult>(string analysis, TRequest request)
         {
-            var files = job.Analysis! with { Name = analysis };
             File.WriteAllText(
-                files.RequestPath,
+                job.RequestPath,
                 JsonSerializer.Serialize(request, ContractsJson.Options)
             );
 
             using var observer = new RecordingObserver();
-            engine().Train(job with { Analysis = files }, observer);
+            var outcome = runner().Run(job with { Name = analysis }, observer);
             return JsonSerializer.Deserialize<TResult>(
-                File.ReadAllText(files.ResultPath),
+                File.ReadAllText(outcome.ResultPath),
                 ContractsJson.Options
             )!;
         }

@@ -2,6 +2,8 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch.Jobs;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Updates.Numbers;
@@ -119,16 +121,15 @@ public sealed class ScreeningTests : IDisposable
     private (ScreeningResult Result, string Folder) Screen(MemoryDataset dataset)
     {
         using var observer = new RecordingObserver();
-        var job = _bench.Job(dataset, "") with
+        var job = new RowScreeningJob
         {
-            Screening = new ScreeningJob(dataset.Manifest.Id, "label", [], null),
+            Request = new ScreeningJob(dataset.Manifest.Id, "label", [], null),
+            Dataset = dataset.Manifest,
+            ShardPaths = _bench.Job(dataset, "").ShardPaths,
+            ScratchDirectory = _bench.NewPath(),
         };
-        new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, observer);
+        var outcome = new RowScreeningRunner(dataset, TimeProvider.System).Run(job, observer);
         Assert.True(observer.Progress[^1] is { Step: > 0 } last && last.Step == last.TotalSteps);
-        var json = File.ReadAllText(Path.Combine(job.ScratchDirectory, ScreeningJob.ResultFile));
-        return (
-            JsonSerializer.Deserialize<ScreeningResult>(json, ContractsJson.Options)!,
-            job.ScratchDirectory
-        );
+        return (outcome.Result, job.ScratchDirectory);
     }
 }

@@ -60,12 +60,23 @@ internal sealed class TrainingBench : IDisposable
             .Train(Job(dataset, config, resumeFrom, start) with { Pauses = pauses }, observer);
 
     /// <summary>A training's model as the start of another one.</summary>
-    public static StartInput StartOf(TrainingOutcome outcome, MemoryDataset dataset) =>
+    public static WarmStartInput StartOf(TrainingOutcome outcome, MemoryDataset dataset) =>
         new()
         {
             Version = "before@1",
             OnnxPath = outcome.OnnxPath,
             WeightsPath = outcome.WeightsPath,
+            Dataset = dataset.Manifest.Id,
+        };
+
+    /// <summary>A fine-tuned graph as the start of another training.</summary>
+    public static ImportedGraphInput GraphOf(TrainingOutcome outcome, MemoryDataset dataset) =>
+        new()
+        {
+            Version = "before@1",
+            OnnxPath = outcome.OnnxPath,
+            Signature = outcome.Signature!,
+            OptimizerStatePath = outcome.WeightsPath,
             Dataset = dataset.Manifest.Id,
         };
 

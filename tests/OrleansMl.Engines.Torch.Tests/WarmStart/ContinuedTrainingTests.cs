@@ -297,7 +297,10 @@ public sealed class ContinuedTrainingTests : IDisposable
             );
     }
 
-    private (TrainingOutcome Outcome, StartInput Start) Train(MemoryDataset dataset, string config)
+    private (TrainingOutcome Outcome, WarmStartInput Start) Train(
+        MemoryDataset dataset,
+        string config
+    )
     {
         var outcome = _bench.Train(dataset, config, _observer);
         _observer.Checkpoints.Clear();

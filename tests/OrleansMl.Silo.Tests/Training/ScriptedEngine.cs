@@ -3,20 +3,18 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Distributed;
-using OrleansMl.Core.Training.Online;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Worker.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 
 /// <summary>An engine that does what the job's configuration says, a line a command.</summary>
-internal sealed partial class ScriptedEngine : ITrainingEngine
+internal sealed partial class ScriptedEngine : IWorkerJobs
 {
-    public TrainingOutcome Train(
-        AttemptInput job,
-        ITrainingObserver observer,
-        ITrainingRounds? rounds = null,
-        ITrainingEvents? events = null
-    )
+    public WorkerOutcome Run(WorkerJob job, SiloLink silo) =>
+        Train((AttemptInput)job, silo.Observer);
+
+    private static TrainingOutcome Train(AttemptInput job, ITrainingObserver observer)
     {
         long step = job.ResumeFrom is { } from ? long.Parse(File.ReadAllText(from)) : 0;
         foreach (var line in job.Config.Split('\n', StringSplitOptions.RemoveEmptyEntries))

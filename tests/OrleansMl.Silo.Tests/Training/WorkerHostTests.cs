@@ -46,7 +46,8 @@ public sealed class WorkerHostTests : IDisposable
         foreach (var (script, steps) in new[] { ("step\nstep", 2), ("step", 1) })
         {
             await BeginAsync(link, script, pingTimeoutSeconds: 60, reconnects: true);
-            Assert.Equal(steps, (await ReceiveAsync<WorkerCompleted>(link)).Outcome.Progress!.Step);
+            var completed = await ReceiveAsync<WorkerCompleted>(link);
+            Assert.Equal(steps, Assert.IsType<TrainingOutcome>(completed.Outcome).Progress!.Step);
         }
 
         link.Dispose();
@@ -108,7 +109,7 @@ public sealed class WorkerHostTests : IDisposable
         var cancellationToken = TestContext.Current.CancellationToken;
         await link.ConnectAsync(Hello(pingTimeoutSeconds), cancellationToken);
         await link.Channel.SendAsync(
-            new StartTraining
+            new StartJob
             {
                 Reconnects = reconnects,
                 Job = new AttemptInput

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
@@ -70,8 +69,14 @@ internal sealed class DeclaredColumns
                 }),
             ],
         });
-        return PackageJob.NoDataset with
+        return new DatasetManifest
         {
+            // The cluster never sees the devices' examples.
+            Id = new DatasetVersionId("examples", 1),
+            Shards = [],
+            Splits = new SplitPolicy(),
+            Rows = 0,
+            Bytes = 0,
             Schema = [.. _columns.Values.Select(each => each.Column)],
             Statistics =
             [

@@ -10,4 +10,7 @@ public sealed record PackageRequest(ModelVersionId Start, string? Tuning = null,
 {
     /// <summary>The kind of the task that builds the files.</summary>
     public const string Kind = "device-package";
+
+    /// <summary>The name of that task's JSON file that describes the others.</summary>
+    public const string ResultFile = "package.json";
 }

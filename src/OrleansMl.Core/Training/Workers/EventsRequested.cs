@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>Worker to silo: requests more events, having trained on all before a position.</summary>
-public sealed record EventsRequested : WorkerMessage
+public sealed record EventsRequested : JobMessage
 {
     public required string Position { get; init; }
 

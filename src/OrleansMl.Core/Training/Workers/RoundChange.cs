@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>Worker to silo: a follower's update for a round.</summary>
-public sealed record RoundChange : WorkerMessage
+public sealed record RoundChange : JobMessage
 {
     public required int Round { get; init; }
 

@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>Silo to worker: the followers' updates for a round that this worker leads.</summary>
-public sealed record RoundChanges : WorkerMessage
+public sealed record RoundChanges : JobMessage
 {
     public required int Round { get; init; }
 

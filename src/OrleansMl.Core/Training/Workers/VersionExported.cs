@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.Workers;
 
 /// <summary>Worker to silo: a version to register while training continues.</summary>
-public sealed record VersionExported : WorkerMessage
+public sealed record VersionExported : JobMessage
 {
     public required TrainingOutcome Outcome { get; init; }
 }

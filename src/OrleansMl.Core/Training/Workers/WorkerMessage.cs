@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Workers;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(SiloHello), "siloHello")]
 [JsonDerivedType(typeof(WorkerHello), "workerHello")]
-[JsonDerivedType(typeof(StartTraining), "start")]
+[JsonDerivedType(typeof(StartJob), "start")]
 [JsonDerivedType(typeof(StopTraining), "stop")]
 [JsonDerivedType(typeof(HandOverTraining), "handOver")]
 [JsonDerivedType(typeof(WorkerPing), "ping")]

@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Training.Workers;
 public static class WorkerProtocol
 {
     /// <summary>Increment for any change that an older peer would misread. Both sides must match.</summary>
-    public const int Version = 1;
+    public const int Version = 2;
 
     /// <summary>The frame size limit: enough for a manifest with statistics, or a confusion matrix of a thousand classes.</summary>
     public const int MaxFrameBytes = 32 * 1024 * 1024;

@@ -11,6 +11,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
@@ -20,7 +21,7 @@ internal sealed class Embedder(
     EncoderFile file,
     IInferenceEngine engine,
     EmbeddingCache? cache,
-    AttemptInput job,
+    DatasetJob job,
     ITrainingObserver observer
 ) : IDisposable
 {

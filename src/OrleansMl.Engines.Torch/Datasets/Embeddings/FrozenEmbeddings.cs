@@ -4,13 +4,14 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
 
 /// <summary>Computes the outputs of an attempt's frozen encoders before training, and supplies them as vector columns.</summary>
 internal sealed class FrozenEmbeddings(
     IDatasetReader reader,
-    AttemptInput job,
+    DatasetJob job,
     MemoryBudget budget,
     ITrainingObserver observer,
     TimeProvider time
@@ -58,7 +59,7 @@ internal sealed class FrozenEmbeddings(
 
             var cells = ReadCells(input, plan.Model).Select(row => row.Cell);
             if (
-                !job.IsTrial
+                job is not AttemptInput { IsTrial: true }
                 && TruncatedTexts.Describe(input.Name, plan.FileOf(encoder), cells, _pulse)
                     is { } note
             )

@@ -33,9 +33,12 @@ internal sealed class WarmStartTrees : IFittedModel
         StartInput? start
     )
     {
-        if (continuation?.Weights is not { TreeFeatures: { } features } taken || start is null)
+        if (
+            continuation?.Weights is not { TreeFeatures: { } features } taken
+            || start is not WarmStartInput configured
+        )
             return null;
-        var file = SafetensorsFile.Read(start.WeightsPath);
+        var file = SafetensorsFile.Read(configured.WeightsPath);
         return new WarmStartTrees(
             plan,
             plan.Heads.Where(head => taken.Heads.Contains(head.Name))

@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
@@ -48,7 +47,7 @@ internal sealed class DevicePackages(
             );
 
         await using var json = await store.OpenReadAsync(
-            ended.Files.First(file => file.Name == PackageJob.ResultFile).Artifact,
+            ended.Files.First(file => file.Name == PackageRequest.ResultFile).Artifact,
             range: null,
             cancellationToken
         );

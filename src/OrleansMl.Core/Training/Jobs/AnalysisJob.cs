@@ -1,7 +1,7 @@
-namespace OrleansMl.Core.Training;
+namespace OrleansMl.Core.Training.Jobs;
 
-/// <summary>An analysis of a trained model that a worker runs instead of a training.</summary>
-public sealed record AnalysisInput
+/// <summary>Runs one analysis of a model report.</summary>
+public sealed record AnalysisJob : WorkerJob, IProduces<AnalysisOutcome>
 {
     /// <summary>The analysis.</summary>
     public required string Name { get; init; }
@@ -9,8 +9,8 @@ public sealed record AnalysisInput
     /// <summary>The file with its request, as JSON.</summary>
     public required string RequestPath { get; init; }
 
-    /// <summary>The file to write its result to, as JSON.</summary>
-    public required string ResultPath { get; init; }
+    /// <summary>The configuration and dataset of the version's training, without shards: the request holds the rows.</summary>
+    public required AttemptInput Training { get; init; }
 
     /// <summary>The model's ONNX file.</summary>
     public required string OnnxPath { get; init; }

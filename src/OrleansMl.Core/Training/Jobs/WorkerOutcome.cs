@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace OrleansMl.Core.Training.Jobs;
+
+/// <summary>The result of a <see cref="WorkerJob"/>. Large results are files in the job's scratch directory.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
+[JsonDerivedType(typeof(TrainingOutcome), "training")]
+[JsonDerivedType(typeof(RowScreeningOutcome), "screening")]
+[JsonDerivedType(typeof(AnalysisOutcome), "analysis")]
+[JsonDerivedType(typeof(PackageOutcome), "package")]
+public abstract record WorkerOutcome;

@@ -1,0 +1,54 @@
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Embeddings;
+using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Screening;
+using OrleansMl.Engines.Torch.Training;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Jobs;
+
+/// <summary>Runs a <see cref="RowScreeningJob"/>.</summary>
+/// <param name="reference">The serving engine, which runs frozen encoders.</param>
+public sealed class RowScreeningRunner(
+    IDatasetReader reader,
+    TimeProvider time,
+    IInferenceEngine? reference = null
+)
+{
+    private readonly TorchTrainingOptions _options = new();
+
+    /// <exception cref="Contracts.InvalidInputException">The dataset cannot be screened.</exception>
+    public RowScreeningOutcome Run(RowScreeningJob job, ITrainingObserver observer) =>
+        TorchProcess.Run(job, () => Screen(job, observer));
+
+    private RowScreeningOutcome Screen(RowScreeningJob job, ITrainingObserver observer)
+    {
+        torch.set_num_threads(job.Threads);
+        var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
+        var budget = MemoryBudget.Of(job, _options.DatasetMemoryShare);
+        var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
+
+        // The screening plans its own models, and passes them their rows.
+        var training = job.OnSameSlot(
+            new AttemptInput
+            {
+                Config = "",
+                Dataset = job.Dataset,
+                ShardPaths = [],
+            }
+        );
+        var trainer = new NetworkTrainer(training, quiet, time, () => batcher);
+
+        Directory.CreateDirectory(job.ScratchDirectory);
+        using var embeddings = new FrozenEmbeddings(reader, job, budget, quiet, time);
+        return new RowScreening(reader, job, trainer, budget, observer, embeddings).Run(
+            job.Request,
+            reference
+        );
+    }
+}

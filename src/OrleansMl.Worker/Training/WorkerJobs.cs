@@ -1,0 +1,34 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Engines.Torch;
+using OrleansMl.Engines.Torch.Jobs;
+
+namespace OrleansMl.Worker.Training;
+
+/// <summary>Passes each type of job to its runner.</summary>
+internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
+{
+    // One engine does all trainings of the process, because it keeps a search's table from trial to trial.
+    private TorchTrainingEngine Training => field ??= Create<TorchTrainingEngine>();
+
+    /// <inheritdoc/>
+    public WorkerOutcome Run(WorkerJob job, SiloLink silo) =>
+        job switch
+        {
+            AttemptInput training => Training.Train(
+                training,
+                silo.Observer,
+                new WorkerRounds(silo.Channel, silo.Replies),
+                new WorkerEvents(silo.Channel, silo.Replies)
+            ),
+            RowScreeningJob screening => Create<RowScreeningRunner>().Run(screening, silo.Observer),
+            AnalysisJob analysis => Create<AnalysisRunner>().Run(analysis, silo.Observer),
+            PackageJob package => Create<PackageRunner>().Run(package, silo.Observer),
+            _ => throw new NotSupportedException(
+                $"This worker has no runner for a {job.GetType().Name}."
+            ),
+        };
+
+    private T Create<T>() => ActivatorUtilities.CreateInstance<T>(services);
+}
