@@ -15,6 +15,7 @@ using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Solvers;
@@ -118,7 +119,10 @@ public sealed class TorchTrainingEngine
             };
 
         using var embeddings = new FrozenEmbeddings(_reader, job, BudgetOf(job), observer, _time);
-        plan = embeddings.Prepare(plan, _reference);
+        plan = embeddings.Prepare(
+            plan,
+            BulkModel.LoaderOf(_reference, () => _options.OpenGpu(job))
+        );
         if (plan is null)
             return new TrainingOutcome { HandedOver = true };
 
@@ -165,11 +169,7 @@ public sealed class TorchTrainingEngine
             );
 
         // Trees and fitted linear models need no torch.
-        if (
-            !isFitted
-            || NetworkTrainer.NeedsTorch(plan)
-            || plan.Members.Any(member => NetworkTrainer.NeedsTorch(member.Plan))
-        )
+        if (!isFitted || plan.NeedsTorch() || plan.Members.Any(member => member.Plan.NeedsTorch()))
             _ = batcher.Value;
 
         var cache = _tables.For(job, plan, BudgetOf(job));

@@ -40,6 +40,7 @@ public static class ServingServiceCollectionExtensions
             .AddSingleton<ResponseCache>()
             .AddSingleton<ModelPredictor>()
             .AddSingleton<PipelinePlans>()
+            .AddSingleton<BulkCompute>()
             .AddSingleton<ScoringPlanner>()
             .AddSingleton<ServingCounters>();
 }

@@ -20,6 +20,16 @@ def color_classifier():
     return _build(graph, {"type": "image", "name": "image", "tensor": "pixels", "resize": {"height": 8, "width": 8}})
 
 
+def color_encoder():
+    """Returns a projection of an image's mean color."""
+    graph = """vision (float[N, 8, 8, 3] pixels) => (float[N, 2] embedding)
+        <float[3, 2] weight = {0.01, 0, 0, 0.01, -0.01, -0.01}> {
+        mean = ReduceMean<axes = [1, 2], keepdims = 0>(pixels)
+        embedding = MatMul(mean, weight)
+    }"""
+    return _build(graph, {"type": "image", "name": "image", "tensor": "pixels", "resize": {"height": 8, "width": 8}})
+
+
 def text_encoder():
     """Returns the sum of the tokens' rows in VECTORS."""
     graph = """words (int64[N, T] ids, float[N, T] mask) => (float[N, 3] embedding)

@@ -15,6 +15,11 @@ internal static class ReportFlags
             "--full",
             "Compute the full report, which uses more rows. The full report adds three analyses that run in a compute slot: gradient-based adversarial attacks, integrated gradients, and membership inference with shadow models."
         );
+        var accelerator = command.Option<string?>(
+            "--accelerator",
+            "The kind of compute slot for the analyses of the full report. Default: a CPU for an imported model, and otherwise a free GPU if the model can use one."
+        );
+        accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var data = command.Option<string?>(
             "--data DATASET",
             "The labeled dataset to evaluate on, as name or name@version. Default: the model's training dataset."
@@ -46,13 +51,16 @@ internal static class ReportFlags
                 Label = session.Get(label),
                 Split = session.Get(split),
                 Groups = session.Get(groups),
-                Settings = ReadSettings(session.Get(settings)),
+                Settings = ReadSettings(session.Get(settings), session.Get(accelerator)),
             };
     }
 
-    private static Dictionary<string, object> ReadSettings(string[] pairs)
+    private static Dictionary<string, object> ReadSettings(string[] pairs, string? accelerator)
     {
         Dictionary<string, object> settings = [];
+        if (accelerator is not null)
+            settings["compute"] = new Dictionary<string, string> { ["accelerator"] = accelerator };
+
         foreach (var pair in pairs)
         {
             if (pair.Split('=', 2) is not [{ Length: > 0 } key, var value])

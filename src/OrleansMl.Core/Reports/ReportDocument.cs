@@ -1,7 +1,9 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Reports;
 
@@ -24,6 +26,14 @@ public sealed record ReportDocument : IUsesResources
         "Whether to compute the full report. It uses more rows and adds slower analyses, such as gradient-based attacks. These analyses need a compute slot."
     )]
     public bool Full { get; init; }
+
+    /// <summary>The slot of the full report's analyses.</summary>
+    [Key(
+        "The compute slot for the analyses of the full report. Tree models are always analyzed on a CPU.",
+        Unset = "a CPU for an imported model; a free GPU or else a CPU for a network that could train on a GPU"
+    )]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ComputeRequest? Compute { get; init; }
 
     /// <summary>The evaluation dataset.</summary>
     [Key("The dataset to evaluate on.", Unset = "the model's training dataset")]

@@ -17,6 +17,9 @@ public static class RowNotes
             ColumnMatch = first.ColumnMatch ?? second.ColumnMatch,
             UnitWarnings = first.UnitWarnings ?? second.UnitWarnings,
             BlockedDataWarning = first.BlockedDataWarning ?? second.BlockedDataWarning,
+            Compute = first.Compute is null
+                ? second.Compute
+                : [.. first.Compute.Union(second.Compute ?? []).Take(JobNotes.MaxNamed)],
             Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
@@ -44,6 +47,8 @@ public static class RowNotes
             yield return $"{warning}.";
         if (notes.ColumnMatch is { } match)
             yield return match;
+        foreach (var sentence in notes.Compute ?? [])
+            yield return sentence;
         if (notes.Features is { } features)
             yield return $"{features}";
         if (notes.UnansweredRows > 0)

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Scoring;
 
@@ -50,6 +51,9 @@ public sealed record ScoringDocument
     [Key("A database table or a bucket that also receives the results.", Unset = "none")]
     public DestinationDocument? WriteTo { get; init; }
 
+    [Key("The compute slot that runs the model.", Unset = "the serving silos run the model")]
+    public ComputeRequest? Compute { get; init; }
+
     /// <summary>Rows per chunk, or null to choose automatically.</summary>
     [Key(
         "Number of rows between progress checkpoints.",
@@ -94,6 +98,7 @@ public sealed record ScoringDocument
             Prefix = Prefix,
             Output = Output,
             WriteTo = WriteTo?.ToDestination(),
+            Accelerator = Compute?.Accelerator,
             ChunkRows = ChunkRows,
             KeepFor = KeepFor,
         };

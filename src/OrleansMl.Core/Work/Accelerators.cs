@@ -33,6 +33,10 @@ public static class Accelerators
         return OfKind(device.Split(':')[0]);
     }
 
+    /// <summary>Returns the slots that bulk scoring uses if no compute slot is free: its kind's own, unless it asked for a GPU.</summary>
+    public static string? FallbackOf(string? accelerator, string taskKind) =>
+        accelerator is Auto or Cpu ? taskKind : null;
+
     /// <summary>Returns the accelerator under which slots of a kind count for fairness, quotas and usage.</summary>
     internal static string OfKind(string slotKind) => slotKind == SpareCores ? Cpu : slotKind;
 

@@ -10,7 +10,7 @@ using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 namespace OrleansMl.Engines.Onnx.Serving;
 
 /// <summary>A model version in ONNX Runtime. Calls run concurrently on their callers' threads.</summary>
-internal sealed class OnnxInferenceSession(
+internal sealed partial class OnnxInferenceSession(
     InferenceSession session,
     ModelSignature signature,
     long maxOutputBytes

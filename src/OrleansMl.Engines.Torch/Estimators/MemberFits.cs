@@ -69,7 +69,7 @@ internal sealed class MemberFits : IDisposable
         _isThreadSafe =
         [
             .. members.Select(member =>
-                threads > 1 && (isTorchSerial || !NetworkTrainer.NeedsTorch(member.Plan))
+                threads > 1 && (isTorchSerial || !member.Plan.NeedsTorch())
             ),
         ];
 

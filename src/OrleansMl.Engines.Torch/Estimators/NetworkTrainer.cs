@@ -35,11 +35,6 @@ internal sealed class NetworkTrainer(
         Epochs = 0,
     };
 
-    /// <summary>Returns whether <see cref="Fit"/> uses LibTorch for a model.</summary>
-    public static bool NeedsTorch(TrainingPlan plan) =>
-        plan.Model.IsKernel()
-        || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
-
     /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
     public static bool IsSmall(SplitTable rows) =>
         rows.Spill is null
@@ -55,7 +50,7 @@ internal sealed class NetworkTrainer(
         TableCache? fold = null
     )
     {
-        if (NeedsTorch(plan))
+        if (plan.NeedsTorch())
             return FitNetwork(plan, rows, validation);
         if (plan.Model.Trees is null)
             return LinearModel.Fit(plan, rows, Heartbeat);

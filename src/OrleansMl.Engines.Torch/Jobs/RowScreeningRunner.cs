@@ -6,6 +6,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Training;
 using TorchSharp;
@@ -48,7 +49,7 @@ public sealed class RowScreeningRunner(
         using var embeddings = new FrozenEmbeddings(reader, job, budget, quiet, time);
         return new RowScreening(reader, job, trainer, budget, observer, embeddings).Run(
             job.Request,
-            reference
+            BulkModel.LoaderOf(reference, () => _options.OpenGpu(job))
         );
     }
 }

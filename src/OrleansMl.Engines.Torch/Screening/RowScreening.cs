@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Screening;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
@@ -34,9 +33,9 @@ internal sealed class RowScreening(
     private readonly WorkerPulse _pulse = new(budget, observer);
 
     /// <exception cref="InvalidInputException">The dataset cannot be screened.</exception>
-    public RowScreeningOutcome Run(ScreeningJob request, IInferenceEngine? engine)
+    public RowScreeningOutcome Run(ScreeningJob request, EncoderLoader encoders)
     {
-        var plan = Embed(ScreeningPlan.Create(job.Dataset, request, job.Encoders), engine);
+        var plan = Embed(ScreeningPlan.Create(job.Dataset, request, job.Encoders), encoders);
         var tables = Load(plan);
         var classes = plan.Models[0].Model.Heads[0].Classes;
         int[] labels =
@@ -75,9 +74,9 @@ internal sealed class RowScreening(
     }
 
     // All models have the same inputs, so they share the embeddings and their scaling.
-    private ScreeningPlan Embed(ScreeningPlan plan, IInferenceEngine? engine)
+    private ScreeningPlan Embed(ScreeningPlan plan, EncoderLoader encoders)
     {
-        var scaled = embeddings.Prepare(plan.Models[0], engine)!.Model.Inputs;
+        var scaled = embeddings.Prepare(plan.Models[0], encoders)!.Model.Inputs;
         return plan with
         {
             Models =

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Devices;
 using TorchSharp;
 
@@ -17,6 +18,10 @@ public sealed record TorchTrainingOptions
 
     /// <summary>Called with the size of each forward pass. Tests inject device faults here.</summary>
     internal Action<long>? AfterForward { get; init; }
+
+    /// <summary>Opens a job's GPU for inference; returns null on a CPU slot, without loading LibTorch.</summary>
+    internal MicroBatcher? OpenGpu(WorkerJob job) =>
+        job.HasGpu() ? new MicroBatcher(OpenDevice(job.Device), AfterForward) : null;
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="InvalidOperationException">A value is outside its range; the message names it.</exception>

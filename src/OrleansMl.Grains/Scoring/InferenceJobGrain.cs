@@ -45,8 +45,9 @@ internal sealed class InferenceJobGrain(
         new()
         {
             Work = Key,
-            Accelerator = ScoringWork.Kind,
-            Owner = State.Spec!.SubmittedBy,
+            Accelerator = State.Spec!.Accelerator ?? ScoringWork.Kind,
+            Or = Accelerators.FallbackOf(State.Spec.Accelerator, ScoringWork.Kind),
+            Owner = State.Spec.SubmittedBy,
         };
 
     public async Task<InferenceJobSnapshot> SubmitAsync(

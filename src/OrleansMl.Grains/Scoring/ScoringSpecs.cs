@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
@@ -35,6 +36,17 @@ internal static class ScoringSpecs
         if (spec is { Request: not null, WriteTo: not null })
             throw new InvalidInputException(
                 $"job '{id}': 'write_to' only applies when scoring a dataset."
+            );
+        if (spec is { Request: not null, Accelerator: not null })
+            throw new InvalidInputException(
+                $"job '{id}': 'accelerator' only applies when scoring a dataset."
+            );
+        if (
+            spec.Accelerator
+            is not (null or Accelerators.Auto or Accelerators.Cpu or Accelerators.Cuda)
+        )
+            throw new InvalidInputException(
+                $"job '{id}': 'accelerator' must be auto, cpu or cuda, got '{spec.Accelerator}'."
             );
         if (spec.Split is not null && !DatasetSplits.Names.Contains(spec.Split))
             throw new InvalidInputException(

@@ -21,6 +21,7 @@ internal sealed class ScoringWork(
     ILocalArtifacts artifacts,
     DatasetScoring datasets,
     RequestScoring requests,
+    BulkCompute compute,
     ScoreDelivery delivery,
     ModelSignatures signatures,
     IModelSource models,
@@ -80,15 +81,18 @@ internal sealed class ScoringWork(
                 time,
                 stop
             );
-            result = await datasets.RunAsync(
-                job,
-                manifest,
-                inputs,
-                training is { Policy: null } ? training.Schema : [],
-                batchRows,
-                report,
-                stop
-            );
+            await using var slot = await compute.LoadAsync(work, [job.Spec.Model], stop);
+            result = await datasets
+                .OnSlot(slot)
+                .RunAsync(
+                    job,
+                    manifest,
+                    inputs,
+                    training is { Policy: null } ? training.Schema : [],
+                    batchRows,
+                    report,
+                    stop
+                );
         }
 
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };

@@ -68,8 +68,12 @@ internal sealed partial class WorkGrain(
             return new PooledWork
             {
                 Work = Key,
-                Accelerator = accelerator ?? spec.Kind,
-                Or = accelerator is null ? null : spec.Kind,
+                Accelerator = State.Accelerator ?? accelerator ?? spec.Kind,
+                Or =
+                    State.Accelerator is not null
+                        ? Accelerators.FallbackOf(State.Accelerator, spec.Kind)
+                    : accelerator is null ? null
+                    : spec.Kind,
                 RequiredLabels = needs.Labels,
                 Slots = needs.Slots,
                 SpansSilos = State.CodeNeeds is { Slots: > 1 },
@@ -307,6 +311,12 @@ internal sealed partial class WorkGrain(
         var codeOwner = FindCodeOwner(kind);
         var codeNeeds = kind.ReadCode(spec.Document)?.GetNeeds(spec.Needs);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
+        var accelerator = await kind.ChooseAcceleratorAsync(
+            provider,
+            spec.Document,
+            derivation?.Inputs ?? [],
+            cancellationToken
+        );
 
         // Code may have side effects, so it runs whenever it is submitted. Flows look for an earlier result before they submit.
         var cached =
@@ -342,6 +352,7 @@ internal sealed partial class WorkGrain(
                 Initiators = Initiators.Current is { Count: > 0 } initiators ? initiators : null,
                 CodeOwner = codeOwner,
                 CodeNeeds = codeNeeds,
+                Accelerator = accelerator,
                 TokenSecret = codeNeeds is null ? null : TaskToken.NewSecret(),
                 Derivation = derivation,
                 FoundIn = cached?.Id,

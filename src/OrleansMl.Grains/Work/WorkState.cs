@@ -44,6 +44,10 @@ internal sealed record WorkState : IWorkState<WorkState>
     /// <summary>The slots that a script's or notebook's document asks for; they replace the spec's.</summary>
     public WorkNeeds? CodeNeeds { get; init; }
 
+    /// <summary>The accelerator that was chosen for the document's <c>compute</c> key; it replaces the spec's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Accelerator { get; init; }
+
     /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WorkState? Trashed { get; init; }

@@ -10,8 +10,10 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Federated.Packaging;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Work;
@@ -88,6 +90,7 @@ internal static class SupervisionServiceCollectionExtensions
             }
         );
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
+        services.AddSingleton<ISlotModelLoader, SlotModelLoader>();
         services.AddSingleton<PackageStarts>();
         services.AddSingleton<IDevicePackages, DevicePackages>();
         services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);

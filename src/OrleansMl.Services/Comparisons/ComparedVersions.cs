@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -69,6 +70,17 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) => new(grains, comparer.WithModel(model));
 
+    /// <inheritdoc cref="ModelComparer.OnSlot"/>
+    internal ComparedVersions OnSlot(ISlotModels? slot) => new(grains, comparer.OnSlot(slot));
+
+    /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
+    internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
+        found
+            .Where(node => node.StartsWith(Model, StringComparison.Ordinal))
+            .Select(node =>
+                ModelVersionId.Parse(node[Model.Length..], CultureInfo.InvariantCulture)
+            );
+
     /// <summary>Compares the resolved versions.</summary>
     public async Task<ModelComparison> CompareAsync(
         IReadOnlyList<string> found,
@@ -96,15 +108,8 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
     {
         ArgumentNullException.ThrowIfNull(found);
         var models = new List<ModelVersionSnapshot>();
-        foreach (
-            var model in found.Where(thing => thing.StartsWith(Model, StringComparison.Ordinal))
-        )
-            models.Add(
-                await GetAsync(
-                    ModelVersionId.Parse(model[Model.Length..], CultureInfo.InvariantCulture),
-                    cancellationToken
-                )
-            );
+        foreach (var model in ModelsOf(found))
+            models.Add(await GetAsync(model, cancellationToken));
         var id = DatasetVersionId.Parse(found[^1]["data/".Length..], CultureInfo.InvariantCulture);
         var rows =
             await grains

@@ -2,20 +2,26 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>Evaluates a version against a baseline, by slice.</summary>
-public sealed class EvaluateWork(IGrainFactory grains, ComparedVersions versions)
-    : IWork<EvaluateDocument, ModelComparison>,
-        IDerivedWork<EvaluateDocument, ModelComparison>
+public sealed class EvaluateWork(
+    IGrainFactory grains,
+    ComparedVersions versions,
+    BulkCompute compute
+)
+    : IWork<EvaluateTaskDocument, ModelComparison>,
+        IDerivedWork<EvaluateTaskDocument, ModelComparison>,
+        IAcceleratedWork<EvaluateTaskDocument>
 {
     public const string Kind = "evaluate";
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
-        EvaluateDocument document,
+        EvaluateTaskDocument document,
         CancellationToken cancellationToken
     ) => versions.FindAsync(document, "champion", cancellationToken);
 
@@ -32,17 +38,42 @@ public sealed class EvaluateWork(IGrainFactory grains, ComparedVersions versions
     }
 
     /// <inheritdoc/>
-    public Task<ModelComparison> RunAsync(
-        WorkContext<EvaluateDocument, ModelComparison> work,
+    public Task<string?> ChooseAcceleratorAsync(
+        EvaluateTaskDocument document,
+        IReadOnlyList<string> inputs,
+        CancellationToken cancellationToken
+    ) =>
+        compute.ChooseAsync(
+            document.Compute?.Accelerator,
+            ComparedVersions.ModelsOf(inputs),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public async Task<ModelComparison> RunAsync(
+        WorkContext<EvaluateTaskDocument, ModelComparison> work,
         CancellationToken stop
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        return versions.CompareAsync(
-            work.MadeOf,
-            work.Document,
-            rows => work.ReportAsync(rows, unit: "rows"),
+        await using var slot = await compute.LoadAsync(
+            work,
+            ComparedVersions.ModelsOf(work.MadeOf),
             stop
         );
+        var comparison = await versions
+            .OnSlot(slot)
+            .CompareAsync(
+                work.MadeOf,
+                work.Document,
+                rows => work.ReportAsync(rows, unit: "rows"),
+                stop
+            );
+        return slot is { Warnings: [_, ..] warnings }
+            ? comparison with
+            {
+                Warnings = [.. comparison.Warnings ?? [], .. warnings],
+            }
+            : comparison;
     }
 }

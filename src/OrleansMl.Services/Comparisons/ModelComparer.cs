@@ -10,11 +10,12 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Comparisons;
 
-/// <summary>Scores the same rows with two versions through the normal serving path, and compares their predictions with the ground truth.</summary>
+/// <summary>Scores the same rows with two versions through the normal prediction path, and compares their predictions with the ground truth.</summary>
 public sealed class ModelComparer(
     IGrainFactory grains,
     ScoringCalls calls,
@@ -33,6 +34,10 @@ public sealed class ModelComparer(
     internal ModelComparer WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) => new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions);
+
+    /// <inheritdoc cref="ScoringCalls.OnSlot"/>
+    internal ModelComparer OnSlot(ISlotModels? slot) =>
+        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions);
 
     /// <summary>Evaluates a version, and optionally a baseline, on a dataset.</summary>
     /// <param name="other">The baseline version, or null.</param>
@@ -100,13 +105,17 @@ public sealed class ModelComparer(
                     joined.Add(
                         await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
                     );
-                foreach (var rows in SplitForAll(joined, wanted))
+                var scored = _calls.OverlapAsync(
+                    SplitForAll(joined, wanted),
+                    async rows =>
+                        (rows, await PredictAsync(sides, joined, rows, cancellationToken)),
+                    () => sides.TrueForAll(side => side.HasScored)
+                );
+                await foreach (var (rows, predicted) in scored)
                 {
-                    var predictions = new List<Dictionary<int, ScoredPrediction>[]>();
-                    foreach (var (side, inputs) in sides.Zip(joined))
-                        predictions.Add(
-                            await ScoreOutputsAsync(side, columns, inputs, rows, cancellationToken)
-                        );
+                    var predictions = sides
+                        .Zip(predicted, (side, each) => ScoreOutputs(side, columns, each))
+                        .ToList();
                     unanswered += rows.Count(row =>
                         !Add(
                             tallies,
@@ -281,22 +290,32 @@ public sealed class ModelComparer(
         return sides;
     }
 
-    /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
-    private async Task<Dictionary<int, ScoredPrediction>[]> ScoreOutputsAsync(
-        ComparedSide side,
-        Dictionary<string, ColumnBatch> columns,
-        InputBatch inputs,
+    /// <summary>Returns each version's predictions for the same rows.</summary>
+    private async Task<List<PredictedBatch>> PredictAsync(
+        List<ComparedSide> sides,
+        List<InputBatch> joined,
         int[] positions,
         CancellationToken cancellationToken
     )
     {
-        var rows = await inputs.ReadAsync(positions, cancellationToken);
-        var predicted = await _calls.ScoreAsync(
-            side.Model,
-            rows,
-            side.HasScored,
-            cancellationToken
-        );
+        List<PredictedBatch> predicted = [];
+        foreach (var (side, inputs) in sides.Zip(joined))
+        {
+            var rows = await inputs.ReadAsync(positions, cancellationToken);
+            predicted.Add(
+                await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken)
+            );
+        }
+        return predicted;
+    }
+
+    /// <summary>Returns the scored predictions for each output, keyed by row.</summary>
+    private static Dictionary<int, ScoredPrediction>[] ScoreOutputs(
+        ComparedSide side,
+        Dictionary<string, ColumnBatch> columns,
+        PredictedBatch predicted
+    )
+    {
         side.HasScored |= predicted.Rows.Length > 0;
         side.CountImputed(predicted.Imputed);
         return [.. side.Outputs.Select(ScoreOutput)];

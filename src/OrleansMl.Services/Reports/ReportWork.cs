@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Artifacts;
@@ -6,6 +7,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Reports;
@@ -15,6 +17,7 @@ internal sealed class ReportWork(
     IGrainFactory grains,
     ReportBuilder builder,
     ModelReports reports,
+    BulkCompute compute,
     IArtifactStore store,
     IProjects projects,
     TimeProvider time
@@ -25,6 +28,13 @@ internal sealed class ReportWork(
         CancellationToken cancellationToken
     )
     {
+        if (document is { Compute: not null, Full: false })
+            throw new InvalidInputException(
+                "compute: only the full report uses a compute slot. Set full: true, or remove the key."
+            );
+        if (document.Compute is not null)
+            await compute.RequireUpgradedAsync(cancellationToken);
+
         var subject = await ReportSubject.FindAsync(grains, document, cancellationToken);
         var datasets = new[] { subject.Dataset, subject.Training }.OfType<DatasetManifest>();
         return
@@ -61,7 +71,16 @@ internal sealed class ReportWork(
         };
         var subject = await ReportSubject.FindAsync(grains, request, stop);
         var worker = request.Full
-            ? new ReportWorker(work.Id, subject, grains, store, projects, time, stop)
+            ? new ReportWorker(
+                work.Id,
+                subject,
+                request.Compute,
+                grains,
+                store,
+                projects,
+                time,
+                stop
+            )
             : null;
 
         var report = await builder.BuildAsync(

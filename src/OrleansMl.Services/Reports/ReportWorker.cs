@@ -16,6 +16,7 @@ namespace OrleansMl.Services.Reports;
 internal sealed class ReportWorker(
     string report,
     ReportSubject subject,
+    ComputeRequest? compute,
     IGrainFactory grains,
     IArtifactStore store,
     IProjects projects,
@@ -53,7 +54,7 @@ internal sealed class ReportWorker(
         {
             Kind = AnalysisDocument.Kind,
             Document = JsonSerializer.Serialize(document, ContractsJson.Options),
-            Needs = GetNeeds(ReportTarget.ConfigOf(version)),
+            Needs = GetNeeds(ReportTarget.ConfigOf(version), compute?.Accelerator),
             Inputs = [input],
             KeepFor = Retention,
             SubmittedBy = $"report/{report}",
@@ -79,16 +80,17 @@ internal sealed class ReportWorker(
         return result.ToArray();
     }
 
-    /// <summary>A model that was trained on a GPU prefers one, but its report must not wait for GPUs that the cluster no longer has.</summary>
-    private static WorkNeeds GetNeeds(TrainingConfig? config)
+    /// <summary>By default, a model that was trained on a GPU prefers one, but its report must not wait for GPUs that the cluster no longer has.</summary>
+    internal static WorkNeeds GetNeeds(TrainingConfig? config, string? requested)
     {
         if (config is null)
-            return new WorkNeeds { Accelerator = Accelerators.Cpu };
+            return new WorkNeeds { Accelerator = requested ?? Accelerators.Cpu };
 
-        var usesCpu = config.ChooseAccelerator() == Accelerators.Cpu;
+        var preferred =
+            config.Compute.Accelerator == Accelerators.Cpu ? Accelerators.Cpu : Accelerators.Auto;
         return new WorkNeeds
         {
-            Accelerator = usesCpu ? Accelerators.Cpu : Accelerators.Auto,
+            Accelerator = config.HasNetwork() ? requested ?? preferred : Accelerators.Cpu,
             Labels = config.Compute.Labels,
         };
     }

@@ -9,6 +9,7 @@ using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -22,6 +23,12 @@ public sealed class DatasetScoring(
     ILocalArtifacts artifacts
 )
 {
+    private ISlotModels? Slot { get; init; }
+
+    /// <inheritdoc cref="ScoringCalls.OnSlot"/>
+    public DatasetScoring OnSlot(ISlotModels? slot) =>
+        new(calls.OnSlot(slot), shards, artifacts) { Slot = slot };
+
     /// <summary>Runs the remainder of the job.</summary>
     /// <param name="job">The job's state at the start of the attempt.</param>
     /// <param name="inputs">The path from its rows to the model's inputs.</param>
@@ -141,14 +148,10 @@ public sealed class DatasetScoring(
                 );
                 if (features is not null)
                     notes = RowNotes.Join(notes, new JobNotes { Features = features });
-                foreach (var part in parts)
+                await foreach (
+                    var predicted in calls.OverlapAsync(parts, ScorePartAsync, HasScored)
+                )
                 {
-                    var predicted = await calls.ScoreAsync(
-                        spec.Model,
-                        await part,
-                        hasScored || scored.Count > 0,
-                        cancellationToken
-                    );
                     notes = RowNotes.Join(notes, PredictionNotes.Of(predicted, before, batch));
                     if (predicted.Rows.Length > 0)
                         scored.Add(new ScoredRows(batch, predicted.Rows, predicted.Outputs));
@@ -156,6 +159,16 @@ public sealed class DatasetScoring(
                 before += batch.Rows;
             }
         }
+
+        if (Slot is { } slot)
+            notes = RowNotes.Join(
+                notes,
+                new JobNotes
+                {
+                    Compute = [$"Scored on the compute slot {slot.Slot}.", .. slot.Warnings],
+                }
+            );
+
         var chunk = new JobChunk
         {
             Index = 0,
@@ -171,6 +184,11 @@ public sealed class DatasetScoring(
         );
         var stored = await shards.StoreAsync(plan.Schema, batches, cancellationToken);
         return chunk with { Artifact = stored.Artifact, Rows = stored.Rows, Bytes = stored.Bytes };
+
+        bool HasScored() => hasScored || scored.Count > 0;
+
+        async Task<PredictedBatch> ScorePartAsync(Task<InputRows> part) =>
+            await calls.ScoreAsync(spec.Model, await part, HasScored(), cancellationToken);
     }
 
     /// <summary>Converts the batch's rows of a split to tensors, one part for each call of the model.</summary>

@@ -29,6 +29,49 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         Task<IReadOnlyList<InferenceTensor>>
     >? Model { get; init; }
 
+    /// <summary>The models on the task's compute slot, and the prediction path that leads to them.</summary>
+    private (ISlotModels Models, ModelPredictor Predictor)? Slot { get; init; }
+
+    /// <summary>Returns an instance that runs versions on a compute slot, if there is one.</summary>
+    public ScoringCalls OnSlot(ISlotModels? slot) =>
+        slot is null
+            ? this
+            : new(models, time) { IsUnmonitored = IsUnmonitored, Slot = (slot, models.With(slot)) };
+
+    /// <summary>
+    /// Scores the parts of a table and returns their results in order. On a compute slot, several parts are in flight, so that reading
+    /// and decoding overlap with the model. The serving silos get one at a time, which leaves their other threads to online requests.
+    /// </summary>
+    /// <param name="hasScored">Whether the models have scored a row. Until then, a rejected part fails the task, so no other starts.</param>
+    public async IAsyncEnumerable<TResult> OverlapAsync<TPart, TResult>(
+        IEnumerable<TPart> parts,
+        Func<TPart, Task<TResult>> score,
+        Func<bool> hasScored
+    )
+    {
+        Queue<Task<TResult>> running = [];
+        try
+        {
+            foreach (var part in parts)
+            {
+                running.Enqueue(score(part));
+                if (running.Count >= (hasScored() ? Slot?.Models.Concurrency ?? 1 : 1))
+                    yield return await running.Dequeue();
+            }
+            while (running.TryDequeue(out var next))
+                yield return await next;
+        }
+        finally
+        {
+            // They read files that the caller is about to release.
+            await Task.WhenAll(running.Cast<Task>())
+                .ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing
+                        | ConfigureAwaitOptions.ContinueOnCapturedContext
+                );
+        }
+    }
+
     /// <summary>Returns an instance that runs the caller's own model instead of a served version.</summary>
     internal ScoringCalls WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
@@ -41,6 +84,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
             IsUnmonitored = true,
             Explain = Explain,
             Model = Model,
+            Slot = Slot,
         };
 
     /// <summary>Returns an instance whose calls also return the outputs of an explanation.</summary>
@@ -102,12 +146,13 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         if (Model is not null)
             return await Model(inputs);
 
+        var predictor = Slot is { } slot && slot.Models.Contains(model) ? slot.Predictor : models;
         var pause = InitialRetryDelay;
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var response = await models.PredictAsync(
+                var response = await predictor.PredictAsync(
                     new InferenceCall(model.Name, $"{model.Version}", Caller: "job")
                     {
                         IsJoined = isJoined,

@@ -10,7 +10,11 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Scoring;
 
 /// <summary>Turns a scoring request into a job spec: resolves names to versions and validates the data against the model.</summary>
-public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatures)
+public sealed class ScoringPlanner(
+    IModelSource models,
+    ModelSignatures signatures,
+    BulkCompute compute
+)
 {
     public const int DefaultChunkRows = 8_192;
 
@@ -80,6 +84,11 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
             Split = request.Split,
             Keep = keep,
             WriteTo = request.WriteTo,
+            Accelerator = await compute.ChooseAsync(
+                request.Accelerator,
+                [model],
+                cancellationToken
+            ),
             Prefix = request.Prefix,
             Output = request.Output,
             ChunkRows =

@@ -335,9 +335,17 @@ public sealed class RunSubmission(
     {
         config = await WithClusterDefaultsAsync(config, cancellationToken);
         var (data, plan, start, pinned) = await PlanAsync(config, cancellationToken);
+        var (accelerator, notes) = await RunAccelerators.ChooseAsync(
+            config,
+            plan,
+            encoders,
+            pinned,
+            cancellationToken
+        );
         return (
             config.ToSpec(data.Rows.Id) with
             {
+                Accelerator = accelerator,
                 Data = data.RequirementOf(PlanSignature.Of(plan.Model)),
                 DataDecides = true,
                 Start = start,
@@ -345,7 +353,7 @@ public sealed class RunSubmission(
                 Privacy = plan.Privacy?.Guarantee,
                 DatasetPolicy = data.Rows.Policy,
             },
-            plan.Notes
+            [.. plan.Notes, .. notes]
         );
     }
 

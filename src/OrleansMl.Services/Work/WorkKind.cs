@@ -50,6 +50,14 @@ public abstract class WorkKind(string name, WorkKindRules options)
         CancellationToken cancellationToken
     );
 
+    /// <inheritdoc cref="IAcceleratedWork{TDocument}.ChooseAcceleratorAsync"/>
+    public virtual Task<string?> ChooseAcceleratorAsync(
+        IServiceProvider services,
+        string document,
+        IReadOnlyList<string> inputs,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<string?>(null);
+
     /// <summary>Checks that the resources referenced by an earlier JSON result still exist.</summary>
     public abstract Task<bool> IsThereAsync(
         IServiceProvider services,
@@ -111,6 +119,18 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
 
         return await derived.FindInputsAsync(Read(document), cancellationToken);
     }
+
+    public override async Task<string?> ChooseAcceleratorAsync(
+        IServiceProvider services,
+        string document,
+        IReadOnlyList<string> inputs,
+        CancellationToken cancellationToken
+    ) =>
+        typeof(TWork).IsAssignableTo(typeof(IAcceleratedWork<TDocument>))
+            ? await (
+                (IAcceleratedWork<TDocument>)services.GetRequiredService<TWork>()
+            ).ChooseAcceleratorAsync(Read(document), inputs, cancellationToken)
+            : null;
 
     public override async Task<bool> IsThereAsync(
         IServiceProvider services,

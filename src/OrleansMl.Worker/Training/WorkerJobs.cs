@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Jobs;
 
@@ -25,6 +26,8 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
             RowScreeningJob screening => Create<RowScreeningRunner>().Run(screening, silo.Observer),
             AnalysisJob analysis => Create<AnalysisRunner>().Run(analysis, silo.Observer),
             PackageJob package => Create<PackageRunner>().Run(package, silo.Observer),
+            BatchScoringJob scoring => Create<BatchScoringRunner>()
+                .Run(scoring, silo.Observer, new WorkerBatches(silo)),
             _ => throw new NotSupportedException(
                 $"This worker has no runner for a {job.GetType().Name}."
             ),

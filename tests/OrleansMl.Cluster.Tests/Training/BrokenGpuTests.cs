@@ -12,9 +12,8 @@ public sealed class BrokenGpuTests : IAsyncLifetime
 {
     private const string BrokenSlot = "silo-1/cuda:0";
 
-    // Trees start fastest, and an explicit accelerator keeps them on the GPU slots.
-    private const string TreesOnGpu =
-        "model_type: trees\ntrees: { num_iterations: 5 }\ncompute: { accelerator: cuda, max_attempts: 1 }";
+    private const string OnGpu =
+        "trainer: { epochs: 2 }\ncompute: { accelerator: cuda, max_attempts: 1 }";
     private const string Network = "trainer: { epochs: 2 }\ncompute: { max_attempts: 1 }";
 
     private static readonly string[] Silos = ["silo-1", "silo-2", "silo-3"];
@@ -36,7 +35,7 @@ public sealed class BrokenGpuTests : IAsyncLifetime
         );
 
         var runs = await Task.WhenAll(
-            Enumerable.Range(0, 20).Select(i => TrainAsync($"run-{i}", TreesOnGpu))
+            Enumerable.Range(0, 20).Select(i => TrainAsync($"run-{i}", OnGpu))
         );
         Assert.Equal(
             ["silo-2/cuda:0", "silo-3/cuda:0"],

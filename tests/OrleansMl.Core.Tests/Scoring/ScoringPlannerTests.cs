@@ -15,7 +15,11 @@ public sealed class ScoringPlannerTests
     public ScoringPlannerTests()
     {
         _models.Add("churn", latest: 1);
-        _planner = new(_models, new ModelSignatures(_models));
+        _planner = new(
+            _models,
+            new ModelSignatures(_models),
+            new BulkCompute(null!, null!, TimeProvider.System)
+        );
     }
 
     [Fact]

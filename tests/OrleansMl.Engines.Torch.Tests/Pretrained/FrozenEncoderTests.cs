@@ -8,7 +8,9 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Devices;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Testing.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Pretrained;
@@ -25,6 +27,7 @@ public sealed class FrozenEncoderTests : IDisposable
     private readonly LocalImagePack _pack;
     private readonly string[] _photos;
     private readonly EncoderFile[] _encoders;
+    private TorchTrainingOptions? _gpu;
 
     public FrozenEncoderTests()
     {
@@ -73,6 +76,33 @@ public sealed class FrozenEncoderTests : IDisposable
             [true, false, true, false],
             outcome.Signature!.Inputs.Select(input => input.Preprocessed)
         );
+        TrainingBench.CheckExport(outcome);
+    }
+
+    [Fact]
+    public void A_GPU_slot_embeds_photos_and_texts_on_its_device_in_batches()
+    {
+        List<long> batches = [];
+        var strict = StrictDevice.Options;
+        _gpu = strict with
+        {
+            AfterForward = rows =>
+            {
+                batches.Add(rows);
+                strict.AfterForward!(rows);
+            },
+        };
+
+        var outcome = Train(
+            Data(80),
+            $"{Photo}, {Note}",
+            "model_type: trees, trees: { num_iterations: 10, min_data_in_leaf: 5 }"
+        );
+
+        Assert.Equal([16L, 32, 32, 80], batches.Order());
+        Assert.Contains("vision@1 ran on cuda:0.", outcome.Notes);
+        Assert.Contains("language@1 ran on cuda:0.", outcome.Notes);
+        Assert.Equal(1, Accuracy(outcome));
         TrainingBench.CheckExport(outcome);
     }
 
@@ -265,7 +295,8 @@ public sealed class FrozenEncoderTests : IDisposable
             EmbeddingCacheDirectory = _cache,
             EmbeddingCacheBytes = 1 << 30,
             Cores = 2,
+            Device = _gpu is null ? "cpu:0" : "cuda:0",
         };
-        return TrainingBench.Engine(data).Train(job, observer ?? quiet);
+        return TrainingBench.Engine(data, _gpu).Train(job, observer ?? quiet);
     }
 }

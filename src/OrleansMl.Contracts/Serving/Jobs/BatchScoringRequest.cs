@@ -52,6 +52,13 @@ public sealed record BatchScoringRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScoringDestination? WriteTo { get; init; }
 
+    /// <summary>
+    /// The compute slot to score on: <c>auto</c>, <c>cpu</c> or <c>cuda</c>. If the accelerator is null, the job takes no compute slot and
+    /// sends its rows to the serving silos.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Accelerator { get; init; }
+
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
@@ -70,6 +77,7 @@ public sealed record BatchScoringRequest
                 ChunkRows = value.ChunkRows,
                 KeepFor = value.KeepFor,
                 WriteTo = value.WriteTo,
+                Accelerator = value.Accelerator,
             };
 
     /// <summary>Converts to the equivalent type that earlier releases used.</summary>
@@ -90,5 +98,6 @@ public sealed record BatchScoringRequest
                 ChunkRows = value.ChunkRows,
                 KeepFor = value.KeepFor,
                 WriteTo = value.WriteTo,
+                Accelerator = value.Accelerator,
             };
 }

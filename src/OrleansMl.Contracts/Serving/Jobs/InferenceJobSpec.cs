@@ -74,4 +74,12 @@ public sealed record InferenceJobSpec
     [Id(12)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScoringDestination? WriteTo { get; init; }
+
+    /// <summary>
+    /// The compute slot to score on: <c>auto</c>, <c>cpu</c> or <c>cuda</c>. If the accelerator is null, the job takes no compute slot and
+    /// sends its rows to the serving silos.
+    /// </summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Accelerator { get; init; }
 }

@@ -59,4 +59,9 @@ public sealed record JobNotes
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? BlockedDataWarning { get; init; }
+
+    /// <summary>Sentences that name the compute slots that scored rows, and say why a GPU was not used. Null if the serving silos scored all rows.</summary>
+    [Id(50)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Compute { get; init; }
 }

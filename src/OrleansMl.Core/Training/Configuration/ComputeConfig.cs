@@ -8,7 +8,7 @@ public sealed record ComputeConfig
 {
     /// <summary><c>auto</c>, <c>cpu</c> or <c>cuda</c>.</summary>
     [Key(
-        "The kind of device to train on. With 'auto', a free GPU is used if there is one, and a CPU otherwise. Tree models always train on a CPU."
+        "The kind of device to train on. With 'auto', a free GPU is used if there is one, and a CPU otherwise. Tree models and Newton's method always train on a CPU, and take a GPU slot only for frozen encoders."
     )]
     [Words("auto", "cpu", "cuda")]
     public string Accelerator { get; init; } = Accelerators.Auto;

@@ -248,17 +248,20 @@ public sealed record TrainingConfig : IUsesResources
             file.Encoder.Reference == reference || $"{file.Encoder.Version}" == reference
         );
 
-    /// <summary>Returns the accelerator to request from the pool. <c>auto</c> becomes <c>cpu</c> if no part of the model can use a GPU.</summary>
-    public string ChooseAccelerator()
-    {
-        if (Compute.Accelerator != Accelerators.Auto)
-            return Compute.Accelerator;
+    /// <summary>Returns the accelerator to request from the pool, as far as the keys show it: <c>cpu</c> if no part of the model can use a GPU.</summary>
+    public string ChooseAccelerator() =>
+        (HasNetwork() && Trainer.Optimizer.Kind is not OptimizerKind.Newton)
+        || (PrefersGpuForEncoders() && EncoderReferences.Any())
+            ? Compute.Accelerator
+            : Accelerators.Cpu;
 
-        var hasNetwork =
-            ModelType is ModelKind.Network
-            || Members.Any(member => member.ModelType is ModelKind.Network);
-        return hasNetwork ? Accelerators.Auto : Accelerators.Cpu;
-    }
+    /// <summary>Returns whether the model, or a member of its ensemble, is a network.</summary>
+    public bool HasNetwork() =>
+        ModelType is ModelKind.Network
+        || Members.Any(member => member.ModelType is ModelKind.Network);
+
+    /// <summary>Returns whether frozen encoders alone justify a GPU slot. Trees would keep it idle for long, so they must ask for it.</summary>
+    public bool PrefersGpuForEncoders() => HasNetwork() || Compute.Accelerator == Accelerators.Cuda;
 
     /// <summary>Creates the immutable run spec for an exact dataset version, which the caller resolved from <see cref="Dataset"/>.</summary>
     /// <exception cref="InvalidInputException">The version is not one that the configuration names.</exception>

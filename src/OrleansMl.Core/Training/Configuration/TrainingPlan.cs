@@ -47,4 +47,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>Returns the file of an input's encoder.</summary>
     public EncoderFile FileOf(FrozenEncoder encoder) =>
         Encoders.First(file => file.Encoder.Onnx.Hex == encoder.Hash);
+
+    /// <summary>Returns whether the model itself trains with LibTorch, which can use a GPU. Its ensemble members do not count.</summary>
+    public bool NeedsTorch() =>
+        Model.IsKernel()
+        || (Model.Trees is null && Trainer.Optimizer.Kind is not OptimizerKind.Newton);
 }

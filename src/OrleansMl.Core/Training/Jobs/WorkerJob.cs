@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Jobs;
 
@@ -8,6 +10,7 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(RowScreeningJob), "screening")]
 [JsonDerivedType(typeof(AnalysisJob), "analysis")]
 [JsonDerivedType(typeof(PackageJob), "package")]
+[JsonDerivedType(typeof(BatchScoringJob), "scoring")]
 public abstract record WorkerJob
 {
     /// <summary>A folder for checkpoints and results; the worker owns what it puts there until it reports it.</summary>
@@ -24,6 +27,12 @@ public abstract record WorkerJob
 
     /// <summary>The resident bytes that the worker may use; larger tables are streamed from disk. Null: the memory of the process.</summary>
     public long? MemoryLimitBytes { get; init; }
+
+    /// <summary>Returns whether <see cref="Device"/> is a GPU.</summary>
+    public bool HasGpu() => Accelerators.OfSlot(Device) == Accelerators.Cuda;
+
+    /// <summary>Returns the number of threads that keep the slot busy with independent batches. On a GPU slot, one of them waits for the GPU.</summary>
+    public int BatchThreads() => Math.Max(Cores, Threads) + (HasGpu() ? 1 : 0);
 
     /// <summary>Returns a job that runs as a part of this one, on the same slot.</summary>
     public TJob OnSameSlot<TJob>(TJob part)

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Jobs.Scoring;
 
 namespace OrleansMl.Core.Training.Jobs;
 
@@ -8,4 +9,5 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(RowScreeningOutcome), "screening")]
 [JsonDerivedType(typeof(AnalysisOutcome), "analysis")]
 [JsonDerivedType(typeof(PackageOutcome), "package")]
+[JsonDerivedType(typeof(BatchScoringOutcome), "scoring")]
 public abstract record WorkerOutcome;

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Jobs.Scoring;
 
 namespace OrleansMl.Core.Training.Workers;
 
@@ -24,4 +25,8 @@ namespace OrleansMl.Core.Training.Workers;
 [JsonDerivedType(typeof(EventsDelivered), "eventsCame")]
 [JsonDerivedType(typeof(VersionExported), "versionMade")]
 [JsonDerivedType(typeof(VersionRegistered), "versionRegistered")]
+[JsonDerivedType(typeof(ModelsLoaded), "modelsLoaded")]
+[JsonDerivedType(typeof(BatchRequested), "batchRequested")]
+[JsonDerivedType(typeof(BatchScored), "batchScored")]
+[JsonDerivedType(typeof(ScoringEnded), "scoringEnded")]
 public abstract record WorkerMessage;

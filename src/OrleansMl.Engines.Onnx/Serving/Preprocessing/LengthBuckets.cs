@@ -12,7 +12,8 @@ internal static class LengthBuckets
     /// <summary>Returns the rows of each run.</summary>
     /// <param name="lengths">The number of tokens in each row.</param>
     /// <param name="maxRows">The row limit of one run.</param>
-    public static IEnumerable<int[]> Of(int[] lengths, int maxRows)
+    /// <param name="scale">Multiplies the limits on tokens and padding.</param>
+    public static IEnumerable<int[]> Of(int[] lengths, int maxRows, int scale = 1)
     {
         List<int> bucket = [];
         var tokens = 0;
@@ -21,8 +22,8 @@ internal static class LengthBuckets
             var padded = bucket.Count * lengths[row];
             var isFull =
                 bucket.Count == maxRows
-                || padded + lengths[row] > MaxTokens
-                || padded - tokens > MaxPadding;
+                || padded + lengths[row] > MaxTokens * scale
+                || padded - tokens > MaxPadding * scale;
             if (bucket.Count > 0 && isFull)
             {
                 yield return [.. bucket];

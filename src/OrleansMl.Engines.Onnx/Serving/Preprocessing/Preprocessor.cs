@@ -18,6 +18,7 @@ internal sealed class Preprocessor
     private readonly TextFeed[] _texts;
     private readonly HashSet<string> _preprocessed;
     private readonly IReadOnlyList<string> _graphOutputs;
+    private readonly bool _isRowByRow;
     private readonly int _maxRows;
     private readonly long _maxOutputBytes;
 
@@ -42,22 +43,22 @@ internal sealed class Preprocessor
         _graphOutputs = session.OutputNames;
         _maxOutputBytes = maxOutputBytes;
 
-        var isRowByRow =
+        _isRowByRow =
             graph.Values.Any(input => input.Dimensions is [1, ..])
             || _texts.Any(text => !text.AllowsPadding);
-        _maxRows = isRowByRow
-            ? 1
-            : Math.Max(1, MaxPixelValues / Math.Max(1, _images.Sum(image => image.Length)));
+        _maxRows = Math.Max(1, MaxPixelValues / Math.Max(1, _images.Sum(image => image.Length)));
     }
 
     /// <summary>Returns the outputs in the request's row order.</summary>
     /// <param name="inputs">The request's inputs.</param>
     /// <param name="outputs">The requested outputs.</param>
     /// <param name="run">Runs the graph on its own inputs, and returns the named outputs.</param>
+    /// <param name="scale">Multiplies the size of each run.</param>
     public InferenceTensor[] Run(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<TensorSignature> outputs,
-        Func<InferenceTensor[], string[], InferenceTensor[]> run
+        Func<InferenceTensor[], string[], InferenceTensor[]> run,
+        int scale = 1
     )
     {
         var rows = CountRows(inputs);
@@ -79,9 +80,10 @@ internal sealed class Preprocessor
         // Outputs with one value per token need the same padding in every row.
         var isPerToken =
             _texts.Length > 0 && outputs.Any(output => output.Shape is [_, < 0, _, ..]);
+        var maxRows = _isRowByRow ? 1 : _maxRows * scale;
         var buckets = isPerToken
-            ? Enumerable.Range(0, rows).Chunk(_maxRows)
-            : LengthBuckets.Of(lengths, _maxRows);
+            ? Enumerable.Range(0, rows).Chunk(maxRows)
+            : LengthBuckets.Of(lengths, maxRows, scale);
         string[] computed =
         [
             .. outputs

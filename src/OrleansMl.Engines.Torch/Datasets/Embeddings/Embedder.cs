@@ -6,8 +6,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -16,20 +14,20 @@ using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
 
-/// <summary>Embeds the cells of a column in the serving engine. The encoder is loaded only if an embedding is not cached.</summary>
+/// <summary>Embeds the cells of a column. The encoder is loaded only if an embedding is not cached.</summary>
 internal sealed class Embedder(
     EncoderFile file,
-    IInferenceEngine engine,
+    EncoderLoader load,
     EmbeddingCache? cache,
     DatasetJob job,
-    ITrainingObserver observer
+    ITrainingObserver observer,
+    bool onGpu
 ) : IDisposable
 {
-    private const int TextsPerCall = 16;
+    /// <summary>The GPU waits while the first batches of a chunk are decoded, so a chunk has many.</summary>
+    private const int MinGpuCalls = 16;
 
-    private readonly Lazy<IInferenceSession> _session = new(() =>
-        engine.Load(file.Path, file.Encoder.Signature)
-    );
+    private readonly Lazy<IBulkModel> _model = new(() => load(file, onGpu));
     private readonly PackedImages? _images =
         file.InputType() is FeatureType.Image ? job.OpenImages() : null;
 
@@ -37,10 +35,29 @@ internal sealed class Embedder(
     public int Width { get; } = file.Width();
 
     /// <summary>How many cells to pass to <see cref="Embed"/>. Among many texts, there are enough of similar length to need little padding.</summary>
-    public int ChunkSize => _images is null ? 512 : 64;
+    public int ChunkSize =>
+        onGpu ? CellsPerCall * Math.Max(MinGpuCalls, 2 * job.BatchThreads())
+        : _images is null ? 512
+        : 64;
+
+    /// <summary>On a GPU slot, a sentence about where the encoder ran; otherwise null.</summary>
+    public string? DeviceNote =>
+        !onGpu || !_model.IsValueCreated
+            ? null
+            : _model.Value.Warning ?? $"{file.Encoder.Version} ran on {job.Device}.";
 
     /// <summary>The number of embeddings that were not cached.</summary>
     public long Computed { get; private set; }
+
+    // On a CPU, a batch of photos is no faster, and the last bits of an embedding would depend on the other photos that are not cached.
+    private int CellsPerCall =>
+        (_images, onGpu) switch
+        {
+            (null, false) => 16,
+            (null, true) => 128,
+            (_, false) => 1,
+            _ => 32,
+        };
 
     /// <summary>Returns the embeddings of texts or image hashes, by cell.</summary>
     public Dictionary<string, float[]> Embed(IEnumerable<string> cells)
@@ -54,10 +71,7 @@ internal sealed class Embedder(
         // The first trials of a search need the same rows at the same time.
         using var turn = cache?.Lock(KeyOf(missing[^1]), observer.Stop);
         missing.RemoveAll(TakeFromCache);
-        var calls = missing
-            .OrderBy(cell => cell.Length)
-            .Chunk(_images is null ? TextsPerCall : 1)
-            .ToList();
+        var calls = missing.OrderBy(cell => cell.Length).Chunk(CellsPerCall).ToList();
         foreach (var (cell, embedding) in calls.SelectMany(call => call).Zip(RunAll(calls)))
         {
             found[cell] = embedding;
@@ -72,8 +86,8 @@ internal sealed class Embedder(
 
     public void Dispose()
     {
-        if (_session.IsValueCreated)
-            _session.Value.Dispose();
+        if (_model.IsValueCreated)
+            _model.Value.Dispose();
     }
 
     private string KeyOf(string cell) => EmbeddingCache.KeyOf(file.Encoder.Onnx.Hex, cell);
@@ -87,7 +101,7 @@ internal sealed class Embedder(
                 Partitioner.Create(calls.Index(), EnumerablePartitionerOptions.NoBuffering),
                 new ParallelOptions
                 {
-                    MaxDegreeOfParallelism = Math.Max(job.Cores, job.Threads),
+                    MaxDegreeOfParallelism = job.BatchThreads(),
                     CancellationToken = observer.Stop,
                 },
                 call => results[call.Index] = Run(call.Item)
@@ -111,7 +125,7 @@ internal sealed class Embedder(
                 .. cells.Select(cell => _images?.Read(cell) ?? Encoding.UTF8.GetBytes(cell)),
             ]),
         };
-        var output = _session.Value.Run([input], [Encoders.Output])[0];
+        var output = _model.Value.Run([input])[0];
         var values = MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray();
         observer.OnActivity();
         return values.Length == cells.Length * Width && Array.TrueForAll(values, float.IsFinite)

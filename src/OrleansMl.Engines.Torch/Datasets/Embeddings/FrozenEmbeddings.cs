@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -32,12 +31,11 @@ internal sealed class FrozenEmbeddings(
     public double Seconds { get; private set; }
 
     /// <summary>Embeds the labelled rows. Returns the plan with their scaling, or null if the silo asked for a handover.</summary>
-    public TrainingPlan? Prepare(TrainingPlan plan, IInferenceEngine? engine)
+    public TrainingPlan? Prepare(TrainingPlan plan, EncoderLoader load)
     {
         if (plan.Model.Inputs.All(input => input.FindEncoder() is null))
             return plan;
 
-        ArgumentNullException.ThrowIfNull(engine);
         var startedAt = time.GetTimestamp();
         var cache = job is { EmbeddingCacheDirectory: { } directory, EmbeddingCacheBytes: > 0 }
             ? new EmbeddingCache(directory, job.EmbeddingCacheBytes, time)
@@ -49,13 +47,24 @@ internal sealed class FrozenEmbeddings(
             if (input.FindEncoder() is not { } encoder)
                 continue;
 
-            using var embedder = new Embedder(plan.FileOf(encoder), engine, cache, job, observer);
+            // An encoder that is trained embeds only a sample here.
+            var onGpu = input.Tuning is null && job.HasGpu();
+            using var embedder = new Embedder(
+                plan.FileOf(encoder),
+                load,
+                cache,
+                job,
+                observer,
+                onGpu
+            );
             if (Embed(input, plan.Model, embedder) is not { } rows)
                 return null;
             if (input.Tuning is null)
                 notes.Add(
                     $"Embeddings of '{input.Name}': {embedder.Computed:N0} computed, {rows - embedder.Computed:N0} reused."
                 );
+            if (embedder.DeviceNote is { } device)
+                notes.Add(device);
 
             var cells = ReadCells(input, plan.Model).Select(row => row.Cell);
             if (

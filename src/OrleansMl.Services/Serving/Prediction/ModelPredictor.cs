@@ -123,6 +123,20 @@ public sealed class ModelPredictor(
         return await PredictAsync(route, request, cancellationToken);
     }
 
+    /// <summary>Returns the same path with another way to run versions. It bypasses the response cache.</summary>
+    internal ModelPredictor With(IVersionPredictor other) =>
+        new(
+            routes,
+            other,
+            traffic,
+            _observers,
+            explainer,
+            sequences,
+            cache: null,
+            signatures,
+            features
+        );
+
     /// <summary>Runs the routed version, bypassing the response cache.</summary>
     internal ValueTask<InferenceResponse> RunAsync(
         InferenceRoute route,

@@ -128,6 +128,7 @@ class TrainingCalls(DatasetCalls):
         split: str | None = None,
         against: ModelVersion | str | None = None,
         slices: Mapping[str, str] | None = None,
+        accelerator: str | None = None,
         wait: bool = True,
         progress: bool | None = None,
     ) -> Evaluation:
@@ -135,7 +136,8 @@ class TrainingCalls(DatasetCalls):
 
         Of a dataset, by default the model's training dataset, the test split is scored unless `split` names another
         or "all". A DataFrame is first imported as the dataset `MODEL-evaluation`, and all its rows are scored.
-        `slices` maps names to SQL conditions or columns.
+        `slices` maps names to SQL conditions or columns. With `accelerator` ("auto", "cpu" or "cuda"), the models run
+        on a compute slot instead of the serving silos.
         """
         version = _references.find_version(self._transport, *_references.split(model_id(model)))["id"]
         if isinstance(data, pd.DataFrame):
@@ -148,6 +150,7 @@ class TrainingCalls(DatasetCalls):
             split=split,
             against=None if against is None else model_id(against),
             slices=slices,
+            compute=None if accelerator is None else {"accelerator": accelerator},
         )
         evaluation = Evaluation(self._transport, self._submit("evaluate", document))
         return evaluation.wait(progress=progress) if wait else evaluation

@@ -39,6 +39,16 @@ public sealed class TrainingConfigParserTests
         Assert.Equal(2, config.Checkpoints.Keep);
         Assert.Equal("auto", config.ChooseAccelerator());
         Assert.Equal("cpu", (config with { ModelType = ModelKind.Trees }).ChooseAccelerator());
+        Assert.Equal(
+            "cpu",
+            (
+                config with
+                {
+                    ModelType = ModelKind.Trees,
+                    Compute = new() { Accelerator = "cuda" },
+                }
+            ).ChooseAccelerator()
+        );
         Assert.Null(config.Promotion);
         Assert.Equal("x", config.Inputs[0].Column);
         Assert.Equal(ScalingKind.Standardize, config.Inputs[0].Preprocessing.Scaling);
