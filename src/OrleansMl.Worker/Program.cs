@@ -7,6 +7,7 @@ using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Platform;
+using OrleansMl.Worker;
 using OrleansMl.Worker.Training;
 
 if (args is ["--probe", { Length: > 0 } device])

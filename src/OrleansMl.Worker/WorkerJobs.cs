@@ -4,20 +4,21 @@ using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Jobs;
+using OrleansMl.Worker.Training;
 
-namespace OrleansMl.Worker.Training;
+namespace OrleansMl.Worker;
 
 /// <summary>Passes each type of job to its runner.</summary>
 internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
 {
     // One engine does all trainings of the process, because it keeps a search's table from trial to trial.
-    private TorchTrainingEngine Training => field ??= Create<TorchTrainingEngine>();
+    private TorchTrainingEngine Engine => field ??= Create<TorchTrainingEngine>();
 
     /// <inheritdoc/>
     public WorkerOutcome Run(WorkerJob job, SiloLink silo) =>
         job switch
         {
-            AttemptInput training => Training.Train(
+            AttemptInput training => Engine.Train(
                 training,
                 silo.Observer,
                 new WorkerRounds(silo.Channel, silo.Replies),
