@@ -65,7 +65,7 @@ public sealed class TorchTrainingEngine
     /// <exception cref="InvalidInputException">The configuration does not fit the data. Not retryable.</exception>
     /// <exception cref="OperationCanceledException">The observer's token was cancelled.</exception>
     public TrainingOutcome Train(
-        AttemptInput job,
+        TrainingJob job,
         ITrainingObserver observer,
         ITrainingRounds? rounds = null,
         ITrainingEvents? events = null
@@ -80,7 +80,7 @@ public sealed class TorchTrainingEngine
         MemoryBudget.Of(job, _options.DatasetMemoryShare);
 
     private TrainingOutcome PlanAndTrain(
-        AttemptInput job,
+        TrainingJob job,
         ITrainingObserver observer,
         ITrainingRounds? rounds,
         ITrainingEvents? events
@@ -143,7 +143,7 @@ public sealed class TorchTrainingEngine
     }
 
     private TrainingOutcome TrainAlone(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         FrozenEmbeddings embeddings,
         ITrainingObserver observer,

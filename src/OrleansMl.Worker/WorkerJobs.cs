@@ -18,7 +18,7 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
     public WorkerOutcome Run(WorkerJob job, SiloLink silo) =>
         job switch
         {
-            AttemptInput training => Engine.Train(
+            TrainingJob training => Engine.Train(
                 training,
                 silo.Observer,
                 new WorkerRounds(silo.Channel, silo.Replies),

@@ -23,7 +23,7 @@ namespace OrleansMl.Engines.Torch.Checks;
 /// <param name="device">The slot's device.</param>
 /// <param name="encoded">The input whose pretrained encoder is checked; null for the graph of the start version.</param>
 internal sealed class GraphPreflight(
-    AttemptInput job,
+    TrainingJob job,
     TrainingPlan plan,
     MemoryBudget budget,
     torch.Device device,
@@ -66,7 +66,7 @@ internal sealed class GraphPreflight(
 
     /// <summary>Returns a check for each graph that a plan runs. The device is opened only if there is one.</summary>
     public static List<GraphPreflight> For(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         MemoryBudget budget,
         Func<torch.Device> device

@@ -26,7 +26,7 @@ internal sealed class TableCache
     public static TableCache None { get; } = new(null, "");
 
     /// <summary>Returns the part of the cache for a job's table, after releasing the values of other datasets. Call it between jobs only.</summary>
-    public TableCache For(AttemptInput job, TrainingPlan plan, MemoryBudget budget)
+    public TableCache For(TrainingJob job, TrainingPlan plan, MemoryBudget budget)
     {
         var dataset = $"{job.Dataset.Id}\n{string.Join('\n', job.ShardPaths)}";
 

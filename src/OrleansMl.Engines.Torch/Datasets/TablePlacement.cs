@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>Decides whether a training holds its rows in memory or streams them from disk, and reports the consequences.</summary>
 internal sealed class TablePlacement(
-    AttemptInput job,
+    TrainingJob job,
     TrainingPlan plan,
     MemoryBudget budget,
     ITrainingObserver observer

@@ -20,7 +20,7 @@ internal sealed class LeakageScan : IDisposable
     /// <summary>Starts the checks. The rows must have been loaded.</summary>
     public LeakageScan(
         IDatasetReader reader,
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TablePlacement placement,
         MemoryBudget budget,

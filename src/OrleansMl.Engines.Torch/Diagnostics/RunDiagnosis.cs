@@ -15,7 +15,7 @@ namespace OrleansMl.Engines.Torch.Diagnostics;
 /// <summary>Runs the diagnostics of one attempt, and reports the findings whenever they change.</summary>
 internal sealed class RunDiagnosis
 {
-    private readonly AttemptInput _job;
+    private readonly TrainingJob _job;
     private readonly TrainingPlan _plan;
     private readonly ITrainingObserver _observer;
     private readonly List<TrainingFinding> _inputFindings = [];
@@ -25,12 +25,12 @@ internal sealed class RunDiagnosis
     private string _reported = "";
     private bool _isCheckingSanity;
 
-    private RunDiagnosis(AttemptInput job, TrainingPlan plan, ITrainingObserver observer) =>
+    private RunDiagnosis(TrainingJob job, TrainingPlan plan, ITrainingObserver observer) =>
         (_job, _plan, _observer) = (job, plan, observer);
 
     /// <summary>Starts the diagnostics; null for a training that has none.</summary>
     public static RunDiagnosis? Start(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         ITrainingObserver observer
     ) =>

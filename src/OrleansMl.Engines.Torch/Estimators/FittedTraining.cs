@@ -18,7 +18,7 @@ namespace OrleansMl.Engines.Torch.Estimators;
 /// <summary>Trains anything other than a single network with a hold-out split: trees, ensembles, and any model with cross-validation.</summary>
 internal sealed class FittedTraining : ITrainingAttempt
 {
-    private readonly AttemptInput _job;
+    private readonly TrainingJob _job;
     private readonly IReadOnlyList<MemberPlan> _members;
     private readonly IReadOnlyList<TrainingTables> _tables;
     private readonly ITrainingObserver _observer;
@@ -49,7 +49,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
     /// <param name="cache">Keeps the folds and their bins for the next trial.</param>
     public FittedTraining(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         Func<TrainingPlan, TrainingTables> load,
         ITrainingObserver observer,

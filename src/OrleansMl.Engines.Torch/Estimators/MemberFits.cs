@@ -31,7 +31,7 @@ internal sealed class MemberFits : IDisposable
     /// <param name="trainer">Fits a model on the training thread.</param>
     /// <param name="observer">The training's observer.</param>
     public MemberFits(
-        AttemptInput job,
+        TrainingJob job,
         IReadOnlyList<MemberPlan> members,
         Func<int, SplitTable> rowsOf,
         NetworkTrainer trainer,

@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Estimators;
 
 /// <summary>Fits the component models of a training run.</summary>
 internal sealed class NetworkTrainer(
-    AttemptInput job,
+    TrainingJob job,
     ITrainingObserver observer,
     TimeProvider time,
     Func<MicroBatcher> batcher,

@@ -36,7 +36,7 @@ public sealed class RowScreeningRunner(
 
         // The screening plans its own models, and passes them their rows.
         var training = job.OnSameSlot(
-            new AttemptInput
+            new TrainingJob
             {
                 Config = "",
                 Dataset = job.Dataset,

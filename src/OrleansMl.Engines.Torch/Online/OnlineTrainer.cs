@@ -24,7 +24,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private const int MaxNamedColumns = 10;
     private const double FirstSteps = 50;
 
-    private readonly AttemptInput _job;
+    private readonly TrainingJob _job;
     private readonly TrainingPlan _plan;
     private readonly OnlineConfig _config;
     private readonly ITrainingEvents _events;
@@ -44,7 +44,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private string? _firstUnread;
 
     public OnlineTrainer(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,

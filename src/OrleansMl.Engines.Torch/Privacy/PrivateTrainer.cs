@@ -32,7 +32,7 @@ internal sealed class PrivateTrainer : TrainingAttempt
     private long _step;
 
     public PrivateTrainer(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,

@@ -14,7 +14,7 @@ namespace OrleansMl.Engines.Torch.Privacy;
 
 /// <summary>Runs an attempt of a private training, and decides what its outcome may say about the rows.</summary>
 internal sealed class PrivateTraining(
-    AttemptInput job,
+    TrainingJob job,
     TrainingPlan plan,
     IDatasetReader reader,
     TablePlacement placement,

@@ -28,7 +28,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
     private ModelMetrics? _validation;
 
     public NewtonTrainer(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,

@@ -56,7 +56,7 @@ internal sealed class Trainer : TrainingAttempt
     private long _stepsAtOnce = 1;
 
     public Trainer(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,

@@ -15,7 +15,7 @@ namespace OrleansMl.Engines.Torch.Training;
 /// <summary>The base of a network's training attempt: the logic that all fitting methods share, from initialization to export.</summary>
 internal abstract class TrainingAttempt : ITrainingAttempt
 {
-    private readonly AttemptInput _job;
+    private readonly TrainingJob _job;
     private readonly TimeProvider _time;
     private readonly CheckpointConfig _checkpoints;
     private readonly Evaluator _evaluator;
@@ -26,7 +26,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     private long _lastCheckpoint;
 
     private protected TrainingAttempt(
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,

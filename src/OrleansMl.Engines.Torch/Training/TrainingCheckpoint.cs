@@ -31,7 +31,7 @@ internal sealed record TrainingCheckpoint
     public IReadOnlyList<float[]>? Best { get; init; }
 
     /// <summary>Computes the fingerprint that prevents resuming with a different configuration or dataset.</summary>
-    public static string FingerprintOf(AttemptInput job)
+    public static string FingerprintOf(TrainingJob job)
     {
         var shards = string.Join('\n', job.Dataset.Shards.Select(shard => shard.Artifact));
         var start = job.Start is { } from ? $"\n{from.Version}" : "";

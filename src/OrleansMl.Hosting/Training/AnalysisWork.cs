@@ -45,7 +45,7 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
             ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
 
         // The request holds the rows, so the worker gets no shards.
-        var training = new AttemptInput
+        var training = new TrainingJob
         {
             Config = version.Lineage.Config ?? "",
             DataDecides = version.Lineage.DataDecides,

@@ -79,7 +79,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
     }
 
     /// <summary>Fetches a run's dataset and initial model, and builds the worker's input.</summary>
-    public async Task<AttemptInput> PrepareAsync(
+    public async Task<TrainingJob> PrepareAsync(
         TrainingRunSpec spec,
         DatasetManifest dataset,
         string scratch,
@@ -88,7 +88,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
     )
     {
         var paths = await FetchShardsAsync(dataset);
-        return new AttemptInput
+        return new TrainingJob
         {
             Config = spec.Config,
             DataDecides = spec.DataDecides,

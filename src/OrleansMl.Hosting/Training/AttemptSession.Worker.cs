@@ -83,7 +83,7 @@ internal sealed partial class AttemptSession
             _ => null,
         };
 
-    private async Task<AttemptInput> PrepareAsync(
+    private async Task<TrainingJob> PrepareAsync(
         string scratch,
         AttemptFiles files,
         TrainingPart part

@@ -14,7 +14,7 @@ internal static class StandaloneWorker
     public static async Task<TrainingOutcome> TrainAsync(
         WorkerOptions options,
         string socket,
-        AttemptInput job,
+        TrainingJob job,
         CancellationToken cancellationToken
     )
     {

@@ -46,7 +46,7 @@ internal sealed class TestTrainings : IAsyncDisposable
     private readonly string _scratch;
     private readonly ServiceProvider _services;
     private readonly WorkerDirectories _directories;
-    private Task<AttemptInput>? _network;
+    private Task<TrainingJob>? _network;
     private Task<TestModel>? _reference;
 
     /// <summary>Prepares an artifact store and worker folders of its own, apart from the silo's.</summary>
@@ -115,7 +115,7 @@ internal sealed class TestTrainings : IAsyncDisposable
             ExamplesPerSecond = Math.Round(model.ExamplesPerSecond),
         };
 
-    private async Task<AttemptInput> ImportAsync(
+    private async Task<TrainingJob> ImportAsync(
         string config,
         Func<string, IReadOnlyList<DatasetSourceFile>> write,
         CancellationToken cancellationToken
@@ -136,7 +136,7 @@ internal sealed class TestTrainings : IAsyncDisposable
             paths.Add(lease.Path);
         }
 
-        return new AttemptInput
+        return new TrainingJob
         {
             Config = config,
             Dataset = new DatasetManifest
@@ -157,7 +157,7 @@ internal sealed class TestTrainings : IAsyncDisposable
     }
 
     private async Task<TestModel> TrainAsync(
-        Task<AttemptInput> imported,
+        Task<TrainingJob> imported,
         string device,
         CancellationToken cancellationToken
     )

@@ -28,7 +28,7 @@ internal static class StreamingChild
         var scratch = Directory.CreateTempSubdirectory("oml-bench-");
         try
         {
-            var job = new AttemptInput
+            var job = new TrainingJob
             {
                 Config = $$"""
                     model: sorted
@@ -52,7 +52,7 @@ internal static class StreamingChild
         }
     }
 
-    private static StreamingResult Measure(SortedTable table, AttemptInput job)
+    private static StreamingResult Measure(SortedTable table, TrainingJob job)
     {
         var (start, steps) = (CpuSeconds, new StepTimer());
         var outcome = new TorchTrainingEngine(table, TimeProvider.System).Train(job, steps);

@@ -154,7 +154,7 @@ internal static class AttacksPart
     public static string Train(FashionMnist data, string config, string folder)
     {
         using var observer = new BenchObserver();
-        var job = new AttemptInput
+        var job = new TrainingJob
         {
             Config = config,
             Dataset = data.Manifest,

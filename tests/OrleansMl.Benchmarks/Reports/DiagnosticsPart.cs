@@ -64,7 +64,7 @@ internal static class DiagnosticsPart
         {
             cancellationToken.ThrowIfCancellationRequested();
             using var observer = new BenchObserver();
-            var job = new AttemptInput
+            var job = new TrainingJob
             {
                 Config = config,
                 Dataset = dataset.Manifest,

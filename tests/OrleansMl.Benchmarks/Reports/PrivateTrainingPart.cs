@@ -38,7 +38,7 @@ internal static class PrivateTrainingPart
 
         var start = Stopwatch.GetTimestamp();
         var outcome = new TorchTrainingEngine(dataset, TimeProvider.System).Train(
-            new AttemptInput
+            new TrainingJob
             {
                 Config = Config,
                 Dataset = dataset.Manifest,

@@ -173,7 +173,7 @@ internal static class TablesBench
                 services.GetRequiredService<IDatasetReader>(),
                 TimeProvider.System
             ).Train(
-                new AttemptInput
+                new TrainingJob
                 {
                     Config = Smallest(manifest, target, inputs, more),
                     Dataset = manifest,

@@ -35,7 +35,7 @@ internal sealed class TrainedVersions(GrowingFashion dataset) : IDisposable
                 };
         var before = Process.GetCurrentProcess().TotalProcessorTime;
         var outcome = new TorchTrainingEngine(dataset, TimeProvider.System).Train(
-            new AttemptInput
+            new TrainingJob
             {
                 Config = $$"""
                 model: fashion

@@ -183,7 +183,7 @@ internal static class TrainingChild
         try
         {
             new TorchTrainingEngine(dataset, TimeProvider.System).Train(
-                new AttemptInput
+                new TrainingJob
                 {
                     Config = config,
                     Dataset = dataset.Manifest,

@@ -208,7 +208,7 @@ public sealed class LeakageChecksTests : IDisposable
             Splits = splits ?? new SplitPolicy(),
         };
         var dataset = Import.Commit(await _import.RunAsync(request));
-        var job = new AttemptInput
+        var job = new TrainingJob
         {
             Config =
                 $"{{ model: m, dataset: d, input_features: {{ text: true }}, output_features: [{{ name: y, type: {type} }}], model_type: trees{keys} }}",

@@ -184,11 +184,11 @@ internal sealed class TrainingPaths : IDisposable
         }
         return Run(job, options).Outcome;
 
-        AttemptInput Job(string config) =>
+        TrainingJob Job(string config) =>
             _bench.Job(dataset, $"model: m\ndataset: memory\n{config}");
 
         (TrainingOutcome Outcome, string? Checkpoint) Run(
-            AttemptInput input,
+            TrainingJob input,
             TorchTrainingOptions? with
         )
         {

@@ -200,7 +200,7 @@ public sealed class DiagnosticsTests : IDisposable
         string model,
         string trainer,
         RecordingObserver observer,
-        Func<AttemptInput, AttemptInput>? change = null
+        Func<TrainingJob, TrainingJob>? change = null
     )
     {
         var scaling = data == "unscaled" ? ", preprocessing: { scaling: none }" : "";

@@ -343,7 +343,7 @@ public sealed class EncoderTuningTests : IDisposable
             .Number("size", row => row % 7)
             .Text("color", row => RandomEncoders.Colors[ColorOf(row)]);
 
-    private AttemptInput Job(MemoryDataset data, string inputs, string keys) =>
+    private TrainingJob Job(MemoryDataset data, string inputs, string keys) =>
         _bench.Job(
             data,
             $"{{ model: m, dataset: memory, input_features: [{inputs}], output_features: [{{ name: color, type: category }}], {keys} }}"

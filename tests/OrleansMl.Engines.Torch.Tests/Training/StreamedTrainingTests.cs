@@ -271,7 +271,7 @@ public sealed class StreamedTrainingTests : IDisposable
 
     private static TorchTrainingEngine Engine(MemoryDataset data) => new(data, TimeProvider.System);
 
-    private AttemptInput Job(MemoryDataset data, string model, long? limit) =>
+    private TrainingJob Job(MemoryDataset data, string model, long? limit) =>
         _bench.Job(data, Columns + model) with
         {
             MemoryLimitBytes = limit,
@@ -281,7 +281,7 @@ public sealed class StreamedTrainingTests : IDisposable
         MemoryDataset data,
         string model,
         long? limit = Limit,
-        Func<AttemptInput, AttemptInput>? change = null
+        Func<TrainingJob, TrainingJob>? change = null
     )
     {
         using var observer = new RecordingObserver();

@@ -31,7 +31,7 @@ internal sealed class TrainingBench : IDisposable
 
     public string NewPath() => Path.Combine(_folder.FullName, $"{++_runs}");
 
-    public AttemptInput Job(
+    public TrainingJob Job(
         MemoryDataset dataset,
         string config,
         string? resumeFrom = null,

@@ -12,9 +12,9 @@ namespace OrleansMl.Silo.Tests.Training;
 internal sealed partial class ScriptedEngine : IWorkerJobs
 {
     public WorkerOutcome Run(WorkerJob job, SiloLink silo) =>
-        Train((AttemptInput)job, silo.Observer);
+        Train((TrainingJob)job, silo.Observer);
 
-    private static TrainingOutcome Train(AttemptInput job, ITrainingObserver observer)
+    private static TrainingOutcome Train(TrainingJob job, ITrainingObserver observer)
     {
         long step = job.ResumeFrom is { } from ? long.Parse(File.ReadAllText(from)) : 0;
         foreach (var line in job.Config.Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -81,7 +81,7 @@ internal sealed partial class ScriptedEngine : IWorkerJobs
         };
     }
 
-    private static string Write(AttemptInput job, string name, string content)
+    private static string Write(TrainingJob job, string name, string content)
     {
         var path = Path.Combine(job.ScratchDirectory, name);
         File.WriteAllText(path, content);

@@ -112,7 +112,7 @@ public sealed class WorkerHostTests : IDisposable
             new StartJob
             {
                 Reconnects = reconnects,
-                Job = new AttemptInput
+                Job = new TrainingJob
                 {
                     Config = script,
                     Dataset = SupervisorFixture.Manifest(ArtifactId.Of("rows"u8)),

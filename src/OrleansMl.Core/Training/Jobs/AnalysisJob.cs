@@ -10,7 +10,7 @@ public sealed record AnalysisJob : WorkerJob, IProduces<AnalysisOutcome>
     public required string RequestPath { get; init; }
 
     /// <summary>The configuration and dataset of the version's training, without shards: the request holds the rows.</summary>
-    public required AttemptInput Training { get; init; }
+    public required TrainingJob Training { get; init; }
 
     /// <summary>The model's ONNX file.</summary>
     public required string OnnxPath { get; init; }

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Jobs;
 
 /// <summary>The input of one job in a worker process. Its paths are local to the machine, and the properties declared here describe its slot.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
-[JsonDerivedType(typeof(AttemptInput), "training")]
+[JsonDerivedType(typeof(TrainingJob), "training")]
 [JsonDerivedType(typeof(RowScreeningJob), "screening")]
 [JsonDerivedType(typeof(AnalysisJob), "analysis")]
 [JsonDerivedType(typeof(PackageJob), "package")]

@@ -20,13 +20,13 @@ internal sealed class CheckedData
     private const int CellsPerText = 50;
 
     private readonly IDatasetReader _reader;
-    private readonly AttemptInput _job;
+    private readonly TrainingJob _job;
     private readonly Dictionary<string, DatasetColumn> _schema;
     private readonly HashSet<string> _freeTexts;
     private readonly HashSet<string> _tagLists;
     private readonly byte _heldOut;
 
-    public CheckedData(IDatasetReader reader, AttemptInput job, TrainingPlan plan, Action pulse)
+    public CheckedData(IDatasetReader reader, TrainingJob job, TrainingPlan plan, Action pulse)
     {
         (_reader, _job, Pulse) = (reader, job, pulse);
         _schema = job.Dataset.Schema.ToDictionary(column => column.Name);

@@ -18,7 +18,7 @@ public static class LeakageChecks
     /// <param name="pulse">Called between batches and between columns.</param>
     public static IReadOnlyList<TrainingWarning> Run(
         IDatasetReader reader,
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         IReadOnlyList<Evaluation> evaluations,
         CancellationToken cancellationToken,
@@ -28,7 +28,7 @@ public static class LeakageChecks
     /// <summary>Does the part of <see cref="Run"/> that reads the rows, which needs no trained model.</summary>
     public static LeakageFindings Scan(
         IDatasetReader reader,
-        AttemptInput job,
+        TrainingJob job,
         TrainingPlan plan,
         CancellationToken cancellationToken,
         Action? pulse = null

@@ -68,7 +68,7 @@ internal sealed class FrozenEmbeddings(
 
             var cells = ReadCells(input, plan.Model).Select(row => row.Cell);
             if (
-                job is not AttemptInput { IsTrial: true }
+                job is not TrainingJob { IsTrial: true }
                 && TruncatedTexts.Describe(input.Name, plan.FileOf(encoder), cells, _pulse)
                     is { } note
             )

@@ -13,7 +13,7 @@ internal static class DocumentFrequencies
     public static TrainingConfig Fit(
         TrainingConfig config,
         IDatasetReader reader,
-        AttemptInput job,
+        TrainingJob job,
         WorkerPulse pulse
     )
     {
@@ -54,7 +54,7 @@ internal static class DocumentFrequencies
     private static IEnumerable<string?> Read(
         string column,
         IDatasetReader reader,
-        AttemptInput job,
+        TrainingJob job,
         WorkerPulse pulse
     )
     {

@@ -13,7 +13,7 @@ namespace OrleansMl.Engines.Torch.Solvers.KernelRidge;
 
 /// <summary>Trains a kernel model on the CPU. It takes one pass over the rows, so an interrupted attempt starts again.</summary>
 internal sealed class KernelTrainer(
-    AttemptInput job,
+    TrainingJob job,
     TrainingPlan plan,
     TrainingTables tables,
     ITrainingObserver observer,

@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Training.Steps;
 /// <param name="Loss">The training loss.</param>
 /// <param name="Batcher">Runs batches on the network's device.</param>
 internal sealed record StepContext(
-    AttemptInput Job,
+    TrainingJob Job,
     TrainingPlan Plan,
     TrainingTables Tables,
     TrainingLength Length,

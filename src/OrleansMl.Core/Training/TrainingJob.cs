@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Jobs;
 namespace OrleansMl.Core.Training;
 
 /// <summary>Trains a model: one attempt of a run, one slot's part of it, or a search trial.</summary>
-public sealed record AttemptInput : DatasetJob, IProduces<TrainingOutcome>
+public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
 {
     /// <summary>The run's configuration, YAML, already validated once on the way in.</summary>
     public required string Config { get; init; }
