@@ -129,10 +129,33 @@ public sealed class BatchScoringTests : IDisposable
     {
         Assert.Equal((null, warning), (batch.Rejection, batch.Warning));
         using var session = TrainingBench.Reference.Load(model.OnnxPath, model.Signature);
-        GoldenCheck.Verify(
-            TensorFile.Read(File.ReadAllBytes(batch.Path)),
-            new GoldenSample(inputs, session.Run(inputs, []))
+        var (expected, actual) = (
+            session.Run(inputs, []),
+            TensorFile.Read(File.ReadAllBytes(batch.Path))
         );
+
+        Assert.Equal(
+            expected.Select(output => (output.Name, output.Datatype)),
+            actual.Select(output => (output.Name, output.Datatype))
+        );
+        foreach (var (served, scored) in expected.Zip(actual))
+        {
+            Assert.Equal(served.Shape, scored.Shape);
+            if (served.Datatype != "FP32")
+            {
+                Assert.Equal(served.Data.ToArray(), scored.Data.ToArray());
+                continue;
+            }
+
+            // The engines add in different orders, and the random encoder sums pixels into the thousands.
+            var numbers = TensorValues.Numbers(served);
+            var allowed = 1e-5 * Math.Max(1, numbers.Max(Math.Abs));
+            Assert.Equal(
+                numbers,
+                TensorValues.Numbers(scored),
+                (a, b) => Math.Abs(a - b) <= allowed
+            );
+        }
     }
 
     private static (ScoringModel, IReadOnlyList<InferenceTensor>) Encoder(
