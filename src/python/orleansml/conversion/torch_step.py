@@ -113,7 +113,7 @@ class _ModuleSteps:
 
 class _ClusterSteps:
     def __init__(self, file: bytes, step: bytes, inputs: _instances.Arrays) -> None:
-        import onnxruntime
+        from .._onnx_runtime import onnxruntime
 
         options = onnxruntime.SessionOptions()
         options.log_severity_level = 4
