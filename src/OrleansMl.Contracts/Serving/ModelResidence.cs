@@ -42,4 +42,8 @@ public sealed record ModelResidence
     /// <summary>When the version was last called, or null if it has not been called since loading.</summary>
     [Id(8)]
     public DateTimeOffset? UsedAt { get; init; }
+
+    /// <summary>The device that runs the version, or null if it is not loaded or its serving policy requests no GPU.</summary>
+    [Id(9)]
+    public ModelPlacement? Placement { get; init; }
 }

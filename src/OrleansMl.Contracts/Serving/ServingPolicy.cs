@@ -37,4 +37,8 @@ public sealed record ServingPolicy
     /// <summary>The usage limits across all callers of the model, or null for no limits.</summary>
     [Id(5)]
     public LimitPolicy? Limits { get; init; }
+
+    /// <summary>The device that serves the model, or null for the CPU. A version falls back to the CPU while no such device can run it.</summary>
+    [Id(6)]
+    public ServingDevice? Device { get; init; }
 }

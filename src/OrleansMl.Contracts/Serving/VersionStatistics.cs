@@ -73,4 +73,8 @@ public sealed record VersionStatistics
     /// <summary>The statistics for the last five minutes.</summary>
     [Id(14)]
     public RecentCalls Recent { get; init; }
+
+    /// <summary>The device on each silo that has loaded the version, or null if its serving policy requests no GPU.</summary>
+    [Id(15)]
+    public IReadOnlyList<ModelPlacement>? Placements { get; init; }
 }

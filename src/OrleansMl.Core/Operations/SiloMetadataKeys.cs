@@ -15,6 +15,9 @@ public static class SiloMetadataKeys
     /// <summary>The slots' comma-separated accelerator kinds: <c>cpu</c>, <c>cuda</c>. Empty without the train role.</summary>
     public const string Accelerators = "oml.accelerators";
 
+    /// <summary>The comma-separated kinds of the GPUs that serve models: <c>cuda</c>, <c>webgpu</c>. Absent if there are none.</summary>
+    public const string ServingDevices = "oml.serving.devices";
+
     /// <summary>The machine's memory in bytes, formatted with the invariant culture.</summary>
     public const string Memory = "oml.memory";
 

@@ -7,7 +7,8 @@ namespace OrleansMl.Engines.Onnx.Serving;
 public sealed class OnnxEngineOptions : ICheckedOptions
 {
     /// <summary>
-    /// Where models run: <c>cpu</c> or <c>cuda</c>. <c>cuda</c> needs the GPU build (<c>-p:Accelerator=cuda</c>). Default <c>cpu</c>.
+    /// Where this silo serves models whose serving policy has no <c>device</c>: <c>cpu</c> or <c>cuda</c>. Prefer <c>Silo:ServingDevices</c>.
+    /// Default <c>cpu</c>.
     /// </summary>
     public string ExecutionProvider { get; set; } = "cpu";
 

@@ -80,7 +80,7 @@ internal static class OnnxErrors
             )
             : null;
 
-    private static string Shorten(string message)
+    public static string Shorten(string message)
     {
         var line = message.ReplaceLineEndings(" ").Trim();
         return line.Length <= MaxLength ? line : line[..MaxLength] + "…";

@@ -8,15 +8,13 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
+using OrleansMl.Engines.Onnx.Serving.Devices;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>Loads models into ONNX Runtime, one session per version.</summary>
+/// <summary>Loads models into ONNX Runtime on the CPU, one session per version.</summary>
 internal sealed partial class OnnxInferenceEngine : IInferenceEngine
 {
-    private const string Cuda = "cuda";
-    private const string CudaProvider = "CUDAExecutionProvider";
-
     private readonly OnnxEngineOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger<OnnxInferenceEngine> _logger;
@@ -30,12 +28,9 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         _options = options.Value;
         _time = time;
         _logger = logger;
-        if (
-            _options.ExecutionProvider == Cuda
-            && !OrtEnv.Instance().GetAvailableProviders().Contains(CudaProvider)
-        )
+        if (_options.ExecutionProvider == "cuda" && !CudaDevice.IsProviderInstalled)
             throw new InvalidOperationException(
-                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu."
+                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support. Install the package orleansml-serving-cuda, or set ExecutionProvider to cpu."
             );
     }
 
@@ -115,12 +110,18 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             );
     }
 
-    private InferenceSession Open(string path, string name, out GraphOutline outline)
+    /// <summary>Creates a session on the CPU, unless <paramref name="configure"/> adds a device.</summary>
+    internal InferenceSession Open(
+        string path,
+        string name,
+        out GraphOutline outline,
+        Action<SessionOptions>? configure = null
+    )
     {
         CheckSize(name, new FileInfo(path));
         using (var file = new MappedFile(path))
             outline = ReadOutline(path, name, file.Bytes);
-        using var sessionOptions = CreateOptions();
+        using var sessionOptions = CreateOptions(configure);
         // The flag is set from another thread; the runtime checks it between loading steps.
         using var limit = new Deadline(
             _time,
@@ -162,7 +163,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     private InvalidInputException TooSlow(string what, Exception inner) =>
         new($"the model's {what} took longer than {_options.LoadTimeout.TotalSeconds} s.", inner);
 
-    private SessionOptions CreateOptions()
+    private SessionOptions CreateOptions(Action<SessionOptions>? configure)
     {
         var created = new SessionOptions
         {
@@ -178,12 +179,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         {
             var spinning = _options.AllowSpinning ? "1" : "0";
             created.AddSessionConfigEntry("session.intra_op.allow_spinning", spinning);
-            if (_options.ExecutionProvider == Cuda)
-            {
-                using var cuda = new OrtCUDAProviderOptions();
-                cuda.UpdateOptions(CudaOptions(_options.DeviceId));
-                created.AppendExecutionProvider_CUDA(cuda);
-            }
+            configure?.Invoke(created);
             return created;
         }
         catch
@@ -192,13 +188,6 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             throw;
         }
     }
-
-    /// <summary>
-    /// Disables TF32, which by default rounds operands to 10 mantissa bits on newer GPUs. A correctly exported model would otherwise fail its
-    /// check against the trained network, or predict differently than where it was checked.
-    /// </summary>
-    internal static Dictionary<string, string> CudaOptions(int device) =>
-        new() { ["device_id"] = device.ToString(), ["use_tf32"] = "0" };
 
     /// <summary>Runs the model on zeros, checks the outputs and returns the median latency. Returns null if the model rejects synthetic inputs.</summary>
     private TimeSpan? WarmUp(OnnxInferenceSession session, ModelFileMetadata metadata)

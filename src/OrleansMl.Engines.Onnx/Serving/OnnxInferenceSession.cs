@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Batches;
+using OrleansMl.Engines.Onnx.Serving.Devices;
 using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
@@ -13,7 +14,8 @@ namespace OrleansMl.Engines.Onnx.Serving;
 internal sealed partial class OnnxInferenceSession(
     InferenceSession session,
     ModelSignature signature,
-    long maxOutputBytes
+    long maxOutputBytes,
+    DeviceRunner? device = null
 ) : IInferenceSession
 {
     private readonly CallGate _gate = new();
@@ -25,7 +27,7 @@ internal sealed partial class OnnxInferenceSession(
     private readonly NativeNames _names = new(session);
     private readonly Preprocessor? _preprocessor = PreprocessedSignature.Read(session)
         is { } preprocessing
-        ? new(preprocessing, session, maxOutputBytes)
+        ? new(preprocessing, session, maxOutputBytes, device?.MaxRows ?? 0)
         : null;
     private readonly int _required = signature.Inputs.Count(input => !input.Optional);
 
@@ -69,7 +71,8 @@ internal sealed partial class OnnxInferenceSession(
     {
         if (!_gate.CloseAndWait())
             return;
-        session.Dispose();
+        lock (device?.Device.GetLifetimeGate() ?? new Lock())
+            session.Dispose();
         _options.Dispose();
         _gate.Dispose();
     }
@@ -122,6 +125,18 @@ internal sealed partial class OnnxInferenceSession(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs,
         TensorMemory? memory
+    ) => device is null ? RunNative(inputs, outputs, memory) : RunOnDevice(device, inputs, outputs);
+
+    private InferenceTensor[] RunOnDevice(
+        DeviceRunner runner,
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs
+    ) => runner.Run(inputs, Describe(outputs), batch => RunNative(batch, outputs, memory: null));
+
+    private InferenceTensor[] RunNative(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory
     )
     {
         var names = new nint[inputs.Count + outputs.Count];
@@ -145,6 +160,8 @@ internal sealed partial class OnnxInferenceSession(
         }
         catch (OnnxRuntimeException e)
         {
+            if (device is not null && DeviceErrors.Translate(e, device.Device.Name) is { } failure)
+                throw failure;
             throw OnnxErrors.OfRun(e);
         }
     }

@@ -22,6 +22,10 @@ internal static unsafe class OnnxNativeApi
     private const int ReleaseValueSlot = 96;
     private const int GetStringElementLengthSlot = 127;
     private const int GetStringElementSlot = 128;
+    private const int GetAssignedSubgraphsSlot = 407;
+    private const int GetSubgraphProviderSlot = 408;
+    private const int GetSubgraphNodesSlot = 409;
+    private const int GetNodeOperatorSlot = 412;
     private const int GetTypeAndShapeReferenceSlot = 414;
 
     private static readonly nint* Functions = Load();
@@ -129,6 +133,19 @@ internal static unsafe class OnnxNativeApi
             Check(get(value, (nuint)target.Length, (nuint)index, start));
     }
 
+    /// <summary>Lists each node's operator and execution provider, which the wrapper does not expose. The session must have recorded them.</summary>
+    public static List<(string Operator, string Provider)> ListAssignments(InferenceSession session)
+    {
+        List<(string, string)> nodes = [];
+        foreach (var subgraph in ReadList(GetAssignedSubgraphsSlot, HandleOf(session)))
+        {
+            var provider = ReadText(GetSubgraphProviderSlot, subgraph);
+            foreach (var node in ReadList(GetSubgraphNodesSlot, subgraph))
+                nodes.Add((ReadText(GetNodeOperatorSlot, node), provider));
+        }
+        return nodes;
+    }
+
     /// <summary>Releases a value.</summary>
     public static void Release(nint value) =>
         ((delegate* unmanaged<nint, void>)Functions[ReleaseValueSlot])(value);
@@ -146,6 +163,27 @@ internal static unsafe class OnnxNativeApi
             object? type,
         nint status
     );
+
+    private static ReadOnlySpan<nint> ReadList(int slot, nint owner)
+    {
+        nint* items;
+        nuint count;
+        Check(
+            ((delegate* unmanaged<nint, nint**, nuint*, nint>)Functions[slot])(
+                owner,
+                &items,
+                &count
+            )
+        );
+        return new(items, (int)count);
+    }
+
+    private static string ReadText(int slot, nint owner)
+    {
+        nint text;
+        Check(((delegate* unmanaged<nint, nint*, nint>)Functions[slot])(owner, &text));
+        return Marshal.PtrToStringUTF8(text) ?? "";
+    }
 
     private static void Check(nint status)
     {

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Serving;
+using OrleansMl.Engines.Onnx.Serving.Devices;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
 
@@ -56,7 +57,7 @@ public sealed class OnnxEngineServicesTests
     public void Gpus_answer_in_full_precision() =>
         Assert.Equal(
             new Dictionary<string, string> { ["device_id"] = "2", ["use_tf32"] = "0" },
-            OnnxInferenceEngine.CudaOptions(2)
+            CudaDevice.CreateOptions(2, memoryLimit: 0)
         );
 
     [Fact]
@@ -69,7 +70,7 @@ public sealed class OnnxEngineServicesTests
         );
 
         Assert.Contains(
-            "Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu",
+            "Install the package orleansml-serving-cuda, or set ExecutionProvider to cpu",
             error.Message
         );
     }

@@ -68,7 +68,8 @@ public static class TensorCloseness
         return largest;
     }
 
-    private static double[]? Numbers(InferenceTensor tensor) =>
+    /// <summary>Returns the values of a floating-point tensor; null for any other.</summary>
+    internal static double[]? Numbers(InferenceTensor tensor) =>
         tensor.Datatype switch
         {
             "FP16" or "FP32" or "FP64" => TensorValues.Numbers(tensor),

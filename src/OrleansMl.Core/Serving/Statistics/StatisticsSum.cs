@@ -35,6 +35,10 @@ public static class StatisticsSum
             CacheMiss = a.CacheMiss + b.CacheMiss,
             MemoryBytes = a.MemoryBytes + b.MemoryBytes,
             Recent = a.Recent + b.Recent,
+            Placements =
+                a.Placements is null || b.Placements is null
+                    ? a.Placements ?? b.Placements
+                    : [.. a.Placements, .. b.Placements],
             Batches =
             [
                 .. a

@@ -20,12 +20,15 @@ internal sealed class Preprocessor
     private readonly IReadOnlyList<string> _graphOutputs;
     private readonly bool _isRowByRow;
     private readonly int _maxRows;
+    private readonly int _deviceRows;
     private readonly long _maxOutputBytes;
 
+    /// <param name="deviceRows">The most rows of one run on a GPU that pads its batches; otherwise 0.</param>
     public Preprocessor(
         ModelPreprocessing preprocessing,
         InferenceSession session,
-        long maxOutputBytes
+        long maxOutputBytes,
+        int deviceRows
     )
     {
         var graph = session.InputMetadata;
@@ -47,6 +50,7 @@ internal sealed class Preprocessor
             graph.Values.Any(input => input.Dimensions is [1, ..])
             || _texts.Any(text => !text.AllowsPadding);
         _maxRows = Math.Max(1, MaxPixelValues / Math.Max(1, _images.Sum(image => image.Length)));
+        _deviceRows = _isRowByRow ? 0 : deviceRows;
     }
 
     /// <summary>Returns the outputs in the request's row order.</summary>
@@ -80,10 +84,7 @@ internal sealed class Preprocessor
         // Outputs with one value per token need the same padding in every row.
         var isPerToken =
             _texts.Length > 0 && outputs.Any(output => output.Shape is [_, < 0, _, ..]);
-        var maxRows = _isRowByRow ? 1 : _maxRows * scale;
-        var buckets = isPerToken
-            ? Enumerable.Range(0, rows).Chunk(maxRows)
-            : LengthBuckets.Of(lengths, maxRows, scale);
+        var buckets = CreateBuckets(lengths, isPerToken, scale);
         string[] computed =
         [
             .. outputs
@@ -105,7 +106,11 @@ internal sealed class Preprocessor
                 [
                     .. _images.Select((image, i) => image.Decode(files[i], bucket, memory)),
                     .. _texts.SelectMany(
-                        (text, i) => text.Pad(Array.ConvertAll(bucket, row => tokens[i][row]))
+                        (text, i) =>
+                            text.Pad(
+                                Array.ConvertAll(bucket, row => tokens[i][row]),
+                                roundsUp: _deviceRows > 0 && !isPerToken
+                            )
                     ),
                     .. inputs
                         .Where(input => !_preprocessed.Contains(input.Name))
@@ -116,6 +121,17 @@ internal sealed class Preprocessor
             memory.Release();
             return result;
         }
+    }
+
+    private IEnumerable<int[]> CreateBuckets(int[] lengths, bool isPerToken, int scale)
+    {
+        var maxRows = _isRowByRow ? 1 : _maxRows * scale;
+        var rows = Enumerable.Range(0, lengths.Length);
+        if (isPerToken)
+            return rows.Chunk(maxRows);
+        return _deviceRows > 0
+            ? rows.OrderBy(row => lengths[row]).Chunk(_deviceRows)
+            : LengthBuckets.Of(lengths, maxRows, scale);
     }
 
     private InferenceTensor[] RunBuckets(

@@ -6,6 +6,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Updates.Tokenizers;
 
@@ -14,6 +15,8 @@ namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 /// <summary>Fills a graph's token inputs from texts.</summary>
 internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, NodeMetadata> graph)
 {
+    private const int MinPaddedLength = 16;
+
     private readonly TextTokenizer _tokenizer = input.CreateTokenizer();
 
     /// <summary>The sequence length that the graph requires; negative if it accepts any length.</summary>
@@ -46,9 +49,16 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
         ];
     }
 
-    public IEnumerable<InferenceTensor> Pad(int[][] texts)
+    /// <summary>Pads the texts to the longest one, or with <paramref name="roundsUp"/> to one of the <see cref="PaddedSizes"/>.</summary>
+    public IEnumerable<InferenceTensor> Pad(int[][] texts, bool roundsUp)
     {
         var length = texts.Max(LengthOf);
+        if (roundsUp && _fixedLength < 0)
+            length = PaddedSizes.RoundUp(
+                Math.Max(length, MinPaddedLength),
+                Math.Max(length, input.MaxTokens)
+            );
+
         var (ids, mask) = (new int[texts.Length * length], new int[texts.Length * length]);
         Array.Fill(ids, _tokenizer.PadId);
         foreach (var (row, text) in texts.Index())

@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.ML.OnnxRuntime;
+
+namespace OrleansMl.Engines.Onnx.Serving.Devices;
+
+/// <summary>An NVIDIA GPU, through the CUDA execution provider.</summary>
+internal sealed class CudaDevice(string name, int index) : OnnxDevice(name)
+{
+    // The provider links the first four, and loads cuDNN at its first convolution.
+    private static readonly string[] LinuxLibraries =
+    [
+        "libcudart.so.13",
+        "libcublas.so.13",
+        "libcublasLt.so.13",
+        "libcurand.so.10",
+        "libcudnn.so.9",
+    ];
+
+    public static bool IsProviderInstalled =>
+        OrtEnv
+            .Instance()
+            .GetAvailableProviders()
+            .Contains("CUDAExecutionProvider", StringComparer.Ordinal);
+
+    /// <summary>
+    /// Returns the provider's options. TF32 is off, because it rounds operands to 10 mantissa bits, and the outputs would differ from the
+    /// CPU's.
+    /// </summary>
+    public static Dictionary<string, string> CreateOptions(int index, long memoryLimit)
+    {
+        var options = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["device_id"] = index.ToString(CultureInfo.InvariantCulture),
+            ["use_tf32"] = "0",
+        };
+        if (memoryLimit == 0)
+            return options;
+
+        options["gpu_mem_limit"] = memoryLimit.ToString(CultureInfo.InvariantCulture);
+        // By default, the arena doubles when it grows, and a convolution takes all the workspace that it can use.
+        options["arena_extend_strategy"] = "kSameAsRequested";
+        options["cudnn_conv_use_max_workspace"] = "0";
+        return options;
+    }
+
+    public override string Describe()
+    {
+        if (!IsProviderInstalled)
+            throw Unavailable(
+                "this ONNX Runtime has no CUDA support. Install the package orleansml-serving-cuda, or serve on webgpu."
+            );
+
+        var driver = OperatingSystem.IsWindows() ? "nvcuda.dll" : "libcuda.so.1";
+        if (!NativeLibrary.TryLoad(driver, out _))
+            throw Unavailable(
+                $"the NVIDIA driver ({driver}) was not found. Install a driver that supports CUDA 13; in a container, pass --gpus."
+            );
+
+        string[] missing = OperatingSystem.IsLinux()
+            ? [.. LinuxLibraries.Where(library => !NativeLibrary.TryLoad(library, out _))]
+            : [];
+        return missing.Length == 0
+            ? "CUDA"
+            : throw Unavailable(
+                $"the libraries {string.Join(", ", missing)} were not found. Install CUDA 13 and cuDNN 9, or add their folder to LD_LIBRARY_PATH."
+            );
+    }
+
+    public override void Configure(SessionOptions options, long memoryLimit)
+    {
+        using var cuda = new OrtCUDAProviderOptions();
+        cuda.UpdateOptions(CreateOptions(index, memoryLimit));
+        options.AppendExecutionProvider_CUDA(cuda);
+    }
+}

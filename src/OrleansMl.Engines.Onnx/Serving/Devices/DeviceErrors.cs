@@ -1,0 +1,73 @@
+using OrleansMl.Core.Serving.Devices;
+
+namespace OrleansMl.Engines.Onnx.Serving.Devices;
+
+/// <summary>Recognizes a GPU's errors. ONNX Runtime reports them like those of invalid inputs, so only the text distinguishes them.</summary>
+internal static class DeviceErrors
+{
+    // The first match wins.
+    private static readonly (DeviceFault Fault, string[] Texts)[] Rules =
+    [
+        (DeviceFault.MemoryLimit, ["is smaller than requested bytes"]),
+        (
+            DeviceFault.Failed,
+            [
+                "out of memory",
+                "ALLOC_FAILED",
+                "ALLOCATION_FAILED",
+                "cudaErrorMemoryAllocation",
+                "Failed to allocate memory",
+                "Failed to create GPU buffer",
+                "cudaErrorInvalidConfiguration",
+                "invalid configuration argument",
+            ]
+        ),
+        (
+            DeviceFault.Unavailable,
+            [
+                // After most of these, the context fails every later call.
+                "CUDA failure",
+                "CUDA error",
+                "Failed to load library",
+                "Failed to load shared library",
+                "WebGPU device",
+                "WebGPU adapter",
+                "WebGPU context",
+                "Device lost",
+                "Device is lost",
+                "[Device] is lost",
+                "VK_ERROR_",
+                "Failed to download data from buffer",
+                "Failed to wait for the operation",
+            ]
+        ),
+        (
+            DeviceFault.Failed,
+            [
+                "CUBLAS",
+                "CUDNN",
+                "CURAND",
+                "CUFFT",
+                "WebGPU validation",
+                "WebGPU compute pipeline",
+                "Failed to create bind group",
+                "dispatch group",
+            ]
+        ),
+    ];
+
+    /// <summary>Returns the exception for an error that the device caused; null for any other error.</summary>
+    public static DeviceException? Translate(Exception error, string device)
+    {
+        foreach (var (fault, texts) in Rules)
+        {
+            if (texts.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase)))
+                return new DeviceException(
+                    fault,
+                    $"The device {device} failed: {OnnxErrors.Shorten(error.Message)}",
+                    error
+                );
+        }
+        return null;
+    }
+}

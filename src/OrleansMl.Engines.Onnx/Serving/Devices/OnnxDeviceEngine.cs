@@ -1,0 +1,143 @@
+using Microsoft.Extensions.Options;
+using Microsoft.ML.OnnxRuntime;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Serving.Devices;
+using OrleansMl.Engines.Onnx.Models;
+
+namespace OrleansMl.Engines.Onnx.Serving.Devices;
+
+/// <summary>Loads models onto GPUs, and checks each against the CPU.</summary>
+internal sealed class OnnxDeviceEngine(
+    OnnxInferenceEngine engine,
+    IOptions<OnnxEngineOptions> engineOptions,
+    TimeProvider time
+) : IDeviceEngine
+{
+    private const long SmallModelBytes = 1 << 20;
+    private const string CpuProvider = "CPUExecutionProvider";
+
+    private readonly OnnxEngineOptions _options = engineOptions.Value;
+
+    public string Describe(string device) => OnnxDevice.Of(device).Describe();
+
+    public string? FindCpuPreference(string path)
+    {
+        if (new FileInfo(path).Length < SmallModelBytes)
+            return "Models under 1 MiB stay on the CPU with 'device: auto'.";
+        return ReadOutline(path)
+            .Nodes.Any(node => node.Type.StartsWith("TreeEnsemble", StringComparison.Ordinal))
+            ? "Trees stay on the CPU with 'device: auto'."
+            : null;
+    }
+
+    public IDeviceSession Load(string path, ModelSignature signature, DeviceLoadOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var device = OnnxDevice.Of(options.Device);
+        device.Describe();
+
+        // The CPU session ends before the device's begins, so that the weights are in memory only once.
+        DeviceParity parity;
+        using (var cpu = engine.Load(path, signature))
+            parity = DeviceParity.Record(cpu, ReadOutline(path).Facts, options);
+
+        try
+        {
+            return LoadingThread.Run(() => LoadHere(path, signature, device, options, parity));
+        }
+        catch (Exception error)
+            when (error is OnnxRuntimeException or InvalidInputException or UnavailableException)
+        {
+            // The CPU has loaded the file and accepted the inputs, so the device is the cause.
+            var native = error.InnerException ?? error;
+            throw DeviceErrors.Translate(native, device.Name)
+                ?? new DeviceException(
+                    IsTemporary(error) ? DeviceFault.Failed : DeviceFault.Unsupported,
+                    $"The model does not run on {device.Name}: {OnnxErrors.Shorten(native.Message)}",
+                    error
+                );
+        }
+    }
+
+    private static bool IsTemporary(Exception error) =>
+        error is UnavailableException
+        || error.Message.Contains("took longer than", StringComparison.Ordinal);
+
+    private static GraphOutline ReadOutline(string path)
+    {
+        using var file = new MappedFile(path);
+        return GraphOutline.Read(file.Bytes);
+    }
+
+    private static Dictionary<string, int> CountCpuNodes(InferenceSession session, string device)
+    {
+        var nodes = OnnxNativeApi.ListAssignments(session);
+        if (nodes.TrueForAll(node => node.Provider == CpuProvider))
+            throw new DeviceException(
+                DeviceFault.Unsupported,
+                $"The device {device} supports none of the model's operators."
+            );
+
+        return nodes
+            .Where(node => node.Provider == CpuProvider)
+            .CountBy(node => node.Operator, StringComparer.Ordinal)
+            .ToDictionary(StringComparer.Ordinal);
+    }
+
+    private OnnxDeviceSession LoadHere(
+        string path,
+        ModelSignature signature,
+        OnnxDevice device,
+        DeviceLoadOptions options,
+        DeviceParity parity
+    )
+    {
+        var indexes = new IndexLimits(OnnxModel.Read(() => File.OpenRead(path)), ReadOutline(path));
+        InferenceSession native;
+        lock (device.GetLifetimeGate())
+            native = engine.Open(path, Path.GetFileName(path), out _, Configure);
+
+        var limit = _options.MaxOutputBytes;
+        var runner = new DeviceRunner(device, native, indexes, options.MaxRows, limit);
+        var session = new OnnxInferenceSession(native, signature, limit, runner);
+        try
+        {
+            var cpuNodes = CountCpuNodes(native, device.Name);
+            return new OnnxDeviceSession(session, cpuNodes, Verify(session, device, parity));
+        }
+        catch
+        {
+            session.Dispose();
+            throw;
+        }
+
+        void Configure(SessionOptions created)
+        {
+            created.AddSessionConfigEntry("session.record_ep_graph_assignment_info", "1");
+            device.Configure(created, options.MemoryLimit);
+        }
+    }
+
+    private double Verify(OnnxInferenceSession session, OnnxDevice device, DeviceParity parity)
+    {
+        using var deadline = new Deadline(time, _options.LoadTimeout, session.Terminate);
+        try
+        {
+            var difference = parity.Verify(session, device.Name);
+            deadline.Dispose();
+            return deadline.Passed ? throw TooSlow() : difference;
+        }
+        catch (InvalidInputException) when (deadline.Passed)
+        {
+            throw TooSlow();
+        }
+
+        DeviceException TooSlow() =>
+            new(
+                DeviceFault.Failed,
+                $"The model's warm-up on {device.Name} took longer than {_options.LoadTimeout.TotalSeconds} s (Onnx:LoadTimeout)."
+            );
+    }
+}
