@@ -24,7 +24,7 @@ UNAVAILABLE = {("osx-arm64", "lib_lightgbm")}
 SYSTEM = {
     "win-x64": r"(api-ms-win-.*|advapi32|bcrypt|crypt32|dbghelp|dxgi|fontsub|imagehlp|iphlpapi|kernel32|ncrypt|ntdll"
     r"|ole32|oleaut32|psapi|rpcrt4|secur32|setupapi|shell32|shlwapi|user32|userenv|version|winmm|wintrust|wldap32"
-    r"|sspicli|ws2_32|msvcp140(_1)?|vcomp140|vcruntime140(_1)?)\.dll",
+    r"|sspicli|winhttp|ws2_32|msvcp140(_1|_atomic_wait)?|vcomp140|vcruntime140(_1)?)\.dll",
     "osx-arm64": r"/(usr/lib|System/Library)/.*",
 }
 

@@ -57,6 +57,7 @@ using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Caching;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
@@ -220,6 +221,9 @@ public static class GrainsSiloBuilderExtensions
             provider.GetRequiredService<IOptions<PredictorOptions>>().Value.Threads,
             provider.GetRequiredService<TimeProvider>()
         ));
+        services.AddSingleton<ServingGpus>();
+        services.AddSingleton<GpuLoader>();
+        services.AddHostedService(provider => provider.GetRequiredService<GpuLoader>());
         services.AddSingleton<ModelLoader>();
         services.AddSingleton<PredictorSessions>();
         services.AddSingleton<ILocalPredictor>(provider =>

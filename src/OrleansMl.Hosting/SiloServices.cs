@@ -20,6 +20,7 @@ using OrleansMl.Hosting.History;
 using OrleansMl.Hosting.Lineage;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Security;
+using OrleansMl.Hosting.Serving;
 using OrleansMl.Hosting.Training;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Datasets;
@@ -80,12 +81,39 @@ internal static class SiloServices
         AddRoles(services, configuration);
     }
 
+    private static void AddServingDevices(
+        IServiceCollection services,
+        SiloConfiguration configuration
+    )
+    {
+        var settings = configuration.ReadServingDevices();
+        services.AddSingleton(settings);
+
+        var slots = configuration.Silo.TrainingDevices();
+        var shared = settings
+            .Devices.Where(budget => slots.Contains(budget.Device, StringComparer.Ordinal))
+            .ToList();
+        if (shared.Count == 0)
+            return;
+
+        services.AddHostedService(provider => new SharedGpuMemory(
+            shared,
+            new GpuSource(
+                configuration.Silo.Name,
+                Environment.GetEnvironmentVariable("PATH"),
+                provider.GetRequiredService<TimeProvider>()
+            ),
+            provider.GetRequiredService<ILogger<SharedGpuMemory>>()
+        ));
+    }
+
     private static void AddRoles(IServiceCollection services, SiloConfiguration configuration)
     {
         services.AddOrleansMlData(options =>
             configuration.Fill(ConfigurationSections.Data, options)
         );
         services.AddOnnxEngine(options => configuration.Fill(ConfigurationSections.Onnx, options));
+        AddServingDevices(services, configuration);
         services
             .AddOptions<SecurityOptions>()
             .Configure(options => configuration.Fill(SecurityOptions.Section, options));

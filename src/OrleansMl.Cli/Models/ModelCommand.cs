@@ -109,8 +109,11 @@ internal static class ModelCommand
             {
                 var snapshot = await session.Client.Models.GetAsync(name, session.Stopping);
                 session.Result(snapshot, () => ModelText.Show(session, snapshot));
-                if (!session.Json)
-                    await ShowWarningsAsync(session, snapshot);
+                if (session.Json)
+                    return ExitCodes.Done;
+
+                await ShowWarningsAsync(session, snapshot);
+                PlacementText.Show(session, await PlacementText.ReadAsync(session, name));
                 return ExitCodes.Done;
             }
             var version = await session.Client.Models.GetVersionAsync(
@@ -142,6 +145,12 @@ internal static class ModelCommand
 
         var json = JsonSerializer.SerializeToNode(version, ContractsJson.Options)!;
         json["trainability"] = JsonSerializer.SerializeToNode(trainability, ContractsJson.Options);
+        var placed = await PlacementText.ReadAsync(session, version.Id.Name, version.Id.Version);
+        if (placed is [var statistics])
+            json["placements"] = JsonSerializer.SerializeToNode(
+                statistics.Placements,
+                ContractsJson.Options
+            );
         session.Result(
             json,
             () =>
@@ -149,6 +158,7 @@ internal static class ModelCommand
                 ModelText.Show(session, version);
                 if (trainability is not null)
                     ModelText.Show(session, trainability);
+                PlacementText.Show(session, placed);
             }
         );
     }

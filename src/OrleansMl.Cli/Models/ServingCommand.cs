@@ -79,7 +79,7 @@ internal static class ServingCommand
         }
     }
 
-    /// <summary>Names the sections whose removal ends an experiment or monitoring.</summary>
+    /// <summary>Names the sections whose removal ends an experiment, monitoring or the use of a GPU.</summary>
     private static IEnumerable<string> LiveSections(ServingPolicy? policy)
     {
         if (policy?.Traffic is { Split.Count: > 0 })
@@ -92,5 +92,7 @@ internal static class ServingCommand
             yield return "traffic.shadow";
         if (policy?.Watch is not null)
             yield return "watch";
+        if (policy?.Device is not null)
+            yield return "device";
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 
@@ -132,6 +133,9 @@ public sealed class RepositoryClient : IRepositoryClient
             ComputeOutput = Duration(inference, "compute_output"),
             CacheHit = Duration(inference, "cache_hit"),
             CacheMiss = Duration(inference, "cache_miss"),
+            Placements = of.TryGetProperty("placements", out var placements)
+                ? placements.Deserialize<IReadOnlyList<ModelPlacement>>(ContractsJson.Options)
+                : null,
             Batches =
             [
                 .. of.GetProperty("batch_stats")

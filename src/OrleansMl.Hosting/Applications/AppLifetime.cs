@@ -57,7 +57,8 @@ internal sealed partial class AppLifetime(
         configuration.Silo.AdvertisedAddress =
             $"{services.GetRequiredService<IOptions<EndpointOptions>>().Value.AdvertisedIPAddress}";
         NativeEnvironment.DisableOnnxRuntimeTelemetry();
-        if (configuration.Silo.Slots.Any(slot => slot.StartsWith("cuda", StringComparison.Ordinal)))
+        var devices = configuration.Silo.Slots.Concat(configuration.Silo.ServingDevices);
+        if (devices.Any(device => device.StartsWith("cuda", StringComparison.Ordinal)))
             NativeEnvironment.OrderCudaDevices();
         LogStarting(configuration.Silo.Name, configuration.Storage.Database.Provider, data.Path);
 

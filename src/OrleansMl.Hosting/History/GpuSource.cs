@@ -38,6 +38,21 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
         return [new HistorySample(HistoryScope.Silo, silo, start, now, Parse(output))];
     }
 
+    /// <summary>Returns each GPU's memory in bytes, by device name; empty without <c>nvidia-smi</c>.</summary>
+    public async Task<Dictionary<string, long>> ReadMemoryAsync(CancellationToken cancellationToken)
+    {
+        var output = _program is null ? "" : await QueryAsync(_program, cancellationToken);
+        return output
+            .Split('\n')
+            .Select(line => line.Split(',', StringSplitOptions.TrimEntries))
+            .Where(cells => cells.Length == 4)
+            .ToDictionary(
+                cells => $"cuda:{cells[0]}",
+                cells => (long)(Number(cells[3]) ?? 0) << 20,
+                StringComparer.Ordinal
+            );
+    }
+
     /// <summary>Reads one line per GPU. Values that a GPU does not report, such as <c>[N/A]</c>, are omitted.</summary>
     internal static HistoryValues Parse(string output)
     {

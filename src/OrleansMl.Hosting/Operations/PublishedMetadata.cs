@@ -30,6 +30,11 @@ internal static class PublishedMetadata
                 .Of(options)
                 .Total.ToString(CultureInfo.InvariantCulture),
         };
+        if (configuration.ReadServingDevices().Devices is { Count: > 0 } gpus)
+            metadata[SiloMetadataKeys.ServingDevices] = string.Join(
+                ',',
+                gpus.Select(gpu => gpu.KindName).Distinct(StringComparer.Ordinal)
+            );
         if (configuration.RunsCode)
             metadata[SiloMetadataKeys.RunsCode] = "true";
         if (configuration.SharesDatabase)

@@ -2,6 +2,7 @@ using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -103,6 +104,12 @@ internal sealed class SiloOptions
     /// </summary>
     public IReadOnlyList<string> Slots { get; set; } = ["cpu:0"];
 
+    /// <summary>
+    /// The GPUs that this silo serves models on, each with an optional memory budget in MiB or GiB: <c>cuda:0=8GiB,cuda:1</c> or
+    /// <c>webgpu:0</c>. The default budget is 4 GiB. At most one can be a <c>webgpu</c> device. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> ServingDevices { get; set; } = [];
+
     /// <summary>Shows Orleans' dashboard under <c>/dashboard</c>. Default false.</summary>
     public bool Dashboard { get; set; }
 
@@ -158,7 +165,13 @@ internal sealed class SiloOptions
             yield return $"{Section}:{nameof(Slots)}: expected 1 to 64 devices without duplicates, got '{string.Join(", ", Slots)}'.";
         foreach (var slot in Slots.Where(slot => !IsDevice(slot)))
             yield return $"{Section}:{nameof(Slots)}: expected cpu:N or cuda:N, got '{slot}'.";
+        foreach (var error in ValidateServingDevices())
+            yield return $"{Section}:{nameof(ServingDevices)}: {error}";
     }
+
+    /// <summary>Returns the valid entries of <see cref="ServingDevices"/>.</summary>
+    public IReadOnlyList<DeviceBudget> ServingBudgets() =>
+        [.. ServingDevices.Select(DeviceBudget.Parse).OfType<DeviceBudget>()];
 
     /// <summary>
     /// Returns the devices of the compute slots. A GPU node always has a CPU slot, so that CPU-only tasks use its cores without occupying a
@@ -171,6 +184,24 @@ internal sealed class SiloOptions
         return Slots.Any(slot => slot.StartsWith("cpu:", StringComparison.Ordinal))
             ? Slots
             : [.. Slots, "cpu:0"];
+    }
+
+    private IEnumerable<string> ValidateServingDevices()
+    {
+        foreach (var entry in ServingDevices.Where(entry => DeviceBudget.Parse(entry) is null))
+            yield return $"expected cuda:N or webgpu:N with an optional budget, as in cuda:0=8GiB or webgpu:0=512MiB, got '{entry}'.";
+
+        var budgets = ServingBudgets();
+        var all = string.Join(", ", ServingDevices);
+        if (
+            budgets.DistinctBy(budget => budget.Device, StringComparer.Ordinal).Count()
+            != budgets.Count
+        )
+            yield return $"expected each device once, got '{all}'.";
+        else if (budgets.Count(budget => budget.KindName == "webgpu") > 1)
+            yield return $"expected at most one webgpu device, got '{all}'. ONNX Runtime uses one WebGPU adapter per process, so start a silo for each.";
+        if (budgets.Count > 0 && !Roles.Contains(SiloRoles.Serve, StringComparer.Ordinal))
+            yield return $"can only be set on a silo that has the role '{SiloRoles.Serve}'. Add that role, or remove '{all}'.";
     }
 
     private static bool IsDevice(string slot) =>

@@ -12,6 +12,9 @@ internal sealed class MessageSizeFilter : IOutgoingGrainCallFilter
     /// <summary>The maximum size of a call's arguments.</summary>
     public const long MaxBytes = 4 << 20;
 
+    /// <summary>Checks whether a request is small enough to send to another silo.</summary>
+    public static bool Fits(InferenceRequest request) => SizeOf(request) <= MaxBytes;
+
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         long bytes = 0;

@@ -2,54 +2,116 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Residency;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving;
 
 /// <summary>
-/// Runs a version locally on a serving silo, or else forwards to one, preferring silos that have it loaded. If that silo fails, the request is
-/// retried once on another, since predictions have no side effects.
+/// Runs a version locally on a serving silo, or else forwards to one, preferring silos that have it loaded. A version that requests a GPU goes
+/// to a silo that has one. If that silo fails, the request is retried once on another, since predictions have no side effects.
 /// </summary>
-internal sealed class ClusterPredictor(ILocalPredictor local, ServingSilos silos)
-    : IVersionPredictor
+internal sealed class ClusterPredictor(
+    ILocalPredictor local,
+    ServingSilos silos,
+    ServingGpus gpus,
+    ModelRoutes routes
+) : IVersionPredictor
 {
     public ValueTask<InferenceResponse> PredictAsync(
         ModelVersionId version,
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        local.Available
+        local.Available && !silos.HaveGpus
             ? local.PredictAsync(version, request, cancellationToken)
-            : new(
-                ElsewhereAsync(
-                    version,
-                    service => service.PredictAsync(version, request, cancellationToken)
-                )
-            );
+            : RouteAsync(version, request, cancellationToken);
 
     public async ValueTask LoadAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
-        if (local.Available)
-            await local.GetSignatureAsync(version, cancellationToken);
-        else
-            await ElsewhereAsync(version, service => service.LoadAsync(version, cancellationToken));
+        var requested = await GetRequestAsync(version, cancellationToken);
+        if (Choose(version, requested, but: null) is { } silo)
+        {
+            try
+            {
+                await OnAsync(silo, version, Load);
+                return;
+            }
+            catch (OrleansMessageRejectionException)
+            {
+                if (Choose(version, requested, silo) is { } other)
+                {
+                    await OnAsync(other, version, Load);
+                    return;
+                }
+            }
+        }
+        await local.GetSignatureAsync(version, cancellationToken);
+
+        Task<ModelResidence> Load(IServingSiloService service) =>
+            service.LoadAsync(version, cancellationToken);
     }
 
-    private async Task<T> ElsewhereAsync<T>(
+    private async ValueTask<InferenceResponse> RouteAsync(
         ModelVersionId version,
-        Func<IServingSiloService, Task<T>> call
+        InferenceRequest request,
+        CancellationToken cancellationToken
     )
     {
-        var silo = silos.Choose(version, null);
+        var requested = await GetRequestAsync(version, cancellationToken);
+        var silo = Choose(version, requested, but: null);
+        // A request that is too large to forward is still served, by this silo's CPU.
+        if (silo is null || (local.Available && !MessageSizeFilter.Fits(request)))
+            return await local.PredictAsync(version, request, cancellationToken);
+
         try
         {
-            return await OnAsync(silo, version, call);
+            return await ForwardAsync(silo, version, request, cancellationToken);
         }
         catch (OrleansMessageRejectionException)
         {
-            return await OnAsync(silos.Choose(version, silo), version, call);
+            return Choose(version, requested, silo) is { } other
+                ? await ForwardAsync(other, version, request, cancellationToken)
+                : await local.PredictAsync(version, request, cancellationToken);
         }
     }
+
+    private async ValueTask<ServingDevice> GetRequestAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) =>
+        silos.HaveGpus
+            ? gpus.RequestOf(
+                (await routes.GetAsync(version.Name, cancellationToken)).Serving.Policy
+            )
+            : ServingDevice.Cpu;
+
+    /// <summary>Returns the silo to forward to, or null to run the version here.</summary>
+    private ServingSilo? Choose(ModelVersionId version, ServingDevice requested, ServingSilo? but)
+    {
+        if (requested != ServingDevice.Cpu)
+        {
+            if (gpus.FindCandidates(version, requested).Count > 0)
+                return null;
+            if (silos.ChooseWithGpu(version, requested, but) is { } silo)
+                return silo;
+        }
+        return local.Available ? null : silos.Choose(version, but);
+    }
+
+    private Task<InferenceResponse> ForwardAsync(
+        ServingSilo silo,
+        ModelVersionId version,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    ) =>
+        OnAsync(
+            silo,
+            version,
+            service => service.PredictAsync(version, request, cancellationToken)
+        );
 
     private async Task<T> OnAsync<T>(
         ServingSilo silo,

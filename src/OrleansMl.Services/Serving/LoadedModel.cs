@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving;
 using OrleansMl.Services.Serving.Batching;
+using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving;
 
@@ -27,6 +29,21 @@ internal sealed class LoadedModel(
     public ModelSignature Signature => Session.Signature;
 
     public VersionBatcher Batcher => batcher;
+
+    /// <summary>The GPU that runs the version; null for the CPU.</summary>
+    public ServingGpu? Gpu => (Session as GpuSession)?.Gpu;
+
+    /// <summary>The device that the serving policy requests. This and the next three properties are guarded by the sessions' lock.</summary>
+    public ServingDevice Requested { get; set; }
+
+    /// <summary>The revision of the policy from which <see cref="Requested"/> was read.</summary>
+    public long PolicyRevision { get; set; }
+
+    /// <summary>The latest attempt to move the version to another device.</summary>
+    public Task Move { get; set; } = Task.CompletedTask;
+
+    /// <summary>The earliest time for another attempt, after one has failed.</summary>
+    public DateTimeOffset NextMoveAt { get; set; }
 
     /// <summary>The reason requests cannot be batched, or null if they can.</summary>
     public string? Unbatched => unbatched;

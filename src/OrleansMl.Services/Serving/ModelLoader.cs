@@ -1,15 +1,18 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Batching;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Services.Serving;
@@ -22,6 +25,8 @@ internal sealed partial class ModelLoader(
     IGrainFactory grains,
     ServingCounters counters,
     InferenceThreads threads,
+    ServingGpus gpus,
+    GpuLoader gpuLoader,
     IOptions<PredictorOptions> options,
     TimeProvider time,
     ILogger<ModelLoader> logger,
@@ -37,88 +42,78 @@ internal sealed partial class ModelLoader(
 
     /// <summary>Loads a version.</summary>
     /// <param name="check">Called with the memory estimate before the file is fetched. Rejects a model that can never fit.</param>
-    /// <param name="reserve">Called with the memory estimate just before loading. Frees the capacity.</param>
+    /// <param name="reserve">Called with the GPU, if any, and the memory estimate just before each attempt to load. Frees the capacity.</param>
+    /// <param name="needsGpu">Whether to return null instead of loading the version on the CPU.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="UnavailableException">It was unloaded by an operator, or its file cannot be fetched.</exception>
     /// <exception cref="OrleansMessageRejectionException">Two silos failed while being queried for the version.</exception>
-    public async Task<LoadedModel> LoadAsync(
+    public async Task<LoadedModel?> LoadAsync(
         ModelVersionId version,
         Action<long> check,
-        Action<long> reserve
+        Action<ServingGpu?, long> reserve,
+        bool needsGpu
     )
     {
         if (engine is not { } runtime || artifacts is null)
             throw new UnavailableException(
                 $"This silo does not serve models (it lacks the role '{SiloRoles.Serve}'); send requests for {version} to another silo."
             );
-        var record =
-            await SiloFailures.RetryAsync(() =>
-                grains
-                    .GetGrain<IModelGrain>(version.Name)
-                    .GetVersionAsync(version.Version, CancellationToken.None)
-            ) ?? throw new NotFoundException($"Model version {version} was not found.");
-        if (
-            !await SiloFailures.RetryAsync(() =>
-                grains
-                    .GetGrain<IModelResidencyGrain>(version.Name)
-                    .IsAllowedAsync(version.Version, CancellationToken.None)
-            )
-        )
-            throw new UnavailableException(
-                $"Model version {version} was unloaded by an operator; load the version to resume serving it."
-            );
-        // Bypass the route cache, whose refresh may be waiting for this load.
-        var serving = await SiloFailures.RetryAsync(() =>
-            grains.GetGrain<IModelServingGrain>(version.Name).GetAsync(CancellationToken.None)
-        );
+        var record = await FindAllowedAsync(version);
+        var serving = await GetPolicyAsync(version.Name);
         var info = store is null
             ? null
             : await store.FindAsync(record.Onnx, CancellationToken.None);
         var memory = MemoryOf(info?.Bytes ?? 0);
-        check(memory);
-        var file = await FetchAsync(artifacts, record);
+        var triesGpu = gpus.FindCandidates(version, gpus.RequestOf(serving.Policy)).Count > 0;
+        if (!triesGpu)
+            check(memory);
+
+        var sample = triesGpu ? await ReadSampleAsync(artifacts, record) : null;
+        var file = await FetchAsync(artifacts, record, record.Onnx);
+        LoadedModel? model = null;
+        await _loads.WaitAsync();
         try
         {
-            await _loads.WaitAsync();
-            try
-            {
-                // Reserve only now, because a queued load's reservation could not be evicted for others.
-                reserve(memory);
-                var (session, unbatched) = await Task.Factory.StartNew(
-                    () => Open(runtime, file.Path, record),
-                    CancellationToken.None,
-                    TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-                    TaskScheduler.Default
-                );
-                if (unbatched is not null)
-                    LogUnbatched(version, unbatched);
-                var batcher = new VersionBatcher(
-                    version,
-                    session,
-                    RulesOf(serving.Policy, session.Signature, unbatched),
-                    counters.Of(version),
-                    threads,
-                    time
-                );
-                return new LoadedModel(version, session, file, batcher, unbatched)
-                {
-                    PolicyAt = time.GetTimestamp(),
-                };
-            }
-            finally
-            {
-                _loads.Release();
-            }
+            // Reserve only now, because a queued load's reservation could not be evicted for others.
+            var (session, unbatched) = await Task.Factory.StartNew(
+                OpenAnywhere,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
+                TaskScheduler.Default
+            );
+            return model = session is null
+                ? null
+                : Create(version, serving, file, session, unbatched);
         }
-        catch
+        finally
         {
-            file.Dispose();
-            throw;
+            if (model is null)
+                file.Dispose();
+            _loads.Release();
+        }
+
+        (IInferenceSession? Session, string? Unbatched) OpenAnywhere()
+        {
+            var opened = triesGpu
+                ? OpenOnGpu(runtime, file.Path, record, serving.Policy, sample, reserve)
+                : default;
+            if (opened.Session is not null || needsGpu)
+                return opened;
+
+            check(memory);
+            reserve(null, memory);
+            return Open(runtime, file.Path, record);
         }
     }
 
+    /// <summary>Reads a model's policy, bypassing the route cache, whose refresh may be waiting for a load.</summary>
+    public Task<ServingPolicySnapshot> GetPolicyAsync(string model) =>
+        SiloFailures.RetryAsync(() =>
+            grains.GetGrain<IModelServingGrain>(model).GetAsync(CancellationToken.None)
+        );
+
     /// <summary>Derives a version's batching rules from a policy.</summary>
-    public BatchRules RulesOf(ServingPolicy policy, ModelSignature signature, string? unbatched)
+    public BatchRules RulesOf(ServingPolicy policy, IInferenceSession session, string? unbatched)
     {
         var batching = policy.Batching ?? BatchingPolicy.Default;
         return BatchRules.Of(
@@ -126,26 +121,90 @@ internal sealed partial class ModelLoader(
             unbatched is null
                 || (
                     batching.AssumeIndependentRows
-                    && BatchShapes.FindBatchingObstacle(signature) is null
+                    && BatchShapes.FindBatchingObstacle(session.Signature) is null
                 ),
-            threads.Count,
+            ThreadsOf(session).Count,
             time.TimestampFrequency
         );
     }
 
     public void Dispose() => _loads.Dispose();
 
-    /// <summary>Fetches the model file. After a timeout the download continues, and the next load waits for the remainder.</summary>
-    private async Task<IArtifactLease> FetchAsync(
+    private InferenceThreads ThreadsOf(IInferenceSession session) =>
+        (session as GpuSession)?.Gpu.Threads ?? threads;
+
+    private async Task<ModelVersionSnapshot> FindAllowedAsync(ModelVersionId version)
+    {
+        var record =
+            await SiloFailures.RetryAsync(() =>
+                grains
+                    .GetGrain<IModelGrain>(version.Name)
+                    .GetVersionAsync(version.Version, CancellationToken.None)
+            ) ?? throw new NotFoundException($"Model version {version} was not found.");
+        var isAllowed = await SiloFailures.RetryAsync(() =>
+            grains
+                .GetGrain<IModelResidencyGrain>(version.Name)
+                .IsAllowedAsync(version.Version, CancellationToken.None)
+        );
+        return isAllowed
+            ? record
+            : throw new UnavailableException(
+                $"Model version {version} was unloaded by an operator; load the version to resume serving it."
+            );
+    }
+
+    private LoadedModel Create(
+        ModelVersionId version,
+        ServingPolicySnapshot serving,
+        IArtifactLease file,
+        IInferenceSession session,
+        string? unbatched
+    )
+    {
+        if (unbatched is not null)
+            LogUnbatched(version, unbatched);
+        var batcher = new VersionBatcher(
+            version,
+            session,
+            RulesOf(serving.Policy, session, unbatched),
+            counters.Of(version),
+            ThreadsOf(session),
+            time
+        );
+        return new LoadedModel(version, session, file, batcher, unbatched)
+        {
+            PolicyAt = time.GetTimestamp(),
+            Requested = gpus.RequestOf(serving.Policy),
+            PolicyRevision = serving.Revision,
+        };
+    }
+
+    private async Task<IReadOnlyList<InferenceTensor>?> ReadSampleAsync(
         ILocalArtifacts files,
         ModelVersionSnapshot record
+    )
+    {
+        if (record.Golden is not { } golden)
+            return null;
+
+        using var file = await FetchAsync(files, record, golden);
+        return GoldenSample
+            .Parse(await File.ReadAllBytesAsync(file.Path, CancellationToken.None))
+            .Inputs;
+    }
+
+    /// <summary>Fetches one of a version's files. After a timeout the download continues, and the next load waits for the remainder.</summary>
+    private async Task<IArtifactLease> FetchAsync(
+        ILocalArtifacts files,
+        ModelVersionSnapshot record,
+        ArtifactId artifact
     )
     {
         var limit = options.Value.FetchTimeout;
         using var deadline = new CancellationTokenSource(limit, time);
         try
         {
-            return await files.AcquireAsync(record.Onnx, deadline.Token);
+            return await files.AcquireAsync(artifact, deadline.Token);
         }
         catch (ArtifactNotFoundException e)
         {
@@ -161,7 +220,7 @@ internal sealed partial class ModelLoader(
         catch (OperationCanceledException e) when (deadline.IsCancellationRequested)
         {
             throw new UnavailableException(
-                $"The file of model version {record.Id} (artifact {record.Onnx}) could not be fetched from the artifact store within {limit} ({PredictorOptions.Section}:{nameof(PredictorOptions.FetchTimeout)}).",
+                $"The file of model version {record.Id} (artifact {artifact}) could not be fetched from the artifact store within {limit} ({PredictorOptions.Section}:{nameof(PredictorOptions.FetchTimeout)}).",
                 e
             );
         }
@@ -169,6 +228,27 @@ internal sealed partial class ModelLoader(
 
     private long MemoryOf(long fileBytes) =>
         options.Value.SessionOverheadBytes + (long)(fileBytes * options.Value.MemoryFactor);
+
+    private (IInferenceSession? Session, string? Unbatched) OpenOnGpu(
+        IInferenceEngine runtime,
+        string path,
+        ModelVersionSnapshot record,
+        ServingPolicy policy,
+        IReadOnlyList<InferenceTensor>? sample,
+        Action<ServingGpu?, long> reserve
+    )
+    {
+        var unbatched = UnbatchedOf(runtime, path, record, session: null);
+        var template = new DeviceLoadOptions(Device: "")
+        {
+            // Padding adds rows, which is safe only if rows are known to be independent.
+            MaxRows = unbatched is null
+                ? (policy.Batching ?? BatchingPolicy.Default).MaxBatchSize
+                : 0,
+            Sample = sample,
+        };
+        return (gpuLoader.Load(record, path, gpus.RequestOf(policy), template, reserve), unbatched);
+    }
 
     private (IInferenceSession Session, string? Unbatched) Open(
         IInferenceEngine runtime,
@@ -192,7 +272,7 @@ internal sealed partial class ModelLoader(
         IInferenceEngine runtime,
         string path,
         ModelVersionSnapshot record,
-        IInferenceSession session
+        IInferenceSession? session
     )
     {
         if (record.Unbatched is { } known)
@@ -202,9 +282,10 @@ internal sealed partial class ModelLoader(
             return BatchShapes.FindBatchingObstacle(record.Signature);
         // An older release recorded less at import, so read the rest from the file.
         var model = runtime.Read([new ModelSourceFile(record.Id.ToString(), path)], target: "");
+        using var temporary = session is null ? runtime.Load(path, record.Signature) : null;
         return BatchShapes.FindBatchingObstacle(model.Signature)
             ?? BatchShapes.FindRowAlignmentRisk(model.Signature)
-            ?? BatchSafetyCheck.Run(session, model.Facts, time: time);
+            ?? BatchSafetyCheck.Run(session ?? temporary!, model.Facts, time: time);
     }
 
     [LoggerMessage(

@@ -20,7 +20,7 @@ public sealed class PredictorOptions : ICheckedOptions
     public int SessionLimit { get; set; } = 4_096;
 
     /// <summary>
-    /// Memory budget in bytes for all loaded model versions. A version's memory use is estimated as its file size times
+    /// Memory budget in bytes for all model versions on the CPU. A version's memory use is estimated as its file size times
     /// <c>MemoryFactor</c>, plus <c>SessionOverheadBytes</c>. If a new version does not fit, the least recently used versions are evicted.
     /// A version that is larger than the whole budget is rejected. Default 4 GiB.
     /// </summary>
@@ -37,6 +37,17 @@ public sealed class PredictorOptions : ICheckedOptions
     /// <summary>Fixed memory overhead per version, in bytes. Default 256 KiB.</summary>
     [Range(0, 1L << 30)]
     public long SessionOverheadBytes { get; set; } = 256 << 10;
+
+    /// <summary>
+    /// GPU memory allowed for a version's activations, in addition to its file size times <c>MemoryFactor</c>. On CUDA, it doubles whenever
+    /// the version needs more. Default 64 MiB.
+    /// </summary>
+    [Range(1 << 20, 1L << 40)]
+    public long DeviceWorkspaceBytes { get; set; } = 64 << 20;
+
+    /// <summary>How long a GPU that failed stays unused before its model versions return to it. Default 5 min.</summary>
+    [Range(1, 86_400)]
+    public TimeSpan DeviceRetryDelay { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// Size of the thread pool for slow models. Fast models run directly on the calling thread. All loaded model versions share the pool.

@@ -11,6 +11,7 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Batching;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving;
@@ -25,6 +26,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private static readonly TimeSpan PolicyRefreshInterval = TimeSpan.FromSeconds(1);
 
     private readonly ModelLoader _loader;
+    private readonly ServingGpus _gpus;
     private readonly ModelRoutes _routes;
     private readonly ServingCounters _counters;
     private readonly PredictorOptions _options;
@@ -32,6 +34,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private readonly ILogger _logger;
     private readonly string _silo;
     private readonly ServingInstruments _instruments;
+    private readonly GpuInstruments _gpuInstruments;
 
     // The models that are ready to serve, readable without taking the lock.
     private readonly ConcurrentDictionary<ModelVersionId, LoadedModel> _warm = new();
@@ -42,6 +45,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
 
     public PredictorSessions(
         ModelLoader loader,
+        ServingGpus gpus,
         ModelRoutes routes,
         ServingCounters counters,
         InferenceThreads threads,
@@ -52,6 +56,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     )
     {
         _loader = loader;
+        _gpus = gpus;
         _routes = routes;
         _counters = counters;
         _options = options.Value;
@@ -69,6 +74,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             () => _warm.Values,
             () => Interlocked.Read(ref _reservedBytes)
         );
+        _gpuInstruments = new GpuInstruments(gpus, Index);
+        gpus.Failed += OnGpuFailed;
     }
 
     public bool Available { get; }
@@ -129,7 +136,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         }
     }
 
-    /// <summary>Loads a version now, ignoring the backoff delay of an earlier failure.</summary>
+    /// <summary>Loads a version now on its policy's device, ignoring the backoff delay of an earlier failure.</summary>
     public async Task<ModelResidence> LoadAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -141,7 +148,12 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 entry.Load = null;
         }
 
-        (await EnterAsync(version, cancellationToken)).Exit();
+        var model = await EnterAsync(version, cancellationToken);
+        model.Exit();
+        if (_gpus.All.Count > 0)
+            await MoveIfNeededAsync(model, await _loader.GetPolicyAsync(version.Name))
+                .WaitAsync(cancellationToken);
+
         lock (_gate)
             return _entries.TryGetValue(version, out var entry)
                 ? Describe(version, entry)
@@ -165,6 +177,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             model = _warm.GetValueOrDefault(version);
             Remove(version);
         }
+        _gpus.Forget(version);
         if (model is null)
             return;
 
@@ -201,6 +214,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             model.Release();
         }
         _instruments.Dispose();
+        _gpuInstruments.Dispose();
     }
 
     // Counts a load failure as a failed request, since no batcher exists yet to record it.
@@ -316,11 +330,14 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     {
         try
         {
-            var model = await _loader.LoadAsync(
-                version,
-                ThrowIfOverBudget,
-                bytes => Reserve(entry, bytes)
-            );
+            var model = (
+                await _loader.LoadAsync(
+                    version,
+                    ThrowIfOverBudget,
+                    (gpu, bytes) => Reserve(entry, gpu, bytes),
+                    needsGpu: false
+                )
+            )!;
             model.UsedAt = _time.GetTimestamp();
 
             long bytes;
@@ -342,8 +359,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         {
             lock (_gate)
             {
-                _reservedBytes -= entry.Bytes;
-                entry.Bytes = 0;
+                Charge(entry, gpu: null, bytes: 0);
                 entry.Error = error.Message;
                 // Don't remember versions that do not exist, since callers can request any name. Don't remember a silo failure either:
                 // it says nothing about the version, and the next request may reach another silo.
@@ -375,42 +391,17 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             );
     }
 
-    /// <summary>Reserves memory for a version that is about to load, evicting the least recently used versions until it fits.</summary>
-    private void Reserve(SessionEntry entry, long bytes)
-    {
-        List<LoadedModel> evicted = [];
-        lock (_gate)
-        {
-            entry.Bytes = bytes;
-            _reservedBytes += bytes;
-            while (
-                (_reservedBytes > _options.MaxSessionBytes || _warm.Count >= _options.SessionLimit)
-                && _warm.Values.MinBy(model => model.UsedAt) is { } oldest
-            )
-            {
-                Remove(oldest.Version);
-                evicted.Add(oldest);
-            }
-        }
-
-        foreach (var old in evicted)
-        {
-            LogEvicted(old.Version);
-            old.Release();
-        }
-    }
-
     /// <summary>Removes a version. The caller must hold the lock.</summary>
     private void Remove(ModelVersionId version)
     {
         if (_entries.Remove(version, out var entry))
-            _reservedBytes -= entry.Bytes;
+            Charge(entry, gpu: null, bytes: 0);
         // Remove the model even if it has no entry, as after a load that outlived its entry. Otherwise eviction would loop forever.
         if (_warm.TryRemove(version, out _))
             _revision++;
     }
 
-    /// <summary>Periodically refreshes the batching rules from the serving policy, in the background so that no request waits.</summary>
+    /// <summary>Periodically refreshes the batching rules and the device from the serving policy, in the background so that no request waits.</summary>
     private void RefreshPolicyIfStale(LoadedModel model, long now)
     {
         if (_time.GetElapsedTime(model.PolicyAt, now) < PolicyRefreshInterval)
@@ -428,9 +419,10 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             var route = await _routes.GetAsync(model.Version.Name, CancellationToken.None);
             model.Batcher.Rules = _loader.RulesOf(
                 route.Serving.Policy,
-                model.Signature,
+                model.Session,
                 model.Unbatched
             );
+            await MoveIfNeededAsync(model, route.Serving);
         }
         catch (Exception error)
         {
@@ -453,6 +445,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             MemoryBytes = entry.Bytes,
             MaxBatchSize = entry.Model?.Batcher.Rules.MaxRows ?? 1,
             Unbatched = entry.Model?.Unbatched ?? "",
+            Placement = DescribePlacement(entry.Model),
             Waiting = entry.Model?.Batcher.Waiting ?? 0,
             UsedAt = entry.Model is { UsedAt: > 0 and var used }
                 ? _time.GetUtcNow() - _time.GetElapsedTime(used)

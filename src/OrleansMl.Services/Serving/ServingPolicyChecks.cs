@@ -29,6 +29,9 @@ public static class ServingPolicyChecks
                 ]
                 : Array.Empty<string>(),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),
+            .. policy.Device is { } device && !Enum.IsDefined(device)
+                ? [$"device: expected auto, cpu, cuda or webgpu, got {device}."]
+                : Array.Empty<string>(),
         ];
     }
 }

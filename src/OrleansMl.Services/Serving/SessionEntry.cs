@@ -1,3 +1,5 @@
+using OrleansMl.Services.Serving.Devices;
+
 namespace OrleansMl.Services.Serving;
 
 /// <summary>The state of a version that is loading, loaded or failed on this silo. Guarded by the sessions' lock.</summary>
@@ -9,6 +11,9 @@ internal sealed class SessionEntry
 
     /// <summary>The memory charged to the version, reserved before loading.</summary>
     public long Bytes { get; set; }
+
+    /// <summary>The GPU whose budget is charged; null for the CPU's.</summary>
+    public ServingGpu? Gpu { get; set; }
 
     public int Failures { get; set; }
 

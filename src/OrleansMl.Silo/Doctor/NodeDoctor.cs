@@ -63,7 +63,17 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
             ? await CheckTrainingAsync(cancellationToken)
             : [];
-        return [.. await basics, .. training, .. CheckCodeNetwork(), .. CheckSandbox()];
+        var serving = await Task.WhenAll(
+            configuration
+                .ReadServingDevices()
+                .Devices.Select(gpu =>
+                    Check(
+                        $"serving {gpu.Device}",
+                        _ => Task.FromResult(OnnxDiagnostics.CheckDevice(gpu.Device))
+                    )
+                )
+        );
+        return [.. await basics, .. serving, .. training, .. CheckCodeNetwork(), .. CheckSandbox()];
 
         Task<DoctorCheck> Check(string name, Func<CancellationToken, Task<string>> check) =>
             GuardAsync(

@@ -25,6 +25,7 @@ using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Grains.Tests.Training;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Testing.Artifacts;
 using OrleansMl.Testing.Datasets;
 using OrleansMl.Testing.Federated;
@@ -69,17 +70,24 @@ internal sealed class GrainCluster : IAsyncDisposable
                     }
                 }
                 var definition = silos[Math.Min(index, silos.Count - 1)];
-                silo.UseSiloMetadata(
-                    new Dictionary<string, string>
-                    {
-                        [SiloMetadataKeys.Name] = Name(index),
-                        [SiloMetadataKeys.Roles] = definition.Roles,
-                        [SiloMetadataKeys.Accelerators] = string.Join(
-                            ',',
-                            definition.Devices.Select(device => device.Split(':')[0]).Distinct()
-                        ),
-                    }
-                );
+                var metadata = new Dictionary<string, string>
+                {
+                    [SiloMetadataKeys.Name] = Name(index),
+                    [SiloMetadataKeys.Roles] = definition.Roles,
+                    [SiloMetadataKeys.Accelerators] = string.Join(
+                        ',',
+                        definition.Devices.Select(device => device.Split(':')[0]).Distinct()
+                    ),
+                };
+                if (definition.Gpus.Length > 0)
+                {
+                    metadata[SiloMetadataKeys.ServingDevices] = string.Join(
+                        ',',
+                        definition.Gpus.Select(gpu => gpu.KindName)
+                    );
+                    silo.Services.AddSingleton(new ServingDeviceSettings(definition.Gpus));
+                }
+                silo.UseSiloMetadata(metadata);
                 silo.AddOrleansMlGrains();
                 silo.AddOutgoingGrainCallFilter(Calls);
                 silo.UseInMemoryReminderService();

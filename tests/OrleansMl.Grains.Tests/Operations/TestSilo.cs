@@ -1,3 +1,5 @@
+using OrleansMl.Services.Serving.Devices;
+
 namespace OrleansMl.Grains.Tests.Operations;
 
-internal sealed record TestSilo(string Roles, string[] Devices);
+internal sealed record TestSilo(string Roles, string[] Devices, params DeviceBudget[] Gpus);

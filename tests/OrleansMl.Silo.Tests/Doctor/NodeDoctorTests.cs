@@ -26,6 +26,16 @@ public sealed class NodeDoctorTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cuda_serving_device_names_the_package_that_it_needs()
+    {
+        var checks = await CheckAsync("--Silo:Roles=serve", "--Silo:ServingDevices=cuda:0=2GiB");
+
+        var failed = Assert.Single(checks, check => !check.Passed);
+        Assert.Equal("serving cuda:0", failed.Name);
+        Assert.Contains("Install the package orleansml-serving-cuda", failed.Detail);
+    }
+
+    [Fact]
     public async Task A_newer_schema_an_unusable_store_and_a_missing_worker_fail_and_the_database_is_unchanged()
     {
         var database = Path.Combine(Directory.CreateDirectory(Data).FullName, "oml.db");

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -225,7 +226,18 @@ internal static class RepositoryEndpoints
         return Results.Json(new { model_stats = statistics.Select(Describe) });
     }
 
-    private static object Describe(VersionStatistics of) =>
+    private static JsonNode Describe(VersionStatistics of)
+    {
+        var json = JsonSerializer.SerializeToNode(DescribeCounts(of))!;
+        if (of.Placements is not null)
+            json["placements"] = JsonSerializer.SerializeToNode(
+                of.Placements,
+                Contracts.ContractsJson.Options
+            );
+        return json;
+    }
+
+    private static object DescribeCounts(VersionStatistics of) =>
         new
         {
             name = of.Version.Name,

@@ -14,6 +14,8 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Devices;
+using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;
 
@@ -25,6 +27,7 @@ internal sealed partial class ModelServingGrain(
     [PersistentState("model-serving", GrainStorageNames.Default)]
         IPersistentState<ModelServingState> state,
     RoutePush push,
+    ServingSilos silos,
     IProjects projects,
     ModelScopeGuard scope,
     TimeProvider time,
@@ -92,6 +95,7 @@ internal sealed partial class ModelServingGrain(
                 $"cache: not supported for pipeline '{Model}', because cached predictions would become stale when one of its models changes. Enable caching on the pipeline's models instead."
             );
 
+        var deviceWarnings = CheckDevice(model, change.Policy.Device);
         await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);
         await RequireSequencesAsync(model, current.Policy, change.Policy, cancellationToken);
         var warnings = await FindWarningsAsync(
@@ -100,6 +104,7 @@ internal sealed partial class ModelServingGrain(
             change.Policy,
             cancellationToken
         );
+        warnings.AddRange(deviceWarnings);
 
         current = _state.Current;
         if (change.Expected is { } expected && expected != current.Revision)
@@ -132,6 +137,28 @@ internal sealed partial class ModelServingGrain(
         LogChanged(Model, snapshot.Revision, next.ChangedBy);
         await push.SendAsync(Model);
         return snapshot;
+    }
+
+    // A missing GPU is only a warning, because GPU silos may join later.
+    private string[] CheckDevice(ModelSnapshot model, ServingDevice? device)
+    {
+        if (device is not { } requested || requested == ServingDevice.Cpu)
+            return [];
+        if (model.IsPipeline)
+            throw new InvalidInputException(
+                $"device: not supported for pipeline '{Model}'. Set it on the pipeline's models instead."
+            );
+
+        return silos
+            .Up()
+            .Any(silo =>
+                silo.Gpus?.Working.Any(kind => ServingGpu.Satisfies(kind, requested)) == true
+            )
+            ? []
+            :
+            [
+                $"device: no silo has a working {ServingGpus.NameOf(requested)} (Silo:ServingDevices), so the model runs on the CPU for now.",
+            ];
     }
 
     // Requests routed to a version with different inputs are rejected as caller errors, which count against no

@@ -5,6 +5,7 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Grains.Scaling;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Devices;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Residency;
 
@@ -19,6 +20,7 @@ internal sealed class ServingSiloService(
     Silo silo,
     ILoggerFactory loggers,
     PredictorSessions sessions,
+    ServingGpus gpus,
     PipelinePredictor predictor,
     PipelinePlans pipelines,
     ILocalSiloDetails details,
@@ -60,6 +62,7 @@ internal sealed class ServingSiloService(
                 Waiting = sessions.Waiting,
                 IsWarmingUp = !warm.LocalWarmUp.IsCompleted,
                 CallsPerSecond = rebalancer.MeasureCallsPerSecond(),
+                Gpus = gpus.Report(),
             }
         );
     }
@@ -70,9 +73,7 @@ internal sealed class ServingSiloService(
         CancellationToken cancellationToken
     )
     {
-        var memory = sessions
-            .Index()
-            .ToDictionary(resident => resident.Version, resident => resident.MemoryBytes);
+        var residents = sessions.Index().ToDictionary(resident => resident.Version);
         return Task.FromResult<IReadOnlyList<VersionStatistics>>([
             .. counters
                 .All.Where(counted =>
@@ -82,7 +83,12 @@ internal sealed class ServingSiloService(
                 .Select(counted =>
                     counted.Read() with
                     {
-                        MemoryBytes = memory.GetValueOrDefault(counted.Version),
+                        MemoryBytes =
+                            residents.GetValueOrDefault(counted.Version)?.MemoryBytes ?? 0,
+                        Placements = residents.GetValueOrDefault(counted.Version)?.Placement
+                            is { } placement
+                            ? new[] { placement }
+                            : null,
                     }
                 ),
         ]);

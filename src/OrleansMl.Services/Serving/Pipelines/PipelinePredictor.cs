@@ -33,7 +33,7 @@ public sealed class PipelinePredictor(
         // A non-serving silo forwards the entire request.
         !local.Available || (plans.TryGet(version, out var plan) && plan is null)
             ? models.PredictAsync(version, request, cancellationToken)
-            : PredictHereAsync(version, request, cancellationToken);
+            : PlanAndPredictAsync(version, request, cancellationToken);
 
     /// <summary>Runs a pipeline or a plain model on this serving silo.</summary>
     public async ValueTask<InferenceResponse> PredictHereAsync(
@@ -80,6 +80,16 @@ public sealed class PipelinePredictor(
             await models.LoadAsync(route.Version, cancellationToken);
         }
     }
+
+    // A plain model goes through the cluster's predictor, because it may need another silo's GPU.
+    private async ValueTask<InferenceResponse> PlanAndPredictAsync(
+        ModelVersionId version,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    ) =>
+        await plans.GetAsync(version, cancellationToken) is null
+            ? await models.PredictAsync(version, request, cancellationToken)
+            : await PredictHereAsync(version, request, cancellationToken);
 
     // A pipeline has no batcher, which counts the requests of other models.
     private async ValueTask<IReadOnlyList<InferenceTensor>> RunCountedAsync(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving.Residency;
 
@@ -25,4 +26,8 @@ internal sealed record ServingReport
     /// <summary>The recent rate of calls to the silo's movable grains; null from a release that does not measure it.</summary>
     [Id(4)]
     public double? CallsPerSecond { get; init; }
+
+    /// <summary>The state of the silo's GPUs; null if it has none.</summary>
+    [Id(5)]
+    public GpuReport? Gpus { get; init; }
 }

@@ -1,17 +1,22 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving.Residency;
 
 /// <summary>A serving silo as this one sees it. Thread-safe.</summary>
-internal sealed class ServingSilo(SiloAddress address, string name)
+internal sealed class ServingSilo(SiloAddress address, string name, GpuReport? gpus)
 {
     private volatile HashSet<ModelVersionId> _warm = [];
+    private volatile GpuReport? _gpus = gpus;
     private int _calls;
     private int _waiting;
 
     public SiloAddress Address => address;
 
     public string Name => name;
+
+    /// <summary>Its GPUs as last reported, or as configured until then; null if it has none.</summary>
+    public GpuReport? Gpus => _gpus;
 
     /// <summary>The revision that was last reported; -1: none.</summary>
     public long Revision { get; private set; } = -1;
@@ -29,6 +34,7 @@ internal sealed class ServingSilo(SiloAddress address, string name)
     public void Reported(ServingReport report)
     {
         Volatile.Write(ref _waiting, report.Waiting);
+        _gpus = report.Gpus;
         if (report.Warm is { } warm)
             _warm = [.. warm];
         Revision = report.Revision;

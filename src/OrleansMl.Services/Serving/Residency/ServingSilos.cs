@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving.Residency;
 
@@ -14,6 +15,7 @@ namespace OrleansMl.Services.Serving.Residency;
 internal sealed partial class ServingSilos(
     IClusterMembershipService membership,
     ISiloMetadataCache metadata,
+    ILocalSiloDetails here,
     ServingSiloClient client,
     WarmSilos warm,
     IOptions<PredictorOptions> options,
@@ -26,11 +28,17 @@ internal sealed partial class ServingSilos(
     private IReadOnlyList<ServingSilo> _silos = [];
     private object? _seen;
     private bool _whole;
+    private volatile object? _seenWithoutGpus;
     private long _queriedAt;
     private Task _queryTask = Task.CompletedTask;
 
     public IReadOnlyList<string> Names =>
         [.. Up().Select(silo => silo.Name).Order(StringComparer.Ordinal)];
+
+    /// <summary>Whether any serving silo has a GPU. Takes no lock in a cluster without GPUs, because every prediction reads it.</summary>
+    public bool HaveGpus =>
+        !ReferenceEquals(_seenWithoutGpus, membership.CurrentSnapshot)
+        && Up().Any(static silo => silo.Gpus is not null);
 
     /// <summary>Returns the active serving silos.</summary>
     public IReadOnlyList<ServingSilo> Up()
@@ -60,11 +68,13 @@ internal sealed partial class ServingSilos(
                             ?? new ServingSilo(
                                 member.SiloAddress,
                                 values.GetValueOrDefault(SiloMetadataKeys.Name)
-                                    ?? member.SiloAddress.ToString()
+                                    ?? member.SiloAddress.ToString(),
+                                ReadGpus(values.GetValueOrDefault(SiloMetadataKeys.ServingDevices))
                             )
                     );
             }
             _seen = snapshot;
+            _seenWithoutGpus = _whole && up.TrueForAll(silo => silo.Gpus is null) ? snapshot : null;
             return _silos = up;
         }
     }
@@ -82,6 +92,43 @@ internal sealed partial class ServingSilos(
                     : $"Silo {but.Name} went down during the request to {version}, and no other serving silo is available; try again."
             );
         QueryAll(up);
+        return ChooseAmong(up, version);
+    }
+
+    /// <summary>Chooses another silo that would run the version on a GPU; null if there is none.</summary>
+    /// <param name="but">A silo to exclude because it just failed, or null.</param>
+    public ServingSilo? ChooseWithGpu(
+        ModelVersionId version,
+        ServingDevice requested,
+        ServingSilo? but
+    )
+    {
+        List<ServingSilo> up = [.. Up().Where(silo => silo != but)];
+        QueryAll(up);
+        var able = up.FindAll(silo =>
+            !silo.Address.Equals(here.SiloAddress) && silo.Gpus?.Accepts(version, requested) == true
+        );
+        return able.Count == 0 ? null : ChooseAmong(able, version);
+    }
+
+    public IServingSiloService At(ServingSilo silo) => client.At(silo.Address);
+
+    private static GpuReport? ReadGpus(string? kinds) =>
+        kinds is null
+            ? null
+            : new()
+            {
+                Working =
+                [
+                    .. Enum.GetValues<ServingDevice>()
+                        .Where(kind =>
+                            kinds.Split(',').Contains($"{kind}", StringComparer.OrdinalIgnoreCase)
+                        ),
+                ],
+            };
+
+    private ServingSilo ChooseAmong(List<ServingSilo> up, ModelVersionId version)
+    {
         var candidates = warm.Prefer(up, static silo => silo.Address);
         return candidates[
             ReplicaChoice.Choose(
@@ -97,8 +144,6 @@ internal sealed partial class ServingSilos(
             )
         ];
     }
-
-    public IServingSiloService At(ServingSilo silo) => client.At(silo.Address);
 
     public Task<InferenceResponse> PredictAsync(
         string silo,

@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Devices;
+
+namespace OrleansMl.Services.Serving.Devices;
+
+/// <summary>Checks this silo's GPUs at startup, and loads a version on the first one that can run it.</summary>
+internal sealed partial class GpuLoader(
+    ServingGpus gpus,
+    IOptions<PredictorOptions> options,
+    ILogger<GpuLoader> logger,
+    IDeviceEngine? engine = null
+) : IHostedService
+{
+    private IDeviceEngine Engine =>
+        engine
+        ?? throw new InvalidOperationException("This silo has GPUs, but no engine for them.");
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        foreach (var gpu in gpus.All)
+        {
+            try
+            {
+                var description = Engine.Describe(gpu.Name);
+                LogReady(gpu.Name, description, gpu.BudgetBytes);
+            }
+            catch (DeviceException error)
+            {
+                gpus.RecordOutage(gpu, error);
+            }
+        }
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Loads a version, or returns null if no GPU can run it. Blocks.</summary>
+    /// <param name="record">The version.</param>
+    /// <param name="path">Its file.</param>
+    /// <param name="requested">The policy's device.</param>
+    /// <param name="template">The load options, except for the device and its memory.</param>
+    /// <param name="reserve">Frees memory on a GPU, replacing the previous reservation.</param>
+    public GpuSession? Load(
+        ModelVersionSnapshot record,
+        string path,
+        ServingDevice requested,
+        DeviceLoadOptions template,
+        Action<ServingGpu?, long> reserve
+    )
+    {
+        if (requested == ServingDevice.Auto && Engine.FindCpuPreference(path) is { } reason)
+        {
+            gpus.PreferCpu(record.Id, reason);
+            return null;
+        }
+
+        foreach (var gpu in gpus.FindCandidates(record.Id, requested))
+        {
+            if (TryLoad(record, path, gpu, template, reserve) is { } session)
+                return new GpuSession(record.Id, session, gpu, gpus);
+        }
+        return null;
+    }
+
+    private IDeviceSession? TryLoad(
+        ModelVersionSnapshot record,
+        string path,
+        ServingGpu gpu,
+        DeviceLoadOptions template,
+        Action<ServingGpu?, long> reserve
+    )
+    {
+        // Each attempt that reaches its memory limit doubles the workspace, until the budget is too small.
+        while (true)
+        {
+            try
+            {
+                // A missing driver must not cost other versions their memory.
+                Engine.Describe(gpu.Name);
+                var bytes = EstimateMemory(record.Id, path, gpu);
+                reserve(gpu, bytes);
+                return Engine.Load(
+                    path,
+                    record.Signature,
+                    template with
+                    {
+                        Device = gpu.Name,
+                        MemoryLimit = bytes,
+                    }
+                );
+            }
+            catch (DeviceException error)
+            {
+                gpus.RecordFailure(record.Id, gpu, error);
+                if (error.Fault != DeviceFault.MemoryLimit)
+                    return null;
+            }
+        }
+    }
+
+    private long EstimateMemory(ModelVersionId version, string path, ServingGpu gpu)
+    {
+        var weights = (long)(new FileInfo(path).Length * options.Value.MemoryFactor);
+        var bytes = weights + gpus.WorkspaceOf(version);
+        return bytes <= gpu.BudgetBytes
+            ? bytes
+            : throw new DeviceException(
+                DeviceFault.Unsupported,
+                $"The version needs {bytes:N0} bytes on {gpu.Name}, but the device's budget is {gpu.BudgetBytes:N0} bytes (Silo:ServingDevices)."
+            );
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "Serving on {Device} ({Description}) with a memory budget of {Bytes} bytes."
+    )]
+    private partial void LogReady(string device, string description, long bytes);
+}

@@ -1,0 +1,54 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Devices;
+
+namespace OrleansMl.Services.Serving.Devices;
+
+/// <summary>A version on one of this silo's GPUs. A device failure makes the version move, and tells the caller to retry.</summary>
+internal sealed class GpuSession(
+    ModelVersionId version,
+    IDeviceSession session,
+    ServingGpu gpu,
+    ServingGpus gpus
+) : IInferenceSession
+{
+    private DeviceException? _failure;
+
+    public ServingGpu Gpu => gpu;
+
+    public IReadOnlyDictionary<string, int> CpuNodes => session.CpuNodes;
+
+    public ModelSignature Signature => session.Signature;
+
+    public long? InlineVolume => null;
+
+    public IReadOnlyList<InferenceTensor> Run(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory = null
+    )
+    {
+        // Requests that were queued at the time of the failure must not use the device.
+        if (Volatile.Read(ref _failure) is { } earlier)
+            throw CreateError(earlier);
+
+        try
+        {
+            return session.Run(inputs, outputs, memory);
+        }
+        catch (DeviceException error)
+        {
+            if (Interlocked.CompareExchange(ref _failure, error, null) is null)
+                gpus.RecordFailure(version, gpu, error);
+            throw CreateError(error);
+        }
+    }
+
+    public void Dispose() => session.Dispose();
+
+    // The inner exception is omitted, because it cannot be sent to other silos.
+    private UnavailableException CreateError(DeviceException error) =>
+        new($"Model version {version} is being loaded again; retry the request. {error.Message}");
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Devices;
+
+namespace OrleansMl.Grains.Tests.Serving.Devices;
+
+/// <summary>GPUs whose sessions echo their first input, and fail on demand.</summary>
+internal sealed class FakeGpus : IDeviceEngine
+{
+    /// <summary>By device, the fault with which its runs fail.</summary>
+    public ConcurrentDictionary<string, DeviceFault> RunFaults { get; } = new();
+
+    /// <summary>The memory limit below which a load fails.</summary>
+    public long NeededBytes { get; set; }
+
+    public string? CpuPreference { get; set; }
+
+    /// <summary>The device of each run.</summary>
+    public ConcurrentQueue<string> Runs { get; } = new();
+
+    public string Describe(string device) => "fake";
+
+    public string? FindCpuPreference(string path) => CpuPreference;
+
+    public IDeviceSession Load(string path, ModelSignature signature, DeviceLoadOptions options) =>
+        options.MemoryLimit >= NeededBytes
+            ? new Session(this, options.Device, signature)
+            : throw new DeviceException(DeviceFault.MemoryLimit, "The arena is too small.");
+
+    private sealed class Session(FakeGpus gpus, string device, ModelSignature signature)
+        : IDeviceSession
+    {
+        public ModelSignature Signature => signature;
+
+        public long? InlineVolume => null;
+
+        public IReadOnlyDictionary<string, int> CpuNodes { get; } = new Dictionary<string, int>();
+
+        public double Difference => 0;
+
+        public IReadOnlyList<InferenceTensor> Run(
+            IReadOnlyList<InferenceTensor> inputs,
+            IReadOnlyList<string> outputs,
+            TensorMemory? memory
+        )
+        {
+            if (gpus.RunFaults.TryGetValue(device, out var fault))
+                throw new DeviceException(fault, $"The device {device} failed.");
+
+            gpus.Runs.Enqueue(device);
+            return [inputs[0] with { Name = "y" }];
+        }
+
+        public void Dispose() { }
+    }
+}
