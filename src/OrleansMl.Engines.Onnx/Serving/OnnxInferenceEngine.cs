@@ -163,7 +163,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     private InvalidInputException TooSlow(string what, Exception inner) =>
         new($"the model's {what} took longer than {_options.LoadTimeout.TotalSeconds} s.", inner);
 
-    private SessionOptions CreateOptions(Action<SessionOptions>? configure)
+    private SessionOptions CreateOptions(Action<SessionOptions>? configure = null)
     {
         var created = new SessionOptions
         {

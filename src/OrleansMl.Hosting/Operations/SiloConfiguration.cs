@@ -130,7 +130,7 @@ internal sealed class SiloConfiguration
             return new(budgets);
 
         var limit = Fill(PredictorOptions.Section, new PredictorOptions()).MaxSessionBytes;
-        var added = new DeviceBudget($"cuda:{onnx.DeviceId}", limit);
+        var added = new GpuBudget($"cuda:{onnx.DeviceId}", limit);
         return new(
             [.. budgets.Append(added).DistinctBy(budget => budget.Device, StringComparer.Ordinal)],
             ServingDevice.Cuda

@@ -170,8 +170,8 @@ internal sealed class SiloOptions
     }
 
     /// <summary>Returns the valid entries of <see cref="ServingDevices"/>.</summary>
-    public IReadOnlyList<DeviceBudget> ServingBudgets() =>
-        [.. ServingDevices.Select(DeviceBudget.Parse).OfType<DeviceBudget>()];
+    public IReadOnlyList<GpuBudget> ServingBudgets() =>
+        [.. ServingDevices.Select(GpuBudget.Parse).OfType<GpuBudget>()];
 
     /// <summary>
     /// Returns the devices of the compute slots. A GPU node always has a CPU slot, so that CPU-only tasks use its cores without occupying a
@@ -188,7 +188,7 @@ internal sealed class SiloOptions
 
     private IEnumerable<string> ValidateServingDevices()
     {
-        foreach (var entry in ServingDevices.Where(entry => DeviceBudget.Parse(entry) is null))
+        foreach (var entry in ServingDevices.Where(entry => GpuBudget.Parse(entry) is null))
             yield return $"expected cuda:N or webgpu:N with an optional budget, as in cuda:0=8GiB or webgpu:0=512MiB, got '{entry}'.";
 
         var budgets = ServingBudgets();

@@ -8,7 +8,7 @@ namespace OrleansMl.Hosting.Serving;
 /// <summary>Keeps training out of the serving budget of a GPU that is also a compute slot. LibTorch would otherwise cache all free memory.</summary>
 /// <param name="shared">The budgets of the GPUs that both serve and train.</param>
 internal sealed partial class SharedGpuMemory(
-    IReadOnlyList<DeviceBudget> shared,
+    IReadOnlyList<GpuBudget> shared,
     GpuSource gpus,
     ILogger<SharedGpuMemory> logger
 ) : IHostedLifecycleService
@@ -23,7 +23,7 @@ internal sealed partial class SharedGpuMemory(
     /// <exception cref="InvalidOperationException">A GPU's memory is unknown, or its budget leaves none.</exception>
     public static string CreateSettings(
         string? configured,
-        IReadOnlyList<DeviceBudget> shared,
+        IReadOnlyList<GpuBudget> shared,
         IReadOnlyDictionary<string, long> totals
     )
     {

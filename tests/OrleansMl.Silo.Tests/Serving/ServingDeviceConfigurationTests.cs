@@ -14,7 +14,7 @@ public sealed class ServingDeviceConfigurationTests
             [
                 new("cuda:0", 8L << 30),
                 new("cuda:1", 4L << 30),
-                new DeviceBudget("webgpu:0", 512 << 20),
+                new GpuBudget("webgpu:0", 512 << 20),
             ],
             Read("--Silo:ServingDevices=cuda:0=8GiB,cuda:1,webgpu:0=512MiB").Devices
         );

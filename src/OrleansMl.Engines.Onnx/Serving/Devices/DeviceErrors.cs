@@ -64,10 +64,14 @@ internal static class DeviceErrors
             if (texts.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase)))
                 return new DeviceException(
                     fault,
-                    $"The device {device} failed: {OnnxErrors.Shorten(error.Message)}",
+                    $"The device {device} failed: {Summarize(error)}",
                     error
                 );
         }
         return null;
     }
+
+    /// <summary>Returns an error's message without the C++ signature and the assertion that may precede its reason.</summary>
+    public static string Summarize(Exception error) =>
+        OnnxErrors.Shorten(error.Message.Split(" was false. ")[^1]);
 }

@@ -55,7 +55,7 @@ internal sealed class OnnxDeviceEngine(
             throw DeviceErrors.Translate(native, device.Name)
                 ?? new DeviceException(
                     IsTemporary(error) ? DeviceFault.Failed : DeviceFault.Unsupported,
-                    $"The model does not run on {device.Name}: {OnnxErrors.Shorten(native.Message)}",
+                    $"The model does not run on {device.Name}: {DeviceErrors.Summarize(native)}",
                     error
                 );
         }

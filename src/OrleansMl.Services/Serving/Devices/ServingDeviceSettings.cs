@@ -6,6 +6,6 @@ namespace OrleansMl.Services.Serving.Devices;
 /// <param name="Devices">The GPUs and their budgets.</param>
 /// <param name="Default">The device for models whose serving policy names none.</param>
 public sealed record ServingDeviceSettings(
-    IReadOnlyList<DeviceBudget> Devices,
+    IReadOnlyList<GpuBudget> Devices,
     ServingDevice Default = ServingDevice.Cpu
 );

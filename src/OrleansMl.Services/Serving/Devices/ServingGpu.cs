@@ -4,7 +4,7 @@ using OrleansMl.Services.Serving.Batching;
 namespace OrleansMl.Services.Serving.Devices;
 
 /// <summary>One of this silo's GPUs. Thread-safe.</summary>
-internal sealed class ServingGpu(DeviceBudget budget, TimeProvider time) : IDisposable
+internal sealed class ServingGpu(GpuBudget budget, TimeProvider time) : IDisposable
 {
     private long _reservedBytes;
     private long _failures;

@@ -7,7 +7,7 @@ namespace OrleansMl.Services.Serving.Devices;
 /// <summary>A GPU that serves models, and the memory that they may use on it.</summary>
 /// <param name="Device">The device, such as <c>cuda:0</c>.</param>
 /// <param name="Bytes">The memory budget.</param>
-public sealed partial record DeviceBudget(string Device, long Bytes)
+public sealed partial record GpuBudget(string Device, long Bytes)
 {
     private const long DefaultBytes = 4L << 30;
 
@@ -18,7 +18,7 @@ public sealed partial record DeviceBudget(string Device, long Bytes)
     public ServingDevice Kind => Enum.Parse<ServingDevice>(KindName, ignoreCase: true);
 
     /// <summary>Reads <c>cuda:0</c> or <c>webgpu:0=512MiB</c>; null if the text has another form.</summary>
-    public static DeviceBudget? Parse(string text)
+    public static GpuBudget? Parse(string text)
     {
         if (Syntax().Match(text) is not { Success: true } match)
             return null;

@@ -9,7 +9,7 @@ using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Grains.Tests.Serving.Devices;
 
-public sealed class DevicePlacementTests : IAsyncDisposable
+public sealed class GpuPlacementTests : IAsyncDisposable
 {
     // Room for one version with the default workspace.
     private const long Budget = 100 << 20;
@@ -37,7 +37,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
     {
         await StartAsync(
             Silo(new("cuda:0", 3 * Budget), new("cuda:1", Budget)),
-            Silo(new DeviceBudget("cuda:2", Budget))
+            Silo(new GpuBudget("cuda:2", Budget))
         );
         await AddAsync("a", ServingDevice.Cuda);
         await AddAsync("neighbor", ServingDevice.Cuda);
@@ -58,7 +58,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
     [Fact]
     public async Task A_version_that_exceeds_its_workspace_gets_more_until_the_budget_is_too_small()
     {
-        await StartAsync(Silo(new DeviceBudget("cuda:0", 3 * Budget)));
+        await StartAsync(Silo(new GpuBudget("cuda:0", 3 * Budget)));
         await AddAsync("fits", ServingDevice.Cuda);
         await AddAsync("huge", ServingDevice.Cuda);
 
@@ -76,7 +76,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
     [Fact]
     public async Task Auto_leaves_a_small_model_on_the_cpu_and_a_new_policy_moves_it()
     {
-        await StartAsync(Silo(new DeviceBudget("webgpu:0", Budget)));
+        await StartAsync(Silo(new GpuBudget("webgpu:0", Budget)));
         _gpus.CpuPreference = "It is small.";
         await AddAsync("a", ServingDevice.Auto);
         await PredictAsync("a");
@@ -102,7 +102,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
     [Fact]
     public async Task A_silo_stops_forwarding_a_version_that_the_gpu_silo_runs_on_its_cpu()
     {
-        await StartAsync(Silo(), Silo(new DeviceBudget("cuda:0", Budget)));
+        await StartAsync(Silo(), Silo(new GpuBudget("cuda:0", Budget)));
         _gpus.CpuPreference = "It is small.";
         await AddAsync("a", ServingDevice.Auto);
 
@@ -114,7 +114,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
     [Fact]
     public async Task Without_the_device_the_policy_warns_and_the_cpu_serves()
     {
-        await StartAsync(Silo(new DeviceBudget("webgpu:0", Budget)));
+        await StartAsync(Silo(new GpuBudget("webgpu:0", Budget)));
 
         var set = await AddAsync("a", ServingDevice.Cuda);
         await PredictAsync("a");
@@ -132,7 +132,7 @@ public sealed class DevicePlacementTests : IAsyncDisposable
         File.Delete(_file);
     }
 
-    private static TestSilo Silo(params DeviceBudget[] gpus) => new("gateway,serve", [], gpus);
+    private static TestSilo Silo(params GpuBudget[] gpus) => new("gateway,serve", [], gpus);
 
     private async Task StartAsync(params TestSilo[] silos) =>
         _cluster = await GrainCluster.StartAsync(
