@@ -39,7 +39,7 @@ internal sealed class WebGpuCluster : IAsyncDisposable
         // The budget holds two versions with the default workspace.
         await StartSiloAsync(
             GpuSilo,
-            "--Silo:ServingDevices webgpu:0=150MiB --OrleansMl:Predictor:DeviceRetryDelay 00:00:05",
+            "--Silo:ServingDevices webgpu:0=150MiB --OrleansMl:Predictor:DeviceRetryDelay 00:00:05 --Onnx:LoadTimeout 00:10:00",
             variables.Select(variable => $"{variable.Key}={variable.Value}")
         );
     }

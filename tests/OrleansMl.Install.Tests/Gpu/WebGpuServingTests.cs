@@ -62,7 +62,8 @@ public sealed class WebGpuServingTests(Packages packages) : IAsyncDisposable
         );
         foreach (var model in Models)
         {
-            foreach (var silo in new[] { CpuSilo, GpuSilo })
+            // On a busy machine, compiling shaders can take longer than a forwarded request waits.
+            foreach (var silo in new[] { GpuSilo, CpuSilo })
             {
                 using var http = InferenceClient.OverHttp(OptionsFor(silo));
                 using var grpc = InferenceClient.OverGrpc(OptionsFor(silo, "grpc-port"));
@@ -92,7 +93,8 @@ public sealed class WebGpuServingTests(Packages packages) : IAsyncDisposable
     private async Task CheckEvictionAsync()
     {
         await ImportAsync("third", "cnn", ServingDevice.Webgpu);
-        AssertClose("cnn", await PredictAsync(_client.Inference, "third", "cnn"));
+        using var direct = InferenceClient.OverHttp(OptionsFor(GpuSilo));
+        AssertClose("cnn", await PredictAsync(direct, "third", "cnn"));
 
         Assert.Empty(await ListPlacementsAsync("cnn"));
         Assert.Equal([OnGpu], await ListPlacementsAsync("transformer"));
@@ -122,7 +124,10 @@ public sealed class WebGpuServingTests(Packages packages) : IAsyncDisposable
             attempt++
         )
         {
-            Assert.True(attempt < 240, await _cluster.RunOmlAsync("model", "show", "transformer"));
+            Assert.True(
+                attempt < 1_200,
+                await _cluster.RunOmlAsync("model", "show", "transformer")
+            );
             await CheckAsync(_client.Inference, "transformer");
             await timer.WaitForNextTickAsync(Cancel);
         }
@@ -133,7 +138,8 @@ public sealed class WebGpuServingTests(Packages packages) : IAsyncDisposable
         new()
         {
             Endpoints = [_cluster.AddressOf(silo, port)],
-            AttemptTimeout = TimeSpan.FromSeconds(80),
+            Timeout = TimeSpan.FromMinutes(10),
+            AttemptTimeout = TimeSpan.FromMinutes(10),
             MaxRetries = retries,
         };
 

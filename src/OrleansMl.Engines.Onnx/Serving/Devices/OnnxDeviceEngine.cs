@@ -105,7 +105,7 @@ internal sealed class OnnxDeviceEngine(
         try
         {
             var cpuNodes = CountCpuNodes(native, device.Name);
-            return new OnnxDeviceSession(session, cpuNodes, Verify(session, device, parity));
+            return new OnnxDeviceSession(session, cpuNodes, Verify(session, options, parity));
         }
         catch
         {
@@ -120,12 +120,18 @@ internal sealed class OnnxDeviceEngine(
         }
     }
 
-    private double Verify(OnnxInferenceSession session, OnnxDevice device, DeviceParity parity)
+    private double Verify(
+        OnnxInferenceSession session,
+        DeviceLoadOptions options,
+        DeviceParity parity
+    )
     {
-        using var deadline = new Deadline(time, _options.LoadTimeout, session.Terminate);
+        // Each batch size may compile shaders of its own.
+        var timeout = _options.LoadTimeout * (1 + PaddedSizes.UpTo(options.MaxRows).Count());
+        using var deadline = new Deadline(time, timeout, session.Terminate);
         try
         {
-            var difference = parity.Verify(session, device.Name);
+            var difference = parity.Verify(session, options.Device);
             deadline.Dispose();
             return deadline.Passed ? throw TooSlow() : difference;
         }
@@ -137,7 +143,7 @@ internal sealed class OnnxDeviceEngine(
         DeviceException TooSlow() =>
             new(
                 DeviceFault.Failed,
-                $"The model's warm-up on {device.Name} took longer than {_options.LoadTimeout.TotalSeconds} s (Onnx:LoadTimeout)."
+                $"The model's warm-up on {options.Device} took longer than {timeout.TotalSeconds} s (Onnx:LoadTimeout for each batch size)."
             );
     }
 }

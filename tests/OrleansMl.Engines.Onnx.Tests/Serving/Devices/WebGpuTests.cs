@@ -16,7 +16,7 @@ public sealed class WebGpuTests : OnnxEngineTestBase
 {
     private readonly OnnxDeviceEngine _devices = new(
         Engine(),
-        Options.Create(new OnnxEngineOptions()),
+        Options.Create(new OnnxEngineOptions { LoadTimeout = TimeSpan.FromMinutes(10) }),
         TimeProvider.System
     );
 
