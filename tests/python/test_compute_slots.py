@@ -3,6 +3,7 @@
 import json
 
 import numpy as np
+import onnx
 import pandas as pd
 import pytest
 from PIL import Image
@@ -113,17 +114,20 @@ def test_trees_are_scored_on_a_cpu_and_cannot_ask_for_a_gpu(node, tmp_path):
     for path in ["/api/v1/jobs", "/api/v1/work/evaluate"]:
         status, problem = silo.http("POST", path, {"model": "trees", "dataset": "line"} | compute("cuda"))
         assert status == 400
-        assert "trees@1 cannot run on a GPU, because the operator ai.onnx.ml.TreeEnsemble" in problem["detail"]
+        assert "trees@1 cannot run on a GPU, because the operator ai.onnx.ml.TreeEnsemble" in problem["error"]
 
 
-def test_the_analyses_of_a_full_report_take_the_requested_slot(node):
+def test_the_gradients_of_an_imported_model_are_computed_on_the_requested_slot(node, tmp_path):
     silo, _ = node
-    cheap = ["--set", "shadow_models=0", "--set", "attack_steps=2", "--set", "ig_steps=2"]
+    graph = "slope (float[N, 1] x) => (float[N, 1] y) <float[1, 1] weight = {0.3}> { y = MatMul(x, weight) }"
+    onnx.save(onnx.parser.parse_model('<ir_version: 8, opset_import: ["": 17]>' + graph), tmp_path / "slope.onnx")
+    silo.oml("model", "import", "slope", tmp_path / "slope.onnx", "--dataset", "line", "--target", "y")
 
-    silo.oml("model", "report", "linear", "--full", "--accelerator", "cpu", *cheap)
+    silo.oml("model", "report", "slope", "--full", "--accelerator", "cuda", "--set", "attack_steps=2")
 
-    tasks = silo.http("GET", "/api/v1/work?kind=report-analysis")[1]["items"]
-    assert {device(silo.http("GET", f"/api/v1/work/{task['id']}")[1]) for task in tasks} == {"cpu:0"}
+    tasks = [item["key"] for item in silo.http("GET", "/api/v1/work")[1]["items"]]
+    analyses = [silo.http("GET", f"/api/v1/work/{task}")[1] for task in tasks if task.startswith("analysis-")]
+    assert {device(task) for task in analyses} == {"cuda:0"}
 
 
 def test_a_cluster_without_compute_slots_still_scores_and_evaluates(start_silo, photos, tmp_path):
