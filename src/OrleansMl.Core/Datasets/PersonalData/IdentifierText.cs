@@ -108,7 +108,7 @@ public static partial class IdentifierText
     private static partial Regex Number();
 
     [GeneratedRegex(
-        @"^\+[1-9]([ ()/-]{0,2}[0-9]){6,14}\z",
+        @"^\+[1-9]([ ()/-]{0,2}[0-9]){7,14}\z",
         RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
