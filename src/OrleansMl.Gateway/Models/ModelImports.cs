@@ -111,7 +111,12 @@ internal sealed class ModelImports(
         return Task.Factory.StartNew(
             () =>
             {
-                var (read, signature) = Read(upload, step.Folder.NextFile(), options);
+                var (read, signature) = Read(
+                    upload,
+                    step.Folder.NextFile(),
+                    options,
+                    isUpgradeOpen: false
+                );
                 var inputs = InSample(() => CheckSample(model, signature, sample));
                 return step.Derive(read.Path, inputs, cancellationToken);
             },
