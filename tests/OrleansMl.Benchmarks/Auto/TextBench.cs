@@ -65,20 +65,11 @@ internal static class TextBench
             table => peers[table]["tfidf"]
         );
         if (encoder is [var folder])
-        {
             await silo.OmlAsync(["model", "import", "minilm", folder], cancellationToken);
-            rows.AddRange(
-                await CompareAsync(
-                    "template with the encoder",
-                    tables,
-                    table => TrainTemplateAsync(silo, table, "encoded", cancellationToken),
-                    table => peers[table]["tfidf"]
-                )
-            );
-        }
 
+        // The searches come first, so that they pay for the embeddings.
         var budget =
-            options.More.Length == 0 ? 60 : int.Parse(options.More, CultureInfo.InvariantCulture);
+            options.More.Length == 0 ? 120 : int.Parse(options.More, CultureInfo.InvariantCulture);
         rows.AddRange(
             await CompareAsync(
                 $"auto, {budget} s",
@@ -87,6 +78,15 @@ internal static class TextBench
                 table => peers[table].Values.Max()
             )
         );
+        if (encoder.Length > 0)
+            rows.AddRange(
+                await CompareAsync(
+                    "template with the encoder",
+                    tables,
+                    table => TrainTemplateAsync(silo, table, "encoded", cancellationToken),
+                    table => peers[table]["tfidf"]
+                )
+            );
         return new BenchReport(BenchReport.DescribeMachine(), rows);
 
         async Task<double> SearchAsync(AutoTable table)
