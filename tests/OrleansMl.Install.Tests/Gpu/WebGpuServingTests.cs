@@ -258,15 +258,14 @@ public sealed class WebGpuServingTests(Packages packages) : IAsyncDisposable
             $"{model}-scored",
             version: null,
             scored,
-            cancellationToken: Cancel
+            new() { Format = DatasetExportFormat.Csv },
+            Cancel
         );
         return
         [
             .. (await File.ReadAllLinesAsync(scored, Cancel))
                 .Skip(1)
-                .SelectMany(line =>
-                    line.Split([',', '"', '[', ']', ' '], StringSplitOptions.RemoveEmptyEntries)
-                )
+                .SelectMany(line => line.Split(','))
                 .Select(cell => float.Parse(cell, CultureInfo.InvariantCulture)),
         ];
     }
