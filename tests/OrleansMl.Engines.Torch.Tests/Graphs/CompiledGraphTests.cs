@@ -208,6 +208,25 @@ public sealed class CompiledGraphTests : IDisposable
         Assert.Equal((true, false), (compiled.HasDropout, idle.HasDropout));
     }
 
+    [Fact]
+    public void Batch_normalization_differentiates_statistics_that_the_graph_computes()
+    {
+        var graph = new TestGraph()
+            .Random("scale", 3)
+            .Random("bias", 3)
+            .Random("source", 3)
+            .Node("Exp", "source", "statistic")
+            .Node("BatchNormalization", "x scale bias statistic statistic", "y");
+        var parameters = graph.Parameters("scale bias source");
+        using var compiled = graph.Compile(parameters);
+        var (x, source) = (randn(4, 3), parameters["source"].detach().clone().requires_grad_());
+
+        compiled.Run([x], training: true)[0].sum().backward();
+        ((x - source.exp()) / (source.exp() + 1e-5).sqrt() * parameters["scale"]).sum().backward();
+
+        AssertClose(source.grad!, parameters["source"].grad!);
+    }
+
     [Theory]
     [InlineData("scale bias mean variance", true, true, true)]
     [InlineData("scale bias mean variance", true, false, false)]

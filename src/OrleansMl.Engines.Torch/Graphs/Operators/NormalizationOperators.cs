@@ -14,7 +14,8 @@ internal static class NormalizationOperators
         RequireChannels(x, op.All[1..]);
 
         // LibTorch's kernel does not differentiate statistics that the graph computes itself.
-        if (mean.requires_grad || variance.requires_grad)
+        var isStored = op.Value(3).IsParameter && op.Value(4).IsParameter;
+        if (!isStored && (mean.requires_grad || variance.requires_grad))
         {
             var factor = scale * (variance + Epsilon(op)).rsqrt();
             var centered = x.Widened() - mean.Along(x, 1);
@@ -25,13 +26,21 @@ internal static class NormalizationOperators
         var isTraining =
             op.Mode.IsTraining
             && (scale.requires_grad || !op.Value(1).IsParameter)
-            && op.Value(3).IsParameter
-            && op.Value(4).IsParameter
+            && isStored
             && x.numel() > x.shape[1];
         var momentum = 1 - op.Float("momentum", 0.9);
         return
         [
-            F.batch_norm(x, mean, variance, scale, op[2], isTraining, momentum, Epsilon(op)),
+            F.batch_norm(
+                x,
+                mean.requires_grad ? mean.detach() : mean,
+                variance.requires_grad ? variance.detach() : variance,
+                scale,
+                op[2],
+                isTraining,
+                momentum,
+                Epsilon(op)
+            ),
             mean,
             variance,
         ];
