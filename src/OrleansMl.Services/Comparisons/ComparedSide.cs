@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Comparisons;
@@ -15,6 +16,8 @@ internal sealed record ComparedSide(
 ) : IDisposable
 {
     private readonly Dictionary<string, UnknownLabels> _unknownByOutput = [];
+    private long _rejectedRows;
+    private string? _firstRejection;
 
     /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
     public FeatureJoinSummary? Features { get; private set; }
@@ -37,6 +40,19 @@ internal sealed record ComparedSide(
         if (cells.Count > 0)
             Imputed = Imputations.Add(Imputed ?? [], cells);
     }
+
+    /// <summary>Counts rows that the version cannot score.</summary>
+    public void CountRejected(IReadOnlyList<CellNote> rows)
+    {
+        _rejectedRows += rows.Count;
+        _firstRejection ??= rows is [var first, ..] ? first.Text : null;
+    }
+
+    /// <summary>Returns a warning about the rows that the version cannot score; null if there are none.</summary>
+    public string? DescribeRejected() =>
+        _rejectedRows == 0
+            ? null
+            : $"{Model} cannot score {Plurals.Count(_rejectedRows, "row")}, which the metrics omit. First error: {_firstRejection?.TrimEnd('.')}.";
 
     /// <summary>Counts a true label that matches no class of an output.</summary>
     public void CountUnknown(ComparedOutput output, string label)

@@ -150,6 +150,7 @@ public sealed class ModelComparer(
         var warnings = models
             .Select(version => UnseenRows.Warn(version, dataset))
             .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
+            .Concat(sides.Select(side => side.DescribeRejected()))
             .OfType<string>()
             .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
             .ToList();
@@ -165,6 +166,9 @@ public sealed class ModelComparer(
             );
             warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
         }
+        if (unanswered == 0 && !first.HasScored && first.DescribeRejected() is { } rejection)
+            throw new InvalidInputException(rejection);
+
         // If the candidate failed to predict rows, report that instead.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
@@ -318,6 +322,7 @@ public sealed class ModelComparer(
     {
         side.HasScored |= predicted.Rows.Length > 0;
         side.CountImputed(predicted.Imputed);
+        side.CountRejected(predicted.Refused);
         return [.. side.Outputs.Select(ScoreOutput)];
 
         Dictionary<int, ScoredPrediction> ScoreOutput(ComparedOutput output)

@@ -64,14 +64,14 @@ public sealed class ScoreDelivery(
         );
     }
 
-    // Connections report an outage as a conflict, which would end the job without another attempt.
+    // Connections report an outage as a conflict, which would end the job without another attempt. The pause keeps it from using up the attempts.
     private async Task RetryableAsync(Task call, CancellationToken cancellationToken)
     {
         try
         {
             await call;
         }
-        catch (ConflictException error)
+        catch (Exception error) when (error is ConflictException or UnavailableException)
         {
             await Task.Delay(OutagePause, time, cancellationToken);
             throw new UnavailableException(error.Message, error);

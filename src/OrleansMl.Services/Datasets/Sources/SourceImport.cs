@@ -29,6 +29,13 @@ public sealed class SourceImport(
 {
     private const int MaxListedVersions = 5;
 
+    // The task has a single attempt, but a source's deadlock or failover passes within seconds.
+    private static readonly TimeSpan[] RetryDelays =
+    [
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromSeconds(10),
+    ];
+
     private readonly SyncPositions _positions = new(grains, projects, store);
 
     internal async Task<ImportedDataset> RunAsync(
@@ -38,6 +45,7 @@ public sealed class SourceImport(
     )
     {
         var dataset = grains.GetGrain<IDatasetSyncGrain>(work.Document.Dataset);
+        var retries = 0;
         while (true)
         {
             // The source may have grown since an earlier attempt committed, so reading it again would give other rows.
@@ -49,6 +57,10 @@ public sealed class SourceImport(
             {
                 if (await TryImportAsync(work, stages, start, cancellationToken) is { } imported)
                     return imported;
+            }
+            catch (UnavailableException) when (retries < RetryDelays.Length)
+            {
+                await Task.Delay(RetryDelays[retries++], time, cancellationToken);
             }
             catch (ConflictException)
             {
