@@ -29,7 +29,15 @@ internal static unsafe class OnnxNativeApi
     private const int GetTypeAndShapeReferenceSlot = 414;
 
     private static readonly nint* Functions = Load();
-    private static readonly nint CpuMemory = OrtMemoryInfo.DefaultInstance.DangerousGetHandle();
+
+    // OrtMemoryInfo.DefaultInstance has the memory type CpuOutput, with which the WebGPU plug-in aborts the process for some graphs.
+    private static readonly OrtMemoryInfo CpuMemoryInfo = new(
+        OrtMemoryInfo.allocatorCPU,
+        OrtAllocatorType.DeviceAllocator,
+        0,
+        OrtMemType.Default
+    );
+    private static readonly nint CpuMemory = CpuMemoryInfo.DangerousGetHandle();
 
     /// <summary>Creates a value over pinned memory. The caller releases the value before it unpins the memory.</summary>
     public static nint CreateTensor(TensorElementType type, long[] shape, void* data, int bytes)

@@ -162,6 +162,26 @@ public sealed class WebGpuTests : OnnxEngineTestBase
     }
 
     [Fact]
+    public void An_input_can_feed_nodes_on_both_the_cpu_and_the_device()
+    {
+        // Networks that are trained here replace missing values in this way.
+        var model = Model(
+            Graph(
+                Input("x", Float, "batch", 1),
+                Output("y", Float, "batch", 1),
+                Constant("fill", Float, [1], Raw(7f)),
+                Node("IsNaN", ["x"], ["missing"]),
+                Node("Where", ["missing", "fill", "x"], ["y"])
+            )
+        );
+        using var session = LoadOnDevice(model, maxRows: 0);
+
+        var output = session.Run([Floats("x", [2, 1], float.NaN, 3)], [])[0];
+
+        Assert.Equal([7f, 3f], Floats(output));
+    }
+
+    [Fact]
     public void A_model_whose_outputs_differ_from_the_cpu_is_not_loaded()
     {
         var error = Assert.Throws<DeviceException>(() =>
