@@ -86,6 +86,8 @@ public sealed partial class SearchWork(
         var trials = new SearchTrials(grains, work.Id, document, state, spaces, time);
         var selection = end.CreateSelection(document, spaces, trials);
         var reserved = await selection.ReserveAsync(state, stop);
+        // Either n-grams or the encoder alone can be far better than both, so all three run whatever the budget.
+        var requiredTrials = spaces.Any(space => space.Text is TextFeatures.Ngrams) ? 3 : 1;
         var trialsLength = state.Trials.Sum(LengthOf);
         var checkpointed = (state.Seconds, At: TimeSpan.Zero);
         var running = new Dictionary<int, Task<SearchTrial>>();
@@ -115,7 +117,7 @@ public sealed partial class SearchWork(
                 }
 
                 // Until one trial has a score, the search waits past its budget.
-                var remaining = HasFirstScore(state)
+                var remaining = HasFirstScores(state, requiredTrials)
                     ? document.Budget - Elapsed() - reserved
                     : document.Budget
                         + (state.Encoders is null ? FirstTrialGrace : EmbeddingGrace)
@@ -239,7 +241,7 @@ public sealed partial class SearchWork(
                 running.Count < current.Parallel
                 && current.Trials.Count < document.Trials
                 && trialsLength < MaxTrialsLength
-                && (current.Trials.Count == 0 || document.Budget - Elapsed() > reserved)
+                && (current.Trials.Count < requiredTrials || document.Budget - Elapsed() > reserved)
                 && plan.Next(current.Trials) is { } next
             )
             {
@@ -252,9 +254,12 @@ public sealed partial class SearchWork(
     }
 
     /// <summary>The first trial computes the embeddings, and must not lose to a quicker one that does without them.</summary>
-    private static bool HasFirstScore(SearchState state) =>
+    private static bool HasFirstScores(SearchState state, int requiredTrials) =>
         state.Trials.Any(trial => trial.Folds > 0)
-        && (state.Encoders is null || state.Trials[0] is { Folds: > 0 } or { IsEnded: true });
+        && (
+            state.Encoders is null
+            || state.Trials.Take(requiredTrials).All(trial => trial.Folds > 0 || trial.IsEnded)
+        );
 
     private static int LengthOf(SearchTrial trial) =>
         JsonSerializer.Serialize(trial, ContractsJson.Options).Length;

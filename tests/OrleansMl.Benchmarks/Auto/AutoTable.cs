@@ -47,11 +47,11 @@ internal sealed record AutoTable(string Name, string Stem, string Target, string
         return 1 - (errors.Sum() / truths.Sum(truth => Math.Pow(Number(truth) - mean, 2)));
     }
 
-    // An import reads a column of yes and no as true and false.
+    // An import reads a column of yes and no, or of 1 and 0, as true and false.
     private static bool AreEqual(string prediction, string truth) =>
         (prediction.ToUpperInvariant(), truth.ToUpperInvariant()) switch
         {
-            ("TRUE", "YES") or ("FALSE", "NO") => true,
+            ("TRUE", "YES" or "1") or ("FALSE", "NO" or "0") => true,
             var (ours, other) => ours == other,
         };
 

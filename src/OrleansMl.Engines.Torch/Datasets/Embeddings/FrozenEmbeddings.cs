@@ -171,12 +171,15 @@ internal sealed class FrozenEmbeddings(
             .Any(target => TableColumnWriter.IsMissing(target, row))
         select (isUnlabelled ? null : batch.Columns[0].Texts![row] ?? "", batch.Splits[row] == 0);
 
-    /// <summary>One penalty applies to a text's embedding and to its n-grams, so neither may be longer than the other.</summary>
+    /// <summary>
+    /// One penalty applies to a text's embedding and to its n-grams. An embedding varies in far fewer directions, so at the same length
+    /// it would dominate, even if the encoder does not know the language.
+    /// </summary>
     private static double? NormOf(InputPlan input, ModelPlan model) =>
         model.Inputs.Any(other =>
             other.Column == input.Column && other.Transform is TextTransform { HasVocabulary: true }
         )
-            ? TextTransform.Norm
+            ? TextTransform.Norm / 3
             : null;
 
     private TrainingPlan Standardize(TrainingPlan plan)
