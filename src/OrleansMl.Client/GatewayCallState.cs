@@ -17,7 +17,7 @@ internal sealed class GatewayCallState(GatewayCall call, CancellationToken calle
     public HashSet<Uri> Asked { get; } = [];
 
     /// <summary>Whether a failed attempt may have been executed.</summary>
-    public bool MayBeDone { get; set; }
+    public bool MayHaveExecuted { get; set; }
 
     /// <summary>How far the last failed attempt progressed.</summary>
     public CallFailure Failure { get; set; }

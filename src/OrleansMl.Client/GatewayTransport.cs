@@ -161,7 +161,7 @@ internal sealed class GatewayTransport : IDisposable
             if (
                 call.Method == HttpMethod.Delete
                 && response.StatusCode == HttpStatusCode.NotFound
-                && state.MayBeDone
+                && state.MayHaveExecuted
                 && !needsBody
             )
                 return new HttpResponseMessage(HttpStatusCode.NoContent);
@@ -213,7 +213,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                state is { MayBeDone: true, Call.IsRepeatable: false }
+                state is { MayHaveExecuted: true, Call.IsRepeatable: false }
                     ? $"{state.Call} got no response: {state.LastFailure}. The request was not retried, because it may have been executed."
                     : $"{state.Call} could not reach a gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Check that a silo is running at the gateway address.",
                 innerException: e
@@ -288,7 +288,7 @@ internal sealed class GatewayTransport : IDisposable
 
         void Failed(string what, CallFailure how)
         {
-            state.MayBeDone |= how is CallFailure.Away or CallFailure.Lost;
+            state.MayHaveExecuted |= how is CallFailure.Away or CallFailure.Lost;
             state.Failure = how;
             state.LostAttempts += how is CallFailure.Lost ? 1 : 0;
             state.LastFailure = $"{endpoint.GetLeftPart(UriPartial.Authority)}: {what}";
@@ -338,7 +338,7 @@ internal sealed class GatewayTransport : IDisposable
         context.Properties.GetValue(StateKey, null!);
 
     private bool ShouldRetry(GatewayCallState state, Outcome<HttpResponseMessage> outcome) =>
-        (state.Call.IsRepeatable || !state.MayBeDone)
+        (state.Call.IsRepeatable || !state.MayHaveExecuted)
         && !(state.Call.IsProbe && state.Asked.Contains(_endpoints.Current))
         && outcome switch
         {

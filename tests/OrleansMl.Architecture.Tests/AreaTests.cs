@@ -13,14 +13,14 @@ public sealed class AreaTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void No_circle_of_areas(string project)
+    public void Areas_have_no_dependency_cycle(string project)
     {
         var circles = Circles(House.Load(project), House.NamespaceOf(project)).ToList();
         Assert.True(circles.Count == 0, string.Join("\n", circles));
     }
 
     [Fact]
-    public void The_rule_about_circles_can_fail() =>
+    public void The_cycle_check_detects_a_planted_cycle() =>
         Assert.Equal(
             ["One knows Two: First names Second", "Two knows One: Second names First"],
             Circles(typeof(AreaTests).Assembly, "OrleansMl.Architecture.Tests.Planted")

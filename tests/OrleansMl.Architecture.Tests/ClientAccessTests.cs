@@ -29,7 +29,7 @@ public sealed class ClientAccessTests
 
     [Theory]
     [MemberData(nameof(GrainInterfaces))]
-    public void A_clients_change_is_recorded(Type @interface) =>
+    public void Every_change_by_a_client_is_audited(Type @interface) =>
         Assert.Empty(
             @interface
                 .GetMethods()
@@ -43,7 +43,7 @@ public sealed class ClientAccessTests
         );
 
     [Fact]
-    public void There_are_interfaces_to_judge_and_the_rule_can_fail()
+    public void The_access_check_finds_interfaces_and_detects_a_violation()
     {
         Assert.True(Interfaces.Length > 10);
         Assert.Equal([nameof(IUndeclared.ForgottenAsync)], Undeclared(typeof(IUndeclared)));

@@ -34,7 +34,7 @@ public sealed partial class LayoutTests
     }
 
     [Fact]
-    public void No_room_is_without_a_subject() =>
+    public void No_folder_has_a_generic_name() =>
         Assert.DoesNotContain(SourceTree.Files("*.cs"), HasRoomWithoutSubject);
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed partial class LayoutTests
         Assert.Empty(TooFull([.. SourceTree.Files("*.cs"), .. SourceTree.Files("*.razor")]));
 
     [Fact]
-    public void The_rule_about_folders_can_fail() =>
+    public void The_folder_size_check_detects_a_violation() =>
         Assert.Equal(
             ["src/OrleansMl.Core/Work: 41 files"],
             TooFull([
@@ -102,13 +102,13 @@ public sealed partial class LayoutTests
     [InlineData("src/OrleansMl.Core/Helpers/Text.cs", true)]
     [InlineData("src/OrleansMl.Core/Training/Utils/Text.cs", true)]
     [InlineData("src/OrleansMl.Core/Training/Text.cs", false)]
-    public void The_rule_about_rooms_can_fail(string path, bool rejected) =>
+    public void The_folder_name_check_detects_a_violation(string path, bool rejected) =>
         Assert.Equal(rejected, HasRoomWithoutSubject(path));
 
     [Theory]
     [InlineData(500, false)]
     [InlineData(501, true)]
-    public void The_rule_about_length_can_fail(int lines, bool rejected) =>
+    public void The_file_length_check_detects_a_violation(int lines, bool rejected) =>
         Assert.Equal(rejected, IsTooLong(lines));
 
     private static bool IsTooLong(int lines) => lines > LongestFile;

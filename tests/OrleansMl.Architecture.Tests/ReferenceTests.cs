@@ -7,16 +7,16 @@ public sealed class ReferenceTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void A_project_names_only_the_projects_that_it_may(string project) =>
+    public void A_project_references_only_allowed_projects(string project) =>
         Assert.Empty(House.Unallowed(project, House.References(project)));
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void A_package_is_named_by_its_owner_alone(string project) =>
+    public void A_package_is_referenced_only_by_its_owner(string project) =>
         Assert.Empty(House.NotOwned(project, House.References(project)));
 
     [Fact]
-    public void Every_project_of_the_tree_stands_in_the_table()
+    public void Every_project_is_listed_in_the_dependency_table()
     {
         var projects = Directory
             .EnumerateFiles(
@@ -30,7 +30,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void The_rule_about_projects_can_fail() =>
+    public void The_project_reference_check_detects_a_violation() =>
         Assert.Equal(
             ["OrleansMl.Engines.Torch"],
             House.Unallowed(
@@ -40,7 +40,7 @@ public sealed class ReferenceTests
         );
 
     [Fact]
-    public void The_rule_about_packages_can_fail() =>
+    public void The_package_reference_check_detects_a_violation() =>
         Assert.Equal(
             ["TorchSharp"],
             House.NotOwned("OrleansMl.Silo", ["TorchSharp", "Orleans.Runtime"])

@@ -33,12 +33,12 @@ public sealed partial class TypeTests
     }
 
     [Fact]
-    public void There_are_grains_to_judge() => Assert.NotEmpty(GrainClasses);
+    public void The_check_finds_grains() => Assert.NotEmpty(GrainClasses);
 
     [Theory]
     [InlineData("OrleansMl.Core")]
     [InlineData("OrleansMl.Grains")]
-    public void Decisions_and_grains_open_no_file_connection_or_process(string project) =>
+    public void Domain_logic_and_grains_open_no_file_connection_or_process(string project) =>
         Assert.Empty(Openers(project));
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed partial class TypeTests
     [InlineData("OrleansMl.Services", "OrleansMl.Updates.Safetensors.SafetensorsSource")]
     [InlineData("OrleansMl.Client", "System.Net.Http.HttpClient")]
     [InlineData("OrleansMl.Hosting", "System.Diagnostics.Process")]
-    public void The_rule_about_opening_can_fail(string project, string type) =>
+    public void The_IO_check_detects_a_violation(string project, string type) =>
         Assert.Contains(type, Openers(project));
 
     /// <summary>Finds the types referenced by a project that open files, connections or processes.</summary>

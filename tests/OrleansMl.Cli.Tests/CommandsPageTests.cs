@@ -10,7 +10,7 @@ public sealed class CommandsPageTests
     private const string End = "<!-- /commands -->\n";
 
     [Fact]
-    public void Every_command_stands_in_the_page()
+    public void Every_command_is_listed_on_the_page()
     {
         var file = PathOf("docs", "reference/cli.md");
         var page = File.ReadAllText(file);

@@ -23,7 +23,7 @@ public sealed class OmlProgramTests
     [InlineData("predict fashion --row a=1 --file x.json")]
     [InlineData("evaluate fashion --images x")]
     [InlineData("evaluate fashion --dataset d --batch-size 0")]
-    public async Task A_wrong_command_line_exits_2_and_asks_nothing_of_the_cluster(string line)
+    public async Task An_invalid_command_line_exits_2_without_calling_the_cluster(string line)
     {
         await using var gateway = await FakeGateway.StartAsync();
 
@@ -45,7 +45,7 @@ public sealed class OmlProgramTests
     [InlineData("predict churn --row age")]
     [InlineData("predict churn --row age=1 age=2")]
     [InlineData("predict fashion --images missing.gz")]
-    public async Task Input_that_can_not_be_right_exits_2_and_names_itself(string line)
+    public async Task Invalid_input_exits_2_and_is_named_in_the_error(string line)
     {
         await using var gateway = await FakeGateway.StartAsync();
 
@@ -64,11 +64,7 @@ public sealed class OmlProgramTests
     [InlineData(413, "body_too_large", 2)]
     [InlineData(401, "unauthorized", 1)]
     [InlineData(500, "internal", 1)]
-    public async Task Errors_of_the_cluster_have_exit_codes_of_their_own(
-        int status,
-        string code,
-        int exit
-    )
+    public async Task Cluster_errors_have_distinct_exit_codes(int status, string code, int exit)
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -86,7 +82,7 @@ public sealed class OmlProgramTests
     }
 
     [Fact]
-    public async Task A_cluster_out_of_reach_exits_5_and_is_named()
+    public async Task An_unreachable_cluster_exits_5_and_is_named()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -108,7 +104,7 @@ public sealed class OmlProgramTests
     }
 
     [Fact]
-    public async Task An_address_that_is_none_exits_2()
+    public async Task An_invalid_address_exits_2()
     {
         var run = await CliRun.Of(null, "", false, Token, "status", "--url", "nonsense");
 

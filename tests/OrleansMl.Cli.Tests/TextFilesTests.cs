@@ -18,7 +18,7 @@ public sealed class TextFilesTests
 
     [Theory]
     [MemberData(nameof(Encodings))]
-    public void No_letter_is_lost_whatever_an_editor_saves(string name)
+    public void Text_is_decoded_correctly_in_every_editor_encoding(string name)
     {
         var encoding =
             name == "windows-1252"
@@ -42,6 +42,6 @@ public sealed class TextFilesTests
     [InlineData(97.2, "1:37")]
     [InlineData(7509, "2:05:09")]
     [InlineData(93909, "1 d 2:05:09")]
-    public void A_duration_reads_as_people_write_it(double seconds, string text) =>
+    public void A_duration_is_formatted_for_humans(double seconds, string text) =>
         Assert.Equal(text, TextFormat.Seconds(seconds));
 }

@@ -47,7 +47,7 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
-    public async Task A_failure_has_the_list_looked_up_at_once_and_a_gateway_that_left_is_forgotten()
+    public async Task A_failure_refreshes_the_list_immediately_and_removes_a_departed_gateway()
     {
         await using var seed = await FakeGateway.StartAsync();
         var gone = await FakeGateway.StartAsync();
@@ -71,7 +71,7 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
-    public async Task A_list_that_shrinks_while_a_call_fails_costs_it_no_wait()
+    public async Task A_list_that_shrinks_during_a_failing_call_causes_no_delay()
     {
         await using var seed = await InferenceProtocol.ScoringAsync(2);
         await using var leaving = await FakeGateway.StartAsync();
@@ -118,7 +118,7 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
-    public async Task The_list_is_asked_for_once_an_interval_however_many_calls_there_are()
+    public async Task The_list_is_requested_once_per_interval_regardless_of_the_number_of_calls()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway
@@ -141,7 +141,7 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
-    public async Task A_list_that_nobody_gives_leaves_the_last_one()
+    public async Task A_failed_refresh_keeps_the_last_list()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/models/fashion", Fashion);
@@ -156,7 +156,7 @@ public sealed class EndpointDirectoryTests
     [Theory]
     [InlineData("https://seed.example", "https://b.example:8081/")]
     [InlineData("http://seed.example", "http://a.example:8081/", "https://b.example:8081/")]
-    public async Task A_client_with_tls_sends_its_key_to_no_gateway_without(
+    public async Task A_TLS_client_never_sends_its_key_to_a_gateway_without_TLS(
         string configured,
         params string[] expected
     )

@@ -29,7 +29,7 @@ public sealed class GatewayTransportTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_busy_gateway_is_asked_again_when_it_said()
+    public async Task A_busy_gateway_is_retried_after_its_Retry_After()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -57,7 +57,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_wait_longer_than_the_call_may_take_is_rejected_at_once()
+    public async Task A_wait_longer_than_the_call_timeout_fails_immediately()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -82,7 +82,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_full_disk_is_met_by_asking_another_silo_and_told_when_all_are()
+    public async Task A_full_disk_fails_over_to_another_silo_and_is_reported_when_all_are_full()
     {
         await using var full = await FakeGateway.StartAsync();
         await using var roomy = await FakeGateway.StartAsync();
@@ -105,7 +105,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_dead_endpoint_is_passed_over_without_any_wait()
+    public async Task A_dead_endpoint_is_skipped_without_delay()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/models/fashion", Fashion);
@@ -119,7 +119,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_gateway_that_dies_hands_its_callers_to_the_next()
+    public async Task Calls_fail_over_to_the_next_gateway_when_one_dies()
     {
         await using var second = await FakeGateway.StartAsync();
         second.OnJson("GET", "/api/v1/models/fashion", Fashion);
@@ -166,7 +166,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task When_nothing_listens_the_error_names_the_address_and_the_tries()
+    public async Task When_nothing_listens_the_error_names_the_address_and_the_attempts()
     {
         var closed = ClosedPort();
         using var client = new OrleansMlClient(
@@ -218,7 +218,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task Another_server_is_told_from_a_gateway()
+    public async Task A_server_that_is_not_a_gateway_is_detected()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -239,7 +239,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_delete_whose_answer_was_lost_is_done()
+    public async Task A_delete_whose_response_was_lost_succeeds()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -265,7 +265,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_delete_of_what_never_was_is_not_done_because_an_endpoint_was_dead()
+    public async Task A_delete_of_an_unknown_resource_does_not_succeed_because_an_endpoint_was_dead()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -283,7 +283,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_revocation_of_no_key_is_told_as_that_after_a_lost_answer_too()
+    public async Task Revoking_an_unknown_key_fails_even_after_a_lost_response()
     {
         await using var lost = await FakeGateway.StartAsync();
         await using var gateway = await FakeGateway.StartAsync();
@@ -305,7 +305,7 @@ public sealed class GatewayTransportTests
     [Theory]
     [InlineData(null)]
     [InlineData(503)]
-    public async Task A_failure_of_an_event_whose_answer_was_lost_is_not_counted_twice(int? status)
+    public async Task An_event_failure_whose_response_was_lost_is_not_counted_twice(int? status)
     {
         await using var gateway = await FakeGateway.StartAsync();
         await using var other = await FakeGateway.StartAsync();
@@ -328,7 +328,7 @@ public sealed class GatewayTransportTests
     }
 
     [Fact]
-    public async Task A_failure_of_an_event_that_nobody_took_is_told_again()
+    public async Task An_event_failure_that_no_gateway_accepted_is_reported_again()
     {
         await using var busy = await FakeGateway.StartAsync();
         await using var gateway = await FakeGateway.StartAsync();
@@ -395,7 +395,7 @@ public sealed class GatewayTransportTests
     [InlineData(nameof(OrleansMlClientOptions.Timeout))]
     [InlineData(nameof(OrleansMlClientOptions.MaxRetries))]
     [InlineData(nameof(OrleansMlClientOptions.MaxResponseBytes))]
-    public void A_wrong_option_is_rejected_by_name(string option)
+    public void An_invalid_option_is_rejected_by_name(string option)
     {
         var options = new OrleansMlClientOptions();
         _ = option switch

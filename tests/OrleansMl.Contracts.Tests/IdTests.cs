@@ -60,7 +60,7 @@ public sealed class IdTests
     [InlineData("a/b@1")]
     [InlineData("../b@1")]
     [InlineData("@1")]
-    public void Text_that_is_no_version_is_rejected_with_the_form_that_is_expected(string text)
+    public void An_invalid_version_string_is_rejected_with_the_expected_format(string text)
     {
         Assert.False(ModelVersionId.TryParse(text, null, out _));
         var error = Assert.Throws<FormatException>(() => ModelVersionId.Parse(text));
@@ -71,7 +71,7 @@ public sealed class IdTests
     [InlineData("BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD")]
     [InlineData("ba78")]
     [InlineData("../../../../../../../../../../../../../../../../../../etc/passwd0")]
-    public void Text_that_is_no_digest_is_no_artifact_id(string text) =>
+    public void An_invalid_digest_is_not_an_artifact_id(string text) =>
         Assert.Throws<FormatException>(() => ArtifactId.Parse(text));
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class RecordTests
 
     [Theory]
     [MemberData(nameof(Records))]
-    public void A_record_has_an_alias_of_ours(Type record) =>
+    public void Every_record_has_an_OrleansMl_alias(Type record) =>
         Assert.StartsWith(
             "oml.",
             record.GetCustomAttribute<AliasAttribute>()?.Alias,
@@ -35,7 +35,7 @@ public sealed class RecordTests
 
     [Theory]
     [MemberData(nameof(Records))]
-    public void A_records_numbers_are_used_once(Type record)
+    public void The_field_ids_of_a_record_are_unique(Type record)
     {
         var ids = record
             .GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)

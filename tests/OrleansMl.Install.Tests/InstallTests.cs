@@ -4,7 +4,7 @@ namespace OrleansMl.Install.Tests;
 public sealed class InstallTests(Packages packages)
 {
     [Fact]
-    public async Task Debians_package_brings_a_service_that_keeps_its_configuration_and_leaves_nothing_when_purged()
+    public async Task The_Debian_package_installs_a_service_that_keeps_its_configuration_and_leaves_nothing_when_purged()
     {
         using var machine = await StartAsync();
         machine.Write("etc/apt/apt.conf.d/yes", "APT::Get::Assume-Yes \"true\";\n");
@@ -49,7 +49,7 @@ public sealed class InstallTests(Packages packages)
     }
 
     [Fact]
-    public async Task The_dotnet_tool_brings_its_silo()
+    public async Task The_dotnet_tool_includes_its_silo()
     {
         using var machine = await StartAsync();
         var (install, remove) = Read("## .NET tool");

@@ -52,7 +52,7 @@ def test_a_dataframe_that_is_matched_by_position_causes_a_warning(silo):
         orleansml.Client(silo.url, silo.key).predict(f"converted-{name}", pd.DataFrame([ROW]))
 
 
-def test_they_cannot_share_traffic(silo, model):
+def test_versions_with_different_column_orders_cannot_share_traffic(silo, model):
     status, error = set_traffic(silo, model, split=[{"version": "1", "weight": 1}, {"version": "2", "weight": 1}])
 
     assert status == 400

@@ -118,7 +118,7 @@ def test_a_project_with_every_kind_is_restored_and_then_purged_without_a_trace(s
     assert {state for (state,) in states} == {"model", "dataset", "feature-view", "labeling", "federated-job"}
 
 
-def test_a_policy_keeps_the_newest_the_young_and_the_pinned(silo, project_key):
+def test_a_policy_keeps_the_newest_recent_and_pinned_versions(silo, project_key):
     client = orleansml.Client(key=project_key("tidy", "operator"))
     client.import_dataset("tidy.rows", rows(0))
     for seed in range(1, 5):

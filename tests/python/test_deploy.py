@@ -238,7 +238,7 @@ def test_a_model_that_the_cluster_would_score_differently_is_not_registered(clie
     assert client.get_model(f"{name}@latest").version == 1
 
 
-def test_what_the_original_rejects_is_rejected(client, name):
+def test_input_that_the_original_rejects_is_rejected(client, name):
     model = make_pipeline(prepared(), Ridge()).fit(FRAME, SCORE)
     version = client.deploy(model, name, FRAME[:20])
 

@@ -35,7 +35,7 @@ def contents(dataset, column="image"):
     return [cell and cell["bytes"] for cell in orleansml.Client().export_dataset(dataset)[column]]
 
 
-def test_photos_are_exported_as_they_came_and_a_class_is_appended(silo_environment, oml, tmp_path):
+def test_photos_are_exported_unchanged_and_a_class_is_appended(silo_environment, oml, tmp_path):
     files = {
         "cat/CMYK.JPG": photo(1, mode="CMYK"),
         "cat/deep.png": photo(2, "PNG", "I;16"),

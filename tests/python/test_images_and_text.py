@@ -71,7 +71,7 @@ def red_of_lines(text):
     return [row["prediction"]["probabilities"]["red"] for row in rows]
 
 
-def test_every_entrance_scores_photos_as_pillow_does(silo, key, post, photos, tmp_path):
+def test_every_entry_point_scores_photos_as_pillow_does(silo, key, post, photos, tmp_path):
     folder = photos[0].parents[1]
     served = [red(post(PREDICT, path.read_bytes(), "image/jpeg"))[0] for path in photos]
     scores = np.exp([np.mean(Image.open(path).resize((8, 8), Image.BILINEAR), (0, 1)) / 64 for path in photos])

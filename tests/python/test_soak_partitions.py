@@ -51,7 +51,7 @@ def check(*entries, initial=FIRST, disturbances=()):
         (False, [move(0, 1, expected=3)]),
     ],
 )
-def test_alias_histories_are_told_apart(is_valid, entries):
+def test_valid_and_invalid_alias_histories_are_distinguished(is_valid, entries):
     assert (not check(*entries).violations) == is_valid
 
 

@@ -20,9 +20,9 @@ internal sealed class EvaluationAccumulator(
     ExampleKeys keys
 )
 {
-    private static readonly string[] Truths = ["false", "true"];
+    private static readonly string[] BooleanLabels = ["false", "true"];
 
-    private readonly GroundTruthValues _truths = new(
+    private readonly GroundTruthValues _groundTruthValues = new(
         // Labels are compared as strings, even if the classes are integers or unknown.
         output.Type is FeatureType.Category
             ? output.Output with
@@ -67,13 +67,15 @@ internal sealed class EvaluationAccumulator(
     public ConfusionCounter? Confusion { get; } =
         output.Type is FeatureType.Number
             ? null
-            : new ConfusionCounter(output.Type is FeatureType.Binary ? Truths : output.Labels);
+            : new ConfusionCounter(
+                output.Type is FeatureType.Binary ? BooleanLabels : output.Labels
+            );
 
     /// <summary>Examples that were scored.</summary>
     public long Examples => Confusion?.Examples ?? _number.Total;
 
     /// <summary>The number of examples whose ground truth is missing or invalid for the output.</summary>
-    public long WithoutTruth { get; private set; }
+    public long MissingGroundTruth { get; private set; }
 
     /// <summary>The output that is scored.</summary>
     public TensorSignature Output => output.Output;
@@ -112,7 +114,7 @@ internal sealed class EvaluationAccumulator(
         if (TryAdd(example))
             keys.Add(example);
         else
-            WithoutTruth++;
+            MissingGroundTruth++;
     }
 
     /// <summary>Computes all metrics, keyed by name.</summary>
@@ -192,18 +194,18 @@ internal sealed class EvaluationAccumulator(
         switch (output.Type)
         {
             case FeatureType.Number:
-                if (_truths.Number(example.Truth) is not { } number)
+                if (_groundTruthValues.Number(example.Truth) is not { } number)
                     return false;
                 _number.Add(example.Value!.Value, number);
                 return true;
             case FeatureType.Binary:
-                if (_truths.ReadBoolean(example.Truth) is not { } truth)
+                if (_groundTruthValues.ReadBoolean(example.Truth) is not { } truth)
                     return false;
-                _binary.Add(example.Scores[0], example.Label == Truths[1], truth);
-                Confusion!.Add(Truths[truth ? 1 : 0], example.Label!);
+                _binary.Add(example.Scores[0], example.Label == BooleanLabels[1], truth);
+                Confusion!.Add(BooleanLabels[truth ? 1 : 0], example.Label!);
                 return true;
             default:
-                if (_truths.Label(example.Truth) is not { } label)
+                if (_groundTruthValues.Label(example.Truth) is not { } label)
                     return false;
                 label = _allClasses.MatchClass(label);
                 var predicted =

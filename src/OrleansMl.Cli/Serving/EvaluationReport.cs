@@ -89,7 +89,7 @@ internal sealed class EvaluationReport
 
         if (accumulator.Examples == 0)
             throw new InvalidInputException(
-                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : accumulator.WithoutTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."
+                $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : accumulator.MissingGroundTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."
             );
         return new EvaluationReport(
             version.Id,
@@ -134,7 +134,7 @@ internal sealed class EvaluationReport
                 intervalMethod = _intervalMethod,
                 threshold = _accumulator.Output.Threshold,
                 unanswered = _source.Unanswered,
-                withoutTruth = _accumulator.WithoutTruth,
+                withoutTruth = _accumulator.MissingGroundTruth,
             },
             () => ShowText(session)
         );
@@ -200,9 +200,9 @@ internal sealed class EvaluationReport
             session.Line(
                 $"note: {Plurals.Count(_source.Unanswered, "row has", "rows have")} no prediction; first error: {_source.FirstReason}"
             );
-        if (_accumulator.WithoutTruth > 0)
+        if (_accumulator.MissingGroundTruth > 0)
             session.Line(
-                $"note: {Plurals.Count(_accumulator.WithoutTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
+                $"note: {Plurals.Count(_accumulator.MissingGroundTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
             );
     }
 

@@ -19,7 +19,7 @@ internal sealed class PredictionCsvCounter
     public long Lines { get; private set; }
 
     /// <summary>Rows without a prediction.</summary>
-    public long WithoutAnswer { get; private set; }
+    public long MissingPredictions { get; private set; }
 
     /// <summary>The columns in which missing values were imputed.</summary>
     public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
@@ -72,7 +72,7 @@ internal sealed class PredictionCsvCounter
         _cell.Clear();
         if (note.StartsWith(Unanswered, StringComparison.Ordinal))
         {
-            WithoutAnswer++;
+            MissingPredictions++;
             return;
         }
         Imputed = Imputations.Add(Imputed, Imputations.Parse(note));

@@ -102,7 +102,7 @@ internal static class TablePredictions
             session.Note(imputed);
         foreach (var unseen in counter.Unseen.Sentences())
             session.Note(unseen);
-        var (rows, without) = (Math.Max(0, counter.Lines - 1), counter.WithoutAnswer);
+        var (rows, without) = (Math.Max(0, counter.Lines - 1), counter.MissingPredictions);
         var summary =
             $"{TextFormat.Count(rows)} {(rows == 1 ? "row" : "rows")}{(output is null ? "" : $" in {output}")}"
             + (

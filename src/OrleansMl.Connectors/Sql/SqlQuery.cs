@@ -128,7 +128,7 @@ internal sealed class SqlQuery(
                 or TimeoutException
                 or OperationCanceledException;
 
-    private static void Quietly(Action action)
+    private static void IgnoreErrors(Action action)
     {
         try
         {
@@ -151,7 +151,7 @@ internal sealed class SqlQuery(
             _deadline.Token
         );
         using var command = CreateCommand(sql);
-        using var cancellation = stop.Token.Register(() => Quietly(command.Cancel));
+        using var cancellation = stop.Token.Register(() => IgnoreErrors(command.Cancel));
         var row = new SqlValue[columns.Length];
         DbDataReader? reader = null;
         var isComplete = false;
@@ -165,8 +165,8 @@ internal sealed class SqlQuery(
         {
             // Closing a reader would otherwise download all remaining rows.
             if (!isComplete)
-                Quietly(command.Cancel);
-            Quietly(() => reader?.Dispose());
+                IgnoreErrors(command.Cancel);
+            IgnoreErrors(() => reader?.Dispose());
         }
 
         bool Advance()

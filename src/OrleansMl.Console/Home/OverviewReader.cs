@@ -122,7 +122,7 @@ internal sealed class OverviewReader(
                     now.GetValueOrDefault(name),
                     traffic.GetValueOrDefault(name)
                 ))
-                .OrderByDescending(model => model.Activity?.IsTroubled == true)
+                .OrderByDescending(model => model.Activity?.HasProblems == true)
                 .ThenByDescending(model => model.Requests),
         ];
     }

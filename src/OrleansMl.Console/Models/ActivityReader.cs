@@ -24,8 +24,8 @@ internal sealed class ActivityReader(
     private const int MaxAlerted = 1000;
     private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
-    private Task<IReadOnlyList<ModelActivity>>? _look;
-    private long _lookedAt;
+    private Task<IReadOnlyList<ModelActivity>>? _pendingRead;
+    private long _lastReadAt;
 
     /// <summary>Returns the visible models that have calls or problems, those with problems first.</summary>
     public async Task<IReadOnlyList<ModelActivity>> ReadAsync(
@@ -50,16 +50,16 @@ internal sealed class ActivityReader(
         lock (_gate)
         {
             if (
-                _look is null
-                || (_look.IsCompleted && time.GetElapsedTime(_lookedAt) >= CacheDuration)
-                || _look.IsFaulted
+                _pendingRead is null
+                || (_pendingRead.IsCompleted && time.GetElapsedTime(_lastReadAt) >= CacheDuration)
+                || _pendingRead.IsFaulted
             )
-                (_look, _lookedAt) = (LookAsync(), time.GetTimestamp());
-            return _look;
+                (_pendingRead, _lastReadAt) = (ReadActivityAsync(), time.GetTimestamp());
+            return _pendingRead;
         }
     }
 
-    private async Task<IReadOnlyList<ModelActivity>> LookAsync()
+    private async Task<IReadOnlyList<ModelActivity>> ReadActivityAsync()
     {
         // The read is shared by all viewers, so one leaving must not cancel it.
         var stop = CancellationToken.None;
@@ -91,8 +91,8 @@ internal sealed class ActivityReader(
                     alerts.GetValueOrDefault(model),
                     problems.GetValueOrDefault(model)
                 ))
-                .Where(activity => activity.Count > 0 || activity.IsTroubled)
-                .OrderByDescending(activity => activity.IsTroubled)
+                .Where(activity => activity.Count > 0 || activity.HasProblems)
+                .OrderByDescending(activity => activity.HasProblems)
                 .ThenByDescending(activity => activity.Calls.Failed)
                 .ThenByDescending(activity => activity.Count)
                 .ThenBy(activity => activity.Model, StringComparer.Ordinal),

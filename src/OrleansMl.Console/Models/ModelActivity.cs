@@ -25,5 +25,5 @@ public sealed record ModelActivity(
     public bool IsFailing => FailedShare >= FailureRateThreshold;
 
     /// <summary>Whether the model needs attention.</summary>
-    public bool IsTroubled => Alerts is not null || Problem is not null || IsFailing;
+    public bool HasProblems => Alerts is not null || Problem is not null || IsFailing;
 }

@@ -19,7 +19,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
         if (
             errorResult.Status == StatusCodes.Status401Unauthorized
             && HttpMethods.IsGet(context.Request.Method)
-            && SignInHelps(context)
+            && RequiresSignIn(context)
         )
         {
             var target = Uri.EscapeDataString(context.Request.Path + context.Request.QueryString);
@@ -40,7 +40,7 @@ internal sealed class ConsoleErrorPage : IErrorPage
         );
     }
 
-    private static bool SignInHelps(HttpContext context) =>
+    private static bool RequiresSignIn(HttpContext context) =>
         context.RequestServices.GetService(typeof(ConsoleSessions))
             is ConsoleSessions { IsRequired: true };
 }

@@ -101,7 +101,7 @@ internal static class RunListing
             "duration" => By(run => run.TrainingSeconds),
 
             // Scores of different metrics are not comparable, so each metric is ranked separately.
-            "score" => By(Merit).OrderBy(run => (ScoreOf(run) is null, ScoreOf(run))),
+            "score" => By(SortableScore).OrderBy(run => (ScoreOf(run) is null, ScoreOf(run))),
             _ => By(run => run.SubmittedAt),
         };
 
@@ -109,7 +109,7 @@ internal static class RunListing
             sort.StartsWith('-') ? runs.OrderByDescending(key) : runs.OrderBy(key);
     }
 
-    private static double Merit(TrainingRunSummary run) =>
+    private static double SortableScore(TrainingRunSummary run) =>
         ScoreOf(run) switch
         {
             null => 0,

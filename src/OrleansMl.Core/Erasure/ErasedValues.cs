@@ -247,7 +247,7 @@ public sealed partial class ErasedValues
                 if (!opens && bytes[start - 1] != length)
                     continue;
 
-                var isField = WordEdges.FollowsItsLength(bytes, start, length);
+                var isField = WordEdges.HasLengthPrefix(bytes, start, length);
                 if (
                     (isField || (opens && WordEdges.Closes(bytes, start + length)))
                     && IsSearched(bytes.Slice(start, length), column, buffer)

@@ -44,7 +44,7 @@ internal static class WordEdges
     }
 
     /// <summary>Protocol Buffers and tensor files write a length before a string, and any byte may follow it.</summary>
-    public static bool FollowsItsLength(ReadOnlySpan<byte> bytes, int start, int length) =>
+    public static bool HasLengthPrefix(ReadOnlySpan<byte> bytes, int start, int length) =>
         (
             start >= 2
             && bytes[start - 1] == length

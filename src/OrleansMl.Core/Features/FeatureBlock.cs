@@ -51,7 +51,7 @@ public readonly ref struct FeatureBlock
     public int Find(long at)
     {
         if (!_layout.HasKnown)
-            return HappenedBy(at) - 1;
+            return CountOccurredBy(at) - 1;
         var (low, high) = (0, Count);
         while (low < high)
         {
@@ -72,7 +72,7 @@ public readonly ref struct FeatureBlock
     }
 
     /// <summary>Counts the events that had occurred by a timestamp, whether or not they were available. The count is also their exclusive end index.</summary>
-    public int HappenedBy(long at)
+    public int CountOccurredBy(long at)
     {
         var (low, high) = (0, Count);
         while (low < high)

@@ -100,7 +100,7 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
     )
     {
         var window = new Window(FeatureAggregation.Last, 0, default, null, gap, moment.IsExclusive);
-        end = Math.Min(end, events.HappenedBy(moment.At - window.MinimumAge));
+        end = Math.Min(end, events.CountOccurredBy(moment.At - window.MinimumAge));
 
         // Nearly always the first event that is tried; corrected and late events are skipped.
         var near = Math.Max(0, end - ShortScan);
@@ -138,8 +138,8 @@ public sealed class FeatureReader(IReadOnlyList<PlannedFeature> features, long? 
             feature.Gap,
             moment.IsExclusive
         );
-        var start = window.ExpiryAge is { } expiry ? events.HappenedBy(moment.At - expiry) : 0;
-        var end = events.HappenedBy(moment.At - window.MinimumAge);
+        var start = window.ExpiryAge is { } expiry ? events.CountOccurredBy(moment.At - expiry) : 0;
+        var end = events.CountOccurredBy(moment.At - window.MinimumAge);
         var result = Evaluate(events, window, moment.At, start, end, timelines);
 
         var number = BitConverter.Int64BitsToDouble(result);

@@ -16,5 +16,5 @@ public sealed record CohortDraw
     public IReadOnlyCollection<long> Except { get; init; } = [];
 
     /// <summary>Devices that have spent more privacy budget than this are also excluded.</summary>
-    public double MostPrivacyRho { get; init; } = double.PositiveInfinity;
+    public double MaxPrivacyRho { get; init; } = double.PositiveInfinity;
 }

@@ -89,7 +89,7 @@ internal sealed class GraphWrapper
         graph.Output.Clear();
         foreach (var (name, tensor, width) in _outputs)
         {
-            Vacate(name);
+            FreeTensorName(name);
             graph.Rename(tensor, name);
             graph.Output.Add(Declare(name, DataType.Float, [width]));
         }
@@ -102,7 +102,7 @@ internal sealed class GraphWrapper
     }
 
     /// <summary>Renames the tensor that has a name. PyTorch's exporter calls its first table lookup <c>embedding</c>.</summary>
-    private void Vacate(string name)
+    private void FreeTensorName(string name)
     {
         var other = Unused(name);
         if (other == name)

@@ -13,7 +13,7 @@ internal sealed class AlertEvaluator(
 )
 {
     private readonly Dictionary<string, int> _streaks = [];
-    private readonly List<AlertSnapshot> _stays = [];
+    private readonly List<AlertSnapshot> _stillActive = [];
     private readonly List<AlertSnapshot> _raised = [];
     private readonly List<AlertSnapshot> _cleared = [];
 
@@ -41,7 +41,7 @@ internal sealed class AlertEvaluator(
             if (streak > 0)
                 _streaks[key] = streak;
             if (there is not null)
-                _stays.Add(there);
+                _stillActive.Add(there);
             return;
         }
         var isPast = rule.Above is { } most ? measured > most : measured < rule.Below;
@@ -54,7 +54,7 @@ internal sealed class AlertEvaluator(
         _streaks[key] = streak + 1;
         if (there is not null)
         {
-            _stays.Add(there with { Value = measured });
+            _stillActive.Add(there with { Value = measured });
         }
         else if (streak + 1 >= rule.ForWindows)
         {
@@ -70,7 +70,7 @@ internal sealed class AlertEvaluator(
                 Bound = rule.Above ?? rule.Below!.Value,
                 RaisedAt = now,
             };
-            _stays.Add(alert);
+            _stillActive.Add(alert);
             _raised.Add(alert);
         }
     }
@@ -80,7 +80,9 @@ internal sealed class AlertEvaluator(
     {
         _cleared.AddRange(
             activeAlerts
-                .Where(a => !_stays.Any(s => s.Id == a.Id) && !_cleared.Any(c => c.Id == a.Id))
+                .Where(a =>
+                    !_stillActive.Any(s => s.Id == a.Id) && !_cleared.Any(c => c.Id == a.Id)
+                )
                 .Select(a =>
                     a with
                     {
@@ -89,6 +91,6 @@ internal sealed class AlertEvaluator(
                     }
                 )
         );
-        return new AlertChanges(_stays, _raised, _cleared, _streaks);
+        return new AlertChanges(_stillActive, _raised, _cleared, _streaks);
     }
 }

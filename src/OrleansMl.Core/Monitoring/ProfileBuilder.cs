@@ -171,7 +171,7 @@ public static class ProfileBuilder
                 : feature;
         }
         var (column, statistics) = known;
-        if (isOutput && columns.IsTrainedHere)
+        if (isOutput && columns.IsFromTrainingRun)
             problems.Add(
                 $"This model version has no stored predictions for the reference dataset. Instead, the drift of output '{tensor.Name}' is measured against the true values of '{column.Name}'. Some drift may be reported even if the data has not changed."
             );

@@ -47,7 +47,8 @@ internal sealed class ReferenceColumns
     public bool Known => _statistics is not null;
 
     /// <summary>Whether the version comes from a training run.</summary>
-    public bool IsTrainedHere => (_version.Lineage.Run ?? _version.Lineage.Bundle?.Run) is not null;
+    public bool IsFromTrainingRun =>
+        (_version.Lineage.Run ?? _version.Lineage.Bundle?.Run) is not null;
 
     /// <summary>Returns the distribution of an output's predictions for the reference rows, or null when training stored none.</summary>
     public OutputSummary? FindPredictions(string output) =>

@@ -19,7 +19,7 @@ public sealed class ScheduleTimes
     private const int MaxCron = 100;
     private const int MaxZone = 100;
     private const string CronosPreamble = "The given cron expression has an invalid format. ";
-    private const int GapsLookedAt = 1_500;
+    private const int MaxGapsChecked = 1_500;
 
     // Search backwards in growing spans, so that frequent expressions are cheap and rare ones are still found.
     private static readonly TimeSpan[] Spans =
@@ -148,7 +148,7 @@ public sealed class ScheduleTimes
     {
         TimeSpan? smallest = null;
         DateTimeOffset? last = null;
-        foreach (var time in Next(now, GapsLookedAt))
+        foreach (var time in Next(now, MaxGapsChecked))
         {
             if (last is { } before && (smallest is null || time - before < smallest))
                 smallest = time - before;

@@ -29,7 +29,7 @@ internal static class Finalists
             if (trial.IsDone || trial.IsPruned)
                 return false;
 
-            var scores = new FoldRival(metric, trial.FoldScores);
+            var scores = new PruningBaseline(metric, trial.FoldScores);
             if (!complete.TrueForAll(other => scores.Beats(other.FoldScores, spread)))
                 return false;
 
@@ -54,7 +54,7 @@ internal static class Finalists
         };
 
     /// <summary>Adds a note on why the final model is a single trial other than the best one.</summary>
-    public static SearchState NotePassedOver(
+    public static SearchState NoteUnselectedBestTrial(
         SearchState state,
         SearchTrial best,
         SearchTrial chosen

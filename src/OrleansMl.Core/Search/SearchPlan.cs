@@ -97,7 +97,10 @@ internal sealed class SearchPlan(
     }
 
     /// <summary>Returns the fold scores that a trial must keep up with: those of the best much earlier trial of its space.</summary>
-    public FoldRival? FindRival(SearchTrial trial, IReadOnlyList<SearchTrial> trials)
+    public PruningBaseline? FindPruningBaseline(
+        SearchTrial trial,
+        IReadOnlyList<SearchTrial> trials
+    )
     {
         var earlier = trials
             .Take(Math.Max(0, trial.Number - _window))
@@ -105,7 +108,7 @@ internal sealed class SearchPlan(
         return
             metrics is [var metric]
             && Rank(earlier).FirstOrDefault() is { FoldScores.Count: > 0 } best
-            ? new FoldRival(metric, best.FoldScores)
+            ? new PruningBaseline(metric, best.FoldScores)
             : null;
     }
 

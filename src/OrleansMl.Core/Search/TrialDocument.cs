@@ -34,7 +34,7 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     public ArtifactId? Checkpoint { get; init; }
 
     /// <summary>The trial is pruned once this rival clearly leads; null scores every fold.</summary>
-    public FoldRival? Rival { get; init; }
+    public PruningBaseline? Rival { get; init; }
 
     /// <summary>Whether to also export a model and measure it in the serving engine.</summary>
     public bool Measures { get; init; }

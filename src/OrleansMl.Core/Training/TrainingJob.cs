@@ -27,13 +27,13 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     public IReadOnlyList<int> Pauses { get; init; } = [];
 
     /// <summary>Whether to compute only cross-validation scores, without a final model.</summary>
-    public bool JudgesOnly { get; init; }
+    public bool CrossValidationOnly { get; init; }
 
     /// <summary>Whether this is a search trial. Trials skip the leakage checks, which the search's final model gets.</summary>
     public bool IsTrial { get; init; }
 
     /// <summary>The cross-validation pauses without a checkpoint once this rival clearly leads; null scores every fold.</summary>
-    public FoldRival? Rival { get; init; }
+    public PruningBaseline? Rival { get; init; }
 
     /// <summary>The training time accumulated up to the resumed checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }

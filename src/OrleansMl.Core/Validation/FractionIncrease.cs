@@ -25,7 +25,7 @@ internal sealed record FractionIncrease(
 
     private double Gap => Share(Here) - Share(There);
 
-    private double ByChance => TwoSampleTests.Of(Here[0], Here.Sum(), There[0], There.Sum());
+    private double PValue => TwoSampleTests.Of(Here[0], Here.Sum(), There[0], There.Sum());
 
     /// <summary>Finds increases with a p-value below <paramref name="alarm"/>. Both samples must be sorted.</summary>
     public static IEnumerable<FractionIncrease> Find(double[] here, double[] there, double alarm)
@@ -74,9 +74,9 @@ internal sealed record FractionIncrease(
             others.AddRange(sides.Where(side => side.Gap >= MinGap));
         }
         return first
-            .Where(share => share.ByChance < alarm)
-            .Concat(others.Where(share => share.ByChance < alarm / Bounds))
-            .OrderBy(share => share.ByChance);
+            .Where(share => share.PValue < alarm)
+            .Concat(others.Where(share => share.PValue < alarm / Bounds))
+            .OrderBy(share => share.PValue);
 
         FractionIncrease Single(double one) =>
             Of(All, $"{one}", value => value == one, here, there);

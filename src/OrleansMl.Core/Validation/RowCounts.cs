@@ -22,7 +22,7 @@ public sealed class RowCounts
     private readonly double[] _last;
     private readonly DuplicateCounter<ulong>? _earlier;
     private ulong _before;
-    private ulong _beforeThat;
+    private ulong _secondPrevious;
 
     /// <param name="schema">The rows' own columns.</param>
     /// <param name="rows">The expected row count.</param>
@@ -154,8 +154,8 @@ public sealed class RowCounts
                 Again.Add(batch, row, null);
             // Equal rows are naturally adjacent in a sorted table.
             if (Rows > 2 && hash != _before)
-                Threes.Add(Mix(Mix(_beforeThat, _before), hash));
-            (_beforeThat, _before) = (_before, hash);
+                Threes.Add(Mix(Mix(_secondPrevious, _before), hash));
+            (_secondPrevious, _before) = (_before, hash);
         }
         Check(batch);
 

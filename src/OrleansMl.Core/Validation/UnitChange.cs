@@ -20,7 +20,7 @@ internal static class UnitChange
     private static readonly double[] Quantiles = [0.1, 0.25, 0.5, 0.75, 0.9];
 
     // Factors slightly off a conversion show how often values match by coincidence.
-    private static readonly double[] Detunings = [0.953, 0.971, 0.987, 1.013, 1.029, 1.047];
+    private static readonly double[] ControlFactors = [0.953, 0.971, 0.987, 1.013, 1.029, 1.047];
 
     /// <summary>Returns the conversion that explains the new values, or null. Both arrays are in row order and have no missing values.</summary>
     public static UnitConversion? Find(double[] now, double[] before) =>
@@ -129,7 +129,7 @@ internal static class UnitChange
             return 0;
         var matched = (Matches(1) + 0.5) / (inRange.Length + 1);
         var coincidence =
-            (Detunings.Sum(Matches) + 1.0) / ((Detunings.Length * inRange.Length) + 2);
+            (ControlFactors.Sum(Matches) + 1.0) / ((ControlFactors.Length * inRange.Length) + 2);
         if (matched < Math.Max(0.6, 1.5 * coincidence))
             return 0;
 

@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Work;
 public interface IDerivedWork<in TDocument, in TResult>
 {
     /// <summary>Checks whether the resources that a cached result references still exist.</summary>
-    Task<bool> IsThereAsync(TResult result, CancellationToken cancellationToken) =>
+    Task<bool> IsReusableAsync(TResult result, CancellationToken cancellationToken) =>
         Task.FromResult(true);
 
     /// <summary>

@@ -20,7 +20,7 @@ public sealed partial class SlotLeasing
     private readonly Dictionary<WorkKey, SlotLease> _leasesByWork = [];
     private readonly Dictionary<string, SlotLeaseTimes> _times = [];
     private readonly Dictionary<string, ReportedSilo> _silos = [];
-    private readonly Dictionary<string, DateTimeOffset> _cooling = [];
+    private readonly Dictionary<string, DateTimeOffset> _backoffUntil = [];
 
     // Slots not reported since their lease ended, whose known state is therefore stale.
     private readonly HashSet<string> _unseen = [];
@@ -209,8 +209,8 @@ public sealed partial class SlotLeasing
             _silos.Remove(silo.Key);
             _unseen.RemoveWhere(slot => slot.StartsWith($"{silo.Key}/", StringComparison.Ordinal));
         }
-        foreach (var cooled in _cooling.Where(c => c.Value <= now).ToList())
-            _cooling.Remove(cooled.Key);
+        foreach (var cooled in _backoffUntil.Where(c => c.Value <= now).ToList())
+            _backoffUntil.Remove(cooled.Key);
         foreach (var delayed in _delayed.Where(d => d.Value <= now).ToList())
             _delayed.Remove(delayed.Key);
         return lost;
@@ -267,7 +267,12 @@ public sealed partial class SlotLeasing
     }
 
     /// <summary>Revokes a lease whose attempt failed to start and requeues the task. Neither the task nor the slots are scheduled before the given time.</summary>
-    public void TakeBack(string leaseId, WorkKey work, string reason, DateTimeOffset until)
+    public void RevokeUnstartedLease(
+        string leaseId,
+        WorkKey work,
+        string reason,
+        DateTimeOffset until
+    )
     {
         if (!_leasesByWork.TryGetValue(work, out var lease) || lease.LeaseId != leaseId)
             return;
@@ -280,7 +285,7 @@ public sealed partial class SlotLeasing
     {
         ArgumentNullException.ThrowIfNull(lease);
         foreach (var slot in SlotsOf(lease))
-            _cooling[slot] = until;
+            _backoffUntil[slot] = until;
         _delayed[lease.Work] = until;
     }
 
@@ -363,7 +368,7 @@ public sealed partial class SlotLeasing
         WorkKey.Of(slot) is null
         && !_leased.Contains(slot.Slot)
         && !_unseen.Contains(slot.Slot)
-        && !(_cooling.TryGetValue(slot.Slot, out var until) && until > now);
+        && !(_backoffUntil.TryGetValue(slot.Slot, out var until) && until > now);
 
     private static IEnumerable<SlotReport> ComputeSlots(SiloSlotsReport report) =>
         report.Slots.Concat(report.UnavailableSlots).DistinctBy(slot => slot.Slot);

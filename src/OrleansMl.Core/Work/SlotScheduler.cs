@@ -56,7 +56,7 @@ internal sealed class SlotScheduler(
                 reserved.UnionWith(silos.SelectMany(silo => silo));
 
             var closest = silos
-                .Where(silo => CountLike(silo.First()) >= work.Slots)
+                .Where(silo => CountSimilarSlots(silo.First()) >= work.Slots)
                 .MaxBy(silo => silo.Count());
             if (closest is not null)
                 reserved.UnionWith(closest);
@@ -76,7 +76,7 @@ internal sealed class SlotScheduler(
                 Accelerators.Accepts(work, slotKind)
                 && (
                     projects.IsWithinQuota(work, accelerator)
-                    || IsGroupThatFitsLater(work, slotKind)
+                    || IsGroupAwaitingQuota(work, slotKind)
                 )
             )
             .GroupBy(work => projects.ProjectOf(work))
@@ -92,12 +92,12 @@ internal sealed class SlotScheduler(
     }
 
     /// <summary>Such a group holds back its project's later tasks, which would otherwise keep using the quota that it waits for.</summary>
-    private bool IsGroupThatFitsLater(PooledWork work, string slotKind) =>
+    private bool IsGroupAwaitingQuota(PooledWork work, string slotKind) =>
         work.SpansSilos
         && work.Slots <= projects.Quota(projects.ProjectOf(work), Accelerators.OfKind(slotKind))
         && work.Slots <= usable.Count(slot => slot.Kind == slotKind && slot.CanRun(work));
 
-    private int CountLike(LiveSlot slot) =>
+    private int CountSimilarSlots(LiveSlot slot) =>
         usable.Count(other => other.Silo.Silo == slot.Silo.Silo && other.Kind == slot.Kind);
 
     /// <summary>A task returns to a slot on which it had a device error only if no other slot could ever run it.</summary>

@@ -65,7 +65,7 @@ internal sealed class ObjectSelection
         var visible = listing
             .Where(listed =>
                 listed.Bytes > 0
-                && !ImageNames.IsClutter(listed.Key)
+                && !ImageNames.IsHiddenOrSystem(listed.Key)
                 && !BucketPaths.HasDotSegments(listed.Key)
             )
             .ToList();

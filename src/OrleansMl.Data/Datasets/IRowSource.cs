@@ -9,7 +9,7 @@ internal interface IRowSource : IDisposable
     IReadOnlyList<DatasetColumn> Schema { get; }
 
     /// <summary>Whether the source identifies its test rows, so that the policy splits only the rest into training and validation.</summary>
-    bool GivesTest { get; }
+    bool ProvidesTestSplit { get; }
 
     /// <summary>The size of the source files on disk.</summary>
     long BytesTotal { get; }

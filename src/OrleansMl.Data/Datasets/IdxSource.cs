@@ -69,7 +69,7 @@ internal sealed class IdxSource : IRowSource
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public bool GivesTest => _splits.Contains(DatasetSplits.Test);
+    public bool ProvidesTestSplit => _splits.Contains(DatasetSplits.Test);
 
     public long BytesTotal => _pairs.Sum(p => p.Images.FileLength + (p.Labels?.FileLength ?? 0));
 

@@ -150,7 +150,7 @@ internal sealed class ImportRun : IDisposable
         var ordinals = schema
             .Select(c => source.Schema.TakeWhile(s => s.Name != c.Name).Count())
             .ToArray();
-        var splitter = new RowSplitter(_request, source.Schema, schema, source.GivesTest);
+        var splitter = new RowSplitter(_request, source.Schema, schema, source.ProvidesTestSplit);
         var duplicates = new DuplicateImages(schema, splits, _known);
         var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
 

@@ -47,7 +47,7 @@ internal sealed class ProtectedSource : IRowSource
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public bool GivesTest => _source.GivesTest;
+    public bool ProvidesTestSplit => _source.ProvidesTestSplit;
 
     public long BytesTotal => _source.BytesTotal;
 

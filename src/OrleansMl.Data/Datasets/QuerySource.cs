@@ -14,7 +14,7 @@ internal sealed class QuerySource(
 {
     public IReadOnlyList<DatasetColumn> Schema { get; } = query.Plan(request);
 
-    public bool GivesTest => false;
+    public bool ProvidesTestSplit => false;
 
     public long BytesTotal => 0;
 

@@ -8,7 +8,7 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class TextCache(int values = int.MaxValue)
 {
     private const int MaxSlots = 4096;
-    private const int LongestKept = 256;
+    private const int MaxCachedLength = 256;
 
     private readonly (ulong Hash, byte[] Utf8, string Text)[] _slots = new (ulong, byte[], string)[
         Math.Clamp(values, 1, MaxSlots)
@@ -16,7 +16,7 @@ internal sealed class TextCache(int values = int.MaxValue)
 
     public string Get(ReadOnlySpan<byte> utf8)
     {
-        if (utf8.Length > LongestKept)
+        if (utf8.Length > MaxCachedLength)
             return Encoding.UTF8.GetString(utf8);
         var hash = XxHash3.HashToUInt64(utf8);
         ref var slot = ref _slots[hash % (uint)_slots.Length];

@@ -6,7 +6,7 @@ namespace OrleansMl.Data.Datasets;
 /// <param name="isVerbatim">Whether strings keep their spelling instead of being normalized.</param>
 internal sealed class TextPool(bool isVerbatim = false)
 {
-    private const int LongestKept = 64;
+    private const int MaxCachedLength = 64;
     private const int MaxEntries = 65_536;
 
     // Keyed by source spelling, so that each string is normalized once.
@@ -15,7 +15,7 @@ internal sealed class TextPool(bool isVerbatim = false)
 
     public string Get(ReadOnlySpan<char> text)
     {
-        if (text.Length > LongestKept)
+        if (text.Length > MaxCachedLength)
             return Convert(text);
         if (_texts.TryGetValue(text, out var known))
             return known;

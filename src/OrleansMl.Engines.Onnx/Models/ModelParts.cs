@@ -13,7 +13,7 @@ internal sealed class ModelParts
     private ModelParts(IReadOnlyList<ModelSourceFile> files)
     {
         _model = files[0];
-        _others = files.Skip(1).ToDictionary(file => Normalise(file.Name));
+        _others = files.Skip(1).ToDictionary(file => NormalizeName(file.Name));
     }
 
     /// <param name="files">The model file and its external data files.</param>
@@ -62,7 +62,7 @@ internal sealed class ModelParts
     {
         foreach (var astray in tensors.Select(tensor => tensor.Location).Distinct())
         {
-            if (IsAstray(astray))
+            if (IsUnsafeLocation(astray))
                 throw new InvalidInputException(
                     $"{_model.Name} references weights in '{astray}', outside its own folder; a model may only reference files uploaded with it. Save the model again with the weights in the same folder."
                 );
@@ -176,16 +176,19 @@ internal sealed class ModelParts
 
     private ModelSourceFile? Find(string location)
     {
-        var name = Normalise(location);
+        var name = NormalizeName(location);
         if (_others.TryGetValue(name, out var file))
             return file;
         // Individually uploaded files have no folders, so match by file name if it is unique.
         var last = name[(name.LastIndexOf('/') + 1)..];
-        ModelSourceFile[] alike = [.. _others.Values.Where(other => Normalise(other.Name) == last)];
+        ModelSourceFile[] alike =
+        [
+            .. _others.Values.Where(other => NormalizeName(other.Name) == last),
+        ];
         return alike.Length == 1 ? alike[0] : null;
     }
 
-    private static bool IsAstray(string location) =>
+    private static bool IsUnsafeLocation(string location) =>
         location.Length == 0
         || location.Contains('\0')
         || location.StartsWith('/')
@@ -193,7 +196,7 @@ internal sealed class ModelParts
         || (location.Length > 1 && location[1] == ':')
         || location.Split('/', '\\').Contains("..");
 
-    private static string Normalise(string name) =>
+    private static string NormalizeName(string name) =>
         string.Join('/', name.Split('/', '\\').Where(part => part is not ("" or ".")));
 
     private static string Names(string[] files, string quote = "'")

@@ -16,7 +16,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
         CancellationTokenSource.CreateLinkedTokenSource(observer.Stop);
     private readonly object _gate = new();
     private readonly List<Fit> _waiting = [];
-    private readonly List<Fit> _untaken = [];
+    private readonly List<Fit> _unclaimed = [];
     private int _helpers;
 
     /// <summary>The observer for fits that may run on any thread. It reports only that they are alive.</summary>
@@ -35,7 +35,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
         lock (_gate)
         {
             _waiting.Add(fit);
-            _untaken.Add(fit);
+            _unclaimed.Add(fit);
             if (_helpers < threads - 1)
             {
                 new Thread(Help) { IsBackground = true, Name = "fit" }.Start();
@@ -50,7 +50,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
         where T : class
     {
         var fit = new Fit(run) { Result = run(), IsDone = true };
-        _untaken.Add(fit);
+        _unclaimed.Add(fit);
         return () => (T)Take(fit);
     }
 
@@ -65,7 +65,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
                 Monitor.Wait(_gate);
         }
 
-        foreach (var fit in _untaken)
+        foreach (var fit in _unclaimed)
             (fit.Result as IDisposable)?.Dispose();
         _stop.Dispose();
     }
@@ -76,7 +76,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
             Run(next);
 
         wanted.Error?.Throw();
-        _untaken.Remove(wanted);
+        _unclaimed.Remove(wanted);
         return wanted.Result!;
     }
 

@@ -101,7 +101,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         new()
         {
             Step = _growing?.Done ?? _done,
-            TotalSteps = IsTreesAlone
+            TotalSteps = IsSingleTreeModel
                 ? _plan.Model.Trees!.NumIterations * _plan.Model.Heads.Count
                 : (_tried + 1) * _members.Count,
             Epoch = 1,
@@ -142,7 +142,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             : 0;
 
     /// <summary>Whether this is a single tree model, which can resume mid-training.</summary>
-    private bool IsTreesAlone => _folds is null && _members.Count == 1;
+    private bool IsSingleTreeModel => _folds is null && _members.Count == 1;
 
     /// <inheritdoc/>
     public bool Run()
@@ -154,7 +154,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
         // The final models need not wait for the folds, unless the folds decide how long they train.
         var isIndependent = _folds is not null && !_members.Any(member => StopsEarly(member.Plan));
-        var finals = isIndependent && !_job.JudgesOnly ? AddFinals(fits) : null;
+        var finals = isIndependent && !_job.CrossValidationOnly ? AddFinals(fits) : null;
         while (_foldsDone < _tried)
         {
             AddPredictions(_foldsDone, folds[_foldsDone]());
@@ -173,7 +173,8 @@ internal sealed class FittedTraining : ITrainingAttempt
             if (IsPaused || _observer.HandOverRequested)
                 return false;
         }
-        return _job.JudgesOnly || (IsTreesAlone ? Grow() : FitAll(finals ?? AddFinals(fits)));
+        return _job.CrossValidationOnly
+            || (IsSingleTreeModel ? Grow() : FitAll(finals ?? AddFinals(fits)));
     }
 
     /// <inheritdoc/>

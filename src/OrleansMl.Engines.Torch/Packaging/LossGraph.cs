@@ -202,7 +202,7 @@ internal sealed class LossGraph
         {
             if (names[name] != name)
             {
-                Vacate(graph, name);
+                FreeTensorName(graph, name);
                 graph.Rename(names[name], name);
             }
 
@@ -233,7 +233,7 @@ internal sealed class LossGraph
         model.Graph.Output.Clear();
         foreach (var (tensor, value) in outputs)
         {
-            Vacate(model.Graph, value.Name);
+            FreeTensorName(model.Graph, value.Name);
             writer.Node("Identity", [tensor], output: value.Name);
             model.Graph.Output.Add(value);
         }
@@ -261,7 +261,7 @@ internal sealed class LossGraph
     }
 
     /// <summary>Frees a name that the model may use itself, as it does for a column named <c>loss</c>.</summary>
-    private static void Vacate(GraphProto graph, string name)
+    private static void FreeTensorName(GraphProto graph, string name)
     {
         graph.Rename(name, $"{name}/original");
         foreach (var constant in graph.Initializer.Where(constant => constant.Name == name))

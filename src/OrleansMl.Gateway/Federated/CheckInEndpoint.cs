@@ -61,7 +61,7 @@ internal sealed class CheckInEndpoint(
     public async ValueTask<SelectionResult> SelectAsync(CheckInRequest request, HttpContext context)
     {
         Require(
-            rates.TakeOfAll(),
+            rates.TakeForSilo(),
             "This silo has reached its rate limit for device check-ins. Try again later."
         );
         var device = DeviceCaller.Of(context);
@@ -86,7 +86,7 @@ internal sealed class CheckInEndpoint(
             metrics.Reached(result.Round, device.Number, DeviceStep.Task);
         else
             Require(
-                rates.TakeOfDevice(device.Number, context.Connection.RemoteIpAddress),
+                rates.TakeForDevice(device.Number, context.Connection.RemoteIpAddress),
                 $"Device {device.Number} is checking in too often. Wait for the retry interval before checking in again."
             );
         metrics.CheckedIn(result.IsAccepted);

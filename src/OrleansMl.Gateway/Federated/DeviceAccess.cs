@@ -40,7 +40,7 @@ internal sealed class DeviceAccess(
     /// <exception cref="DeviceRejection">It may not pass.</exception>
     public async ValueTask AdmitAsync(HttpContext context, bool isOpen)
     {
-        var wait = rates.TakeOfNetwork(context.Connection.RemoteIpAddress);
+        var wait = rates.TakeForNetwork(context.Connection.RemoteIpAddress);
         if (wait > TimeSpan.Zero)
             throw DeviceRejection.TooMany(
                 $"Too many device requests from this network. Try again in {wait.TotalSeconds:0.###} s.",

@@ -29,7 +29,7 @@ internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
                 (HttpContext context, RequestDelegate go) =>
                 {
                     if (
-                        IsOfDevices(context.Request.Path)
+                        IsDeviceRoute(context.Request.Path)
                         && Verify(context.Request, out var claims) == TokenVerdict.Good
                     )
                     {
@@ -42,7 +42,7 @@ internal sealed class DeviceRecognition(DeviceTokens tokens) : IStartupFilter
             next(app);
         };
 
-    private static bool IsOfDevices(PathString path) =>
+    private static bool IsDeviceRoute(PathString path) =>
         path.StartsWithSegments(DeviceEndpoints.Prefix, StringComparison.OrdinalIgnoreCase)
         || path.StartsWithSegments(DeviceGrpcService.Path, StringComparison.Ordinal);
 

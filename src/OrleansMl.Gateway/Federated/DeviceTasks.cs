@@ -18,7 +18,7 @@ internal sealed class DeviceTasks(
     private static readonly TimeSpan RetryGracePeriod = TimeSpan.FromHours(1);
 
     // The time that a newly started or lagging silo may need to learn of a round.
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PropagationDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Issues the token for a device's task in a round.</summary>
     public string Issue(RoundPlan round, long device) =>
@@ -64,7 +64,7 @@ internal sealed class DeviceTasks(
             StatusCodes.Status503ServiceUnavailable,
             Operations.ErrorCodes.Unavailable,
             $"Round {task.Round} of '{task.Job}' is not yet known to this silo. Try again, or use another silo.",
-            retryAfter: Soon
+            retryAfter: PropagationDelay
         );
     }
 

@@ -33,7 +33,7 @@ internal sealed class LimitMiddleware(
     private Task LimitAsync(HttpContext context, LimitedSubject limits)
     {
         if (limits.Policy.LowPriority)
-            load.RequireRoom();
+            load.RequireCapacity();
         var verdict = limits.TryAdmit(context.Request.ContentLength ?? 0);
         if (verdict.IsOpen || limits.CountsConcurrency)
             return WaitAsync(context, limits, verdict);

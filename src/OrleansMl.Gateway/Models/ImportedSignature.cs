@@ -28,7 +28,7 @@ internal static class ImportedSignature
             [
                 .. signature.Inputs.Select(input =>
                     options.Missing.Contains(input.Name)
-                    || (options.Missing.Contains(All) && CanMiss(input))
+                    || (options.Missing.Contains(All) && SupportsMissingValues(input))
                         ? input with
                         {
                             AllowsMissing = true,
@@ -97,7 +97,7 @@ internal static class ImportedSignature
     {
         if (signature.Inputs.FirstOrDefault(input => input.Name == name) is { } found)
         {
-            if (!CanMiss(found))
+            if (!SupportsMissingValues(found))
                 throw new InvalidInputException(
                     $"The option 'missing' lists the input '{name}', but its type {found.Datatype} cannot represent missing values. FP16, BF16, FP32 and FP64 represent them as NaN, and BYTES as an empty string."
                 );
@@ -110,6 +110,6 @@ internal static class ImportedSignature
         }
     }
 
-    private static bool CanMiss(TensorSignature input) =>
+    private static bool SupportsMissingValues(TensorSignature input) =>
         input.Datatype is "FP16" or "BF16" or "FP32" or "FP64" or "BYTES";
 }

@@ -144,7 +144,7 @@ internal sealed record ErrorResult(
                     $"A disk in the cluster is full: {full} Retry the request after freeing up space."
                 )
             ),
-            _ when IsClusterAway(exception) => Make(
+            _ when IsClusterOutage(exception) => Make(
                 503,
                 ErrorCodes.Unavailable,
                 "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one.",
@@ -178,7 +178,7 @@ internal sealed record ErrorResult(
             var status => Make(status, ErrorCodes.InvalidRequest, exception.Message),
         };
 
-    private static bool IsClusterAway(Exception exception) =>
+    private static bool IsClusterOutage(Exception exception) =>
         Chain(exception)
             .Any(e =>
                 e

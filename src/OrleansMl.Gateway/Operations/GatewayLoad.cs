@@ -56,7 +56,7 @@ internal sealed class GatewayLoad(IOptions<GatewayOptions> options, LimitMetrics
 
     /// <summary>Rejects a low-priority request when the gateway is nearly full.</summary>
     /// <exception cref="UnavailableException">The gateway is nearly full.</exception>
-    public void RequireRoom()
+    public void RequireCapacity()
     {
         if (Requests > NearlyFull * _maxRequests || Bytes > NearlyFull * _maxBytes)
             throw Full(Requests > NearlyFull * _maxRequests);

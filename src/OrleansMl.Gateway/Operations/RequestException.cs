@@ -13,7 +13,7 @@ internal sealed class RequestException(int status, string code, string message) 
     public string? BearerError { get; private init; }
 
     // Allows time for an operator or garbage collection to free space.
-    private static readonly TimeSpan UntilRoom = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DiskFullRetryAfter = TimeSpan.FromSeconds(30);
 
     /// <summary>The delay after which a retry may succeed; null if not retryable.</summary>
     public TimeSpan? RetryAfter { get; private init; }
@@ -67,6 +67,6 @@ internal sealed class RequestException(int status, string code, string message) 
     public static RequestException StorageFull(string message) =>
         new(StatusCodes.Status507InsufficientStorage, ErrorCodes.StorageFull, message)
         {
-            RetryAfter = UntilRoom,
+            RetryAfter = DiskFullRetryAfter,
         };
 }

@@ -54,12 +54,12 @@ internal sealed class PredictedClasses
     }
 
     /// <summary>Reads one instance's prediction.</summary>
-    public ClassAnswer Read(int row)
+    public ClassifierPrediction Read(int row)
     {
         if (_scores is null)
         {
             var only = ReadLabel(row);
-            return new ClassAnswer(only, IndexOf(only, 0), [], false);
+            return new ClassifierPrediction(only, IndexOf(only, 0), [], false);
         }
 
         var cursor = _scores[row];
@@ -97,7 +97,7 @@ internal sealed class PredictedClasses
             // A converted model's rounding can leave a probability just outside its range.
             areProbabilities &= score is >= 0 and <= 1 || Imported is not null;
         }
-        return new ClassAnswer(
+        return new ClassifierPrediction(
             label,
             best,
             scores,

@@ -35,7 +35,7 @@ internal sealed class DatasetProtection(string name, Derivations derivations, IP
     public async Task HideImportsAsync(DatasetState state, CancellationToken cancellationToken)
     {
         var imports = await derivations
-            .ListMadeAsync($"data/{name}@", "import", cancellationToken)
+            .ListDerivationsAsync($"data/{name}@", "import", cancellationToken)
             .ToListAsync(cancellationToken);
         foreach (
             var step in imports.Where(step =>

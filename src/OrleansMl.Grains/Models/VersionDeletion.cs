@@ -94,7 +94,7 @@ internal sealed class VersionDeletion(
         )
             return;
 
-        var objection = FindObjection(
+        var objection = FindSuccessorProblem(
             model,
             await readVersion(version, cancellationToken),
             await readVersion(successor, cancellationToken)
@@ -105,7 +105,7 @@ internal sealed class VersionDeletion(
             );
     }
 
-    private static string? FindObjection(
+    private static string? FindSuccessorProblem(
         ModelSnapshot model,
         ModelVersionSnapshot champion,
         ModelVersionSnapshot successor

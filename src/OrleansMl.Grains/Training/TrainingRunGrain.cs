@@ -157,7 +157,7 @@ internal sealed partial class TrainingRunGrain(
     }
 
     // The privacy budget is charged once per ID, so a second run with this ID would train for free.
-    protected override bool KeepsIdTaken(TrainingRunState trashed) =>
+    protected override bool ReservesIdAfterPurge(TrainingRunState trashed) =>
         trashed.Spec!.DatasetPolicy is not null;
 
     protected override async Task CommitAsync(TrainingRunState next, WorkStateMachine stateMachine)

@@ -56,7 +56,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGra
         await PurgeRecordsAsync(trashed, cancellationToken);
         await References.ReleaseAsync(Owner, cancellationToken);
 
-        if (KeepsIdTaken(trashed))
+        if (ReservesIdAfterPurge(trashed))
             await WriteAsync(new TState { Trashed = new TState() });
         else
             await _state.ClearAsync();
@@ -67,7 +67,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGra
         Task.CompletedTask;
 
     /// <summary>Returns whether no other task may have this one's ID after it is purged.</summary>
-    protected virtual bool KeepsIdTaken(TState trashed) => false;
+    protected virtual bool ReservesIdAfterPurge(TState trashed) => false;
 
     /// <summary>Throws if the ID belongs to a deleted task.</summary>
     protected void RequireUnusedId()

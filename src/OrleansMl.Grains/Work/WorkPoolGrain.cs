@@ -287,7 +287,7 @@ internal sealed partial class WorkPoolGrain(
     {
         LogStartFailed(error, lease.Work, lease.Slot);
         var retryAt = time.GetUtcNow() + _options.StartRetryDelay;
-        _leasing.TakeBack(
+        _leasing.RevokeUnstartedLease(
             lease.LeaseId,
             lease.Work,
             $"the attempt could not be started on {lease.Slot}: {error.Message}",

@@ -62,7 +62,8 @@ internal sealed partial class AttemptSession
             "search/",
             StringComparison.Ordinal
         );
-        return (endsSearch ? warm?.Take(givesWay: true) : null) ?? warm?.Take(givesWay: false);
+        return (endsSearch ? warm?.Take(lowPriority: true) : null)
+            ?? warm?.Take(lowPriority: false);
     }
 
     private WorkerPartner? FindPartner() =>
@@ -129,7 +130,7 @@ internal sealed partial class AttemptSession
                         break;
                     case WorkerProgress progress:
                         _mailbox.Add(progress);
-                        await WaitForRoomAsync(watch, reports);
+                        await WaitForMailboxCapacityAsync(watch, reports);
                         break;
                     case var asked when partner?.TryEnqueue(asked) == true:
                         break;
@@ -163,7 +164,7 @@ internal sealed partial class AttemptSession
         }
     }
 
-    private async Task WaitForRoomAsync(WorkerWatch watch, Task reports)
+    private async Task WaitForMailboxCapacityAsync(WorkerWatch watch, Task reports)
     {
         if (_mailbox.Room.IsCompleted)
             return;

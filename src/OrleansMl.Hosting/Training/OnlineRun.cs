@@ -25,7 +25,7 @@ internal sealed partial class OnlineRun(
     private readonly ILogger _logger = services.Logger;
 
     /// <inheritdoc/>
-    protected override bool IsForMe(WorkerMessage message) =>
+    protected override bool CanHandle(WorkerMessage message) =>
         message is EventsRequested or VersionExported;
 
     /// <summary>Treats a deleted or recreated topic as a permanent failure.</summary>

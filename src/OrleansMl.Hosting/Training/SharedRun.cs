@@ -31,7 +31,7 @@ internal sealed partial class SharedRun(
     private static readonly TimeSpan MinFollowerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstRoundTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly ISharedTraining _meeting = grains.GetGrain<ISharedTraining>(
+    private readonly ISharedTraining _coordinator = grains.GetGrain<ISharedTraining>(
         SharedPart.KeyOf(assignment.Run, assignment.Attempt)
     );
     private readonly List<IArtifactLease> _leases = [];
@@ -46,7 +46,7 @@ internal sealed partial class SharedRun(
     {
         var spec = Assignment.Spec;
         // The first call places the rendezvous grain on this silo, so that no other silo's failure can lose it.
-        await _meeting.GatherAsync(1, cancellationToken);
+        await _coordinator.GatherAsync(1, cancellationToken);
         foreach (var place in Places)
             await Work(place)
                 .SubmitAsync(
@@ -72,11 +72,11 @@ internal sealed partial class SharedRun(
         var wanted = await CountSlotsAsync(cancellationToken);
         var began = Services.Time.GetTimestamp();
         while (
-            await _meeting.GatherAsync(wanted, cancellationToken) < wanted
+            await _coordinator.GatherAsync(wanted, cancellationToken) < wanted
             && Services.Time.GetElapsedTime(began) < GatherTimeout
         )
             cancellationToken.ThrowIfCancellationRequested();
-        var of = await _meeting.AssignPartitionsAsync();
+        var of = await _coordinator.AssignPartitionsAsync();
         LogGathered(Assignment.Run, Assignment.Attempt, of, spec.Workers);
         return new TrainingPart(0, of);
     }
@@ -105,7 +105,7 @@ internal sealed partial class SharedRun(
     }
 
     /// <inheritdoc/>
-    protected override bool IsForMe(WorkerMessage message) =>
+    protected override bool CanHandle(WorkerMessage message) =>
         message is RoundOpened or RoundClosing;
 
     /// <inheritdoc/>
@@ -135,7 +135,7 @@ internal sealed partial class SharedRun(
             lease.Dispose();
         try
         {
-            await _meeting.EndAsync();
+            await _coordinator.EndAsync();
             foreach (var place in Places)
                 await Work(place).CancelAsync(CancellationToken.None);
             await DeleteAsync([.. _last, .. _current]);
@@ -158,7 +158,9 @@ internal sealed partial class SharedRun(
         _last = _current;
         var weights = await SharedFiles.StoreAsync(Services, round.Path, cancellationToken);
         _current = [weights];
-        await _meeting.OpenAsync(new SharedRound(round.Round, round.Step, round.Until, weights));
+        await _coordinator.OpenAsync(
+            new SharedRound(round.Round, round.Step, round.Until, weights)
+        );
         _openedAt = Services.Time.GetTimestamp();
     }
 
@@ -174,7 +176,7 @@ internal sealed partial class SharedRun(
             : MinFollowerTimeout;
         var began = Services.Time.GetTimestamp();
         IReadOnlyList<SharedChange>? changes;
-        do changes = await _meeting.CollectAsync(
+        do changes = await _coordinator.CollectAsync(
             round,
             isLate: Services.Time.GetElapsedTime(began) >= timeout,
             cancellationToken

@@ -32,7 +32,7 @@ internal sealed partial class SlotHeartbeat(
     private bool _lacking;
 
     /// <summary>Reports to the pool that this silo has no slots left.</summary>
-    public async Task SayGoodbyeAsync(CancellationToken cancellationToken)
+    public async Task WithdrawSlotsAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -86,7 +86,7 @@ internal sealed partial class SlotHeartbeat(
         try
         {
             await Pool.ReportSlotsAsync(
-                Report(LentSlots(), work.Slots, supervisor.Draining),
+                Report(GetOfferedSlots(), work.Slots, supervisor.Draining),
                 cancellationToken
             );
             if (_failing)
@@ -107,7 +107,7 @@ internal sealed partial class SlotHeartbeat(
     }
 
     // Offer no slots if the worker is not installed, or runs would fail here although another silo could train them.
-    private IReadOnlyList<SlotReport> LentSlots()
+    private IReadOnlyList<SlotReport> GetOfferedSlots()
     {
         var slots = supervisor.Slots;
         var lacks = slots.Count > 0 && !launcher.IsInstalled;

@@ -48,7 +48,7 @@ internal sealed class TrialWork(
         );
 
     /// <inheritdoc/>
-    public async Task<bool> IsThereAsync(TrialResult result, CancellationToken cancellationToken)
+    public async Task<bool> IsReusableAsync(TrialResult result, CancellationToken cancellationToken)
     {
         foreach (var file in new[] { result.Checkpoint, result.HeldOut }.OfType<ArtifactId>())
         {
@@ -108,7 +108,7 @@ internal sealed class TrialWork(
             {
                 ResumeFrom = checkpoint is null ? null : await files.FetchAsync(checkpoint.Value),
                 Pauses = [document.Until],
-                JudgesOnly = !document.Measures,
+                CrossValidationOnly = !document.Measures,
                 IsTrial = true,
                 Rival = document.Rival,
             };
@@ -122,7 +122,7 @@ internal sealed class TrialWork(
                 received => verdict = received,
                 (channel, process, watch) =>
                     ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict, stop),
-                givesWay: true
+                lowPriority: true
             );
             var result = await devices.GuardAsync(device, worker, stop);
             return result ?? throw new OperationCanceledException(stop);

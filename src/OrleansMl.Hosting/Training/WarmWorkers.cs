@@ -16,14 +16,14 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
     private readonly List<IdleWorker> _idle = [];
 
     /// <summary>Takes the most recently used worker of a priority; null if none is idle.</summary>
-    /// <param name="givesWay">Whether the job runs at low priority. An unprivileged silo cannot raise a worker's priority again.</param>
-    public LinkedWorker? Take(bool givesWay)
+    /// <param name="lowPriority">Whether the job runs at low priority. An unprivileged silo cannot raise a worker's priority again.</param>
+    public LinkedWorker? Take(bool lowPriority)
     {
         lock (_lock)
         {
             var last = _idle.FindLast(idle =>
                 idle.Worker.Process is { Exited.IsCompleted: false } process
-                && process.GivesWay == givesWay
+                && process.HasLowPriority == lowPriority
             );
             if (last is null)
                 return null;
@@ -51,7 +51,7 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        while ((Take(givesWay: true) ?? Take(givesWay: false)) is { } worker)
+        while ((Take(lowPriority: true) ?? Take(lowPriority: false)) is { } worker)
             await worker.DisposeAsync();
     }
 

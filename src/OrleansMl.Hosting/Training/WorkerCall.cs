@@ -11,7 +11,7 @@ internal static class WorkerCall
     /// <param name="kill">Kills the process. Always cancelled at the end.</param>
     /// <param name="rejected">Receives the reason if the worker is killed.</param>
     /// <param name="follow">Reads the worker's messages through the final one.</param>
-    /// <param name="givesWay">Whether the worker runs at lower priority.</param>
+    /// <param name="lowPriority">Whether the worker runs at lower priority.</param>
     public static async Task<T> RunAsync<T>(
         SupervisorServices services,
         string slot,
@@ -19,16 +19,16 @@ internal static class WorkerCall
         CancellationTokenSource kill,
         Action<AttemptVerdict> rejected,
         Func<WorkerChannel, WorkerProcess, WorkerWatch, Task<T>> follow,
-        bool givesWay = false
+        bool lowPriority = false
     )
     {
         var warm = services.WarmWorkersOf(slot);
-        var worker = warm?.Take(givesWay) ?? LinkedWorker.Start(services);
+        var worker = warm?.Take(lowPriority) ?? LinkedWorker.Start(services);
         var (link, process) = worker;
         var isReusable = false;
         try
         {
-            if (givesWay)
+            if (lowPriority)
                 process.LowerPriority();
             await using var killing = kill.Token.Register(process.Kill);
             await link.ConnectAsync(process, services.Options, kill.Token);

@@ -17,7 +17,7 @@ internal sealed partial class WorkerDrain(
         var timeout = TimeSpan.FromSeconds(options.Value.HandOverTimeoutSeconds);
         LogDraining(timeout.TotalSeconds);
         await supervisor.DrainAsync(timeout, cancellationToken);
-        await heartbeat.SayGoodbyeAsync(cancellationToken);
+        await heartbeat.WithdrawSlotsAsync(cancellationToken);
         LogDrained();
     }
 

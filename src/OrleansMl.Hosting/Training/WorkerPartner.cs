@@ -10,7 +10,7 @@ internal abstract partial class WorkerPartner(
     AttemptAssignment assignment
 ) : IAsyncDisposable
 {
-    private readonly Channel<WorkerMessage> _heard = Channel.CreateUnbounded<WorkerMessage>();
+    private readonly Channel<WorkerMessage> _inbox = Channel.CreateUnbounded<WorkerMessage>();
     private readonly ILogger _logger = services.Logger;
 
     protected SupervisorServices Services => services;
@@ -19,7 +19,7 @@ internal abstract partial class WorkerPartner(
 
     /// <summary>Queues a message if this partner handles it, and returns whether it did.</summary>
     public bool TryEnqueue(WorkerMessage message) =>
-        IsForMe(message) && _heard.Writer.TryWrite(message);
+        CanHandle(message) && _inbox.Writer.TryWrite(message);
 
     /// <summary>Handles the worker's messages until cancelled. Never throws.</summary>
     /// <param name="kill">Kills a worker that would otherwise wait forever for an unreachable cluster.</param>
@@ -31,7 +31,7 @@ internal abstract partial class WorkerPartner(
     {
         try
         {
-            await foreach (var message in _heard.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var message in _inbox.Reader.ReadAllAsync(cancellationToken))
                 await HandleAsync(message, channel, cancellationToken);
         }
         catch (Exception e)
@@ -49,7 +49,7 @@ internal abstract partial class WorkerPartner(
     protected virtual AttemptOutcome OutcomeOf(Exception error) => AttemptOutcome.HandedOver;
 
     /// <summary>Checks whether this partner handles a message.</summary>
-    protected abstract bool IsForMe(WorkerMessage message);
+    protected abstract bool CanHandle(WorkerMessage message);
 
     /// <summary>Handles a message.</summary>
     protected abstract Task HandleAsync(

@@ -70,7 +70,7 @@ internal sealed class WorkerProcess : IDisposable
     }
 
     /// <summary>Whether <see cref="LowerPriority"/> has lowered the process's priority.</summary>
-    public bool GivesWay { get; private set; }
+    public bool HasLowPriority { get; private set; }
 
     /// <summary>Forgets the lines of an earlier job.</summary>
     public void ClearLogTail()
@@ -82,7 +82,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Lowers the process's scheduling priority, which its new threads inherit.</summary>
     public void LowerPriority()
     {
-        GivesWay = true;
+        HasLowPriority = true;
         HostPlatform.Processes.LowerPriority(_process);
     }
 

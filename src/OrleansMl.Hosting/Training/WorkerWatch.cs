@@ -16,7 +16,7 @@ internal sealed partial class WorkerWatch(
     private readonly WorkerOptions _options = services.Options;
     private readonly TimeProvider _time = services.Time;
     private readonly ILogger _logger = services.Logger;
-    private long _heardAt = services.Time.GetTimestamp();
+    private long _lastMessageAt = services.Time.GetTimestamp();
     private long _activeAt = services.Time.GetTimestamp();
     private long _activity = -1;
     private volatile bool _paused;
@@ -24,7 +24,7 @@ internal sealed partial class WorkerWatch(
     public void RecordMessage(WorkerMessage message)
     {
         var now = _time.GetTimestamp();
-        Volatile.Write(ref _heardAt, now);
+        Volatile.Write(ref _lastMessageAt, now);
         if (message is WorkerHeartbeat beat && beat.Activity == _activity)
             return;
         if (message is WorkerHeartbeat { Activity: var activity })
@@ -87,7 +87,7 @@ internal sealed partial class WorkerWatch(
             );
         if (_paused)
             return null;
-        var silence = _time.GetElapsedTime(Volatile.Read(ref _heardAt), now);
+        var silence = _time.GetElapsedTime(Volatile.Read(ref _lastMessageAt), now);
         if (silence > TimeSpan.FromSeconds(_options.HeartbeatTimeoutSeconds))
             return new AttemptVerdict(
                 AttemptOutcome.Hung,
@@ -104,7 +104,7 @@ internal sealed partial class WorkerWatch(
 
     private void Restart(long now)
     {
-        Volatile.Write(ref _heardAt, now);
+        Volatile.Write(ref _lastMessageAt, now);
         Volatile.Write(ref _activeAt, now);
     }
 

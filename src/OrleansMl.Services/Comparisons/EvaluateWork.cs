@@ -27,7 +27,7 @@ public sealed class EvaluateWork(
 
     /// <inheritdoc/>
     /// <remarks>A result is stale if its rows have been blocked or unblocked since.</remarks>
-    public async Task<bool> IsThereAsync(
+    public async Task<bool> IsReusableAsync(
         ModelComparison result,
         CancellationToken cancellationToken
     )

@@ -44,7 +44,7 @@ public sealed class PromoteWork(
     }
 
     /// <inheritdoc/>
-    public Task<bool> IsThereAsync(PromotedVersion result, CancellationToken cancellationToken)
+    public Task<bool> IsReusableAsync(PromotedVersion result, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(result);
         return Task.FromResult(result.IsLasting);

@@ -64,7 +64,7 @@ internal sealed class BlockingPlan(
                     $"Dataset version {Id(verdict.Version)} was not found."
                 );
             RequireOwnRows(version, verdict);
-            if (IsOfEvents(version))
+            if (IsFromTopic(version))
             {
                 RequireLast(version);
                 hasEvents = true;
@@ -245,7 +245,7 @@ internal sealed class BlockingPlan(
     }
 
     // Such versions merge their events into the previous shard, and the events of a blocked one are read from the topic again.
-    private static bool IsOfEvents(DatasetManifest version) =>
+    private static bool IsFromTopic(DatasetManifest version) =>
         version.Events is { } events
         && version.Source.EndsWith($"topic {events.Topic}", StringComparison.Ordinal);
 

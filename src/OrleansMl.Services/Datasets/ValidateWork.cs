@@ -46,7 +46,7 @@ public sealed class ValidateWork(
             );
         if (document.Expect is null && dataset!.Expectations is { } kept)
             inputs.Add($"expectations/{Derivations.HashOf(kept)}");
-        if (IsBlessed(document, dataset, checkedVersion.Version))
+        if (IsManuallyApproved(document, dataset, checkedVersion.Version))
             inputs.Add("verdict/blessed");
         return inputs;
     }
@@ -97,7 +97,7 @@ public sealed class ValidateWork(
         {
             Dataset = manifest.Id,
         };
-        if (IsBlessed(work.Document, dataset, manifest.Id.Version))
+        if (IsManuallyApproved(work.Document, dataset, manifest.Id.Version))
             return report with
             {
                 Anomalies =
@@ -125,7 +125,7 @@ public sealed class ValidateWork(
         DatasetVersionId.Parse(input[Data.Length..], CultureInfo.InvariantCulture);
 
     /// <summary>Checks whether the version was approved manually. Approval does not apply to a comparison with an explicit baseline.</summary>
-    private static bool IsBlessed(
+    private static bool IsManuallyApproved(
         ValidateDocument request,
         DatasetSnapshot? dataset,
         int version

@@ -9,7 +9,7 @@ internal static class ErasureReceipts
     /// <summary>The kind of the place that stands for an offline silo.</summary>
     public const string SiloKind = "silo";
 
-    private static readonly string[] AlwaysOutOfReach =
+    private static readonly string[] NeverErased =
     [
         "Backups, exports, downloads, import folders, and whatever was sent to devices, brokers, webhooks or consumers.",
         "The databases and buckets of connections, including the tables and prefixes that scoring jobs wrote to, and the encrypted object keys that a synced dataset remembers until its versions are deleted.",
@@ -55,7 +55,7 @@ internal static class ErasureReceipts
             [
                 .. DescribeScope(attempt.Record),
                 .. attempt.OutOfReach.Select(note => attempt.Values.Redact(note)),
-                .. AlwaysOutOfReach,
+                .. NeverErased,
             ],
         };
     }

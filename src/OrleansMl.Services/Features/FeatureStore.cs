@@ -35,7 +35,7 @@ public sealed partial class FeatureStore(
     private const int MaxRows = 10_000;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestBehind = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxSnapshotLag = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
     private volatile ServedFeatures? _current;
     private Task<ServedFeatures>? _first;
@@ -123,7 +123,7 @@ public sealed partial class FeatureStore(
     {
         var there = await Snapshots.GetAsync();
         var began = time.GetTimestamp();
-        while (_current!.Number < there.Number && time.GetElapsedTime(began) < LongestBehind)
+        while (_current!.Number < there.Number && time.GetElapsedTime(began) < MaxSnapshotLag)
             await Task.Delay(Tick, time, cancellationToken);
         return _current;
     }

@@ -296,7 +296,7 @@ public sealed class FeatureViews(
             projects.Require(id, view.GetUses());
 
         if (view.Model is { } reference)
-            return await AnsweredAsync(id, view, reference, pins, cancellationToken);
+            return await ResolveModelViewAsync(id, view, reference, pins, cancellationToken);
         if (view.View is { } other)
             return depth < MaxDepth
                 ? Derive(id, view, await FindAsync(other, pins, depth + 1, cancellationToken))
@@ -348,7 +348,7 @@ public sealed class FeatureViews(
             .GetVersionAsync(pinned ?? dataset.Version, cancellationToken)
         ?? throw new NotFoundException($"Dataset {dataset} was not found. Import it first.");
 
-    private async Task<ResolvedFeatureView> AnsweredAsync(
+    private async Task<ResolvedFeatureView> ResolveModelViewAsync(
         string id,
         FeatureViewDocument view,
         string reference,

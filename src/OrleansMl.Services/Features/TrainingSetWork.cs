@@ -43,7 +43,7 @@ public sealed class TrainingSetWork(
     }
 
     /// <inheritdoc/>
-    public async Task<bool> IsThereAsync(TrainingSet result, CancellationToken cancellationToken)
+    public async Task<bool> IsReusableAsync(TrainingSet result, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(result);
         return await grains

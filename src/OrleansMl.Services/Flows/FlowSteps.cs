@@ -170,7 +170,7 @@ public sealed class FlowSteps(
         if (projects.Any)
             projects.Require(call.Id, GetUses(kind, call.Document));
 
-        if (call.IsJudged)
+        if (call.FlowHasPromotionStep)
             await GrainRetry.CallAsync(
                 async () =>
                 {

@@ -40,7 +40,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
             IsFirst = work.Attempt == 1,
-            IsJudged = PromotionGatedModels.HasPromotionStep(plan),
+            FlowHasPromotionStep = PromotionGatedModels.HasPromotionStep(plan),
         };
 
         using var stepCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -13,5 +13,5 @@ public sealed record StepCall(string Id, string Document, string By)
     public bool MayReuse { get; init; } = true;
 
     /// <summary>Whether the flow has a promotion step.</summary>
-    public bool IsJudged { get; init; }
+    public bool FlowHasPromotionStep { get; init; }
 }

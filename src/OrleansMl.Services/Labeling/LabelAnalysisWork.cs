@@ -29,8 +29,10 @@ public sealed class LabelAnalysisWork(
     }
 
     /// <summary>An analysis is never reused: manual labels may have changed, and the expensive part, the votes, has its own cache.</summary>
-    public Task<bool> IsThereAsync(LabelingAnalysis result, CancellationToken cancellationToken) =>
-        Task.FromResult(false);
+    public Task<bool> IsReusableAsync(
+        LabelingAnalysis result,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(false);
 
     /// <inheritdoc/>
     public async Task<LabelingAnalysis> RunAsync(

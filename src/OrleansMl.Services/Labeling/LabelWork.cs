@@ -45,7 +45,7 @@ public sealed class LabelWork(
     }
 
     /// <summary>An earlier result counts only while it is the latest version, which is the one that training reads by default.</summary>
-    public async Task<bool> IsThereAsync(
+    public async Task<bool> IsReusableAsync(
         LabelingResult result,
         CancellationToken cancellationToken
     ) =>

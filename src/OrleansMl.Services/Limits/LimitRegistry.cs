@@ -78,7 +78,9 @@ public sealed class LimitRegistry(
         ArgumentNullException.ThrowIfNull(subject);
         var verdict = subject.TryAdmit(bytes);
         return verdict.IsOpen
-            ? new(AskAsync(subject, () => subject.TryAdmit(bytes), 1, 0, cancellationToken))
+            ? new(
+                RequestShareAsync(subject, () => subject.TryAdmit(bytes), 1, 0, cancellationToken)
+            )
             : new(verdict);
     }
 
@@ -93,7 +95,9 @@ public sealed class LimitRegistry(
         ArgumentNullException.ThrowIfNull(subject);
         var verdict = subject.TryRows(rows);
         return verdict.IsOpen
-            ? new(AskAsync(subject, () => subject.TryRows(rows), 0, rows, cancellationToken))
+            ? new(
+                RequestShareAsync(subject, () => subject.TryRows(rows), 0, rows, cancellationToken)
+            )
             : new(verdict);
     }
 
@@ -148,7 +152,7 @@ public sealed class LimitRegistry(
             }
         );
 
-    private async Task<LimitVerdict> AskAsync(
+    private async Task<LimitVerdict> RequestShareAsync(
         LimitedSubject subject,
         Func<LimitVerdict> decide,
         long requests,

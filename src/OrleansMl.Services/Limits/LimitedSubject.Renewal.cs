@@ -6,7 +6,7 @@ namespace OrleansMl.Services.Limits;
 /// <content>The cluster's side: shares that are renewed, counts that are told, quotas that are set aside.</content>
 public sealed partial class LimitedSubject
 {
-    private const long FirstWanted = 16;
+    private const long InitialQuotaRequest = 16;
     private readonly SemaphoreSlim _turn = new(1);
     private readonly List<QuotaBlock> _abandoned = [];
     private UsageReport? _pending;
@@ -349,7 +349,7 @@ public sealed partial class LimitedSubject
     private long Wanted(double perSecond, long? left)
     {
         var whole = Math.Max(
-            FirstWanted,
+            InitialQuotaRequest,
             (long)Math.Ceiling(perSecond * 2 * _options.FlushSeconds)
         );
         return left is not { } there || there < whole / 2 ? whole - (left ?? 0) : 0;

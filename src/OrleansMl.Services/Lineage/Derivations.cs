@@ -73,7 +73,7 @@ public sealed class Derivations(ICatalog catalog)
     ) => (await ListAsync(nodeId, MaxSteps, cancellationToken)).Where(step => step.Made != nodeId);
 
     /// <summary>Lists how an operation made the things whose names start with a prefix, such as all versions of a dataset.</summary>
-    public IAsyncEnumerable<Derivation> ListMadeAsync(
+    public IAsyncEnumerable<Derivation> ListDerivationsAsync(
         string prefix,
         string operation,
         CancellationToken cancellationToken

@@ -75,7 +75,7 @@ public sealed class WorkResultCache(
         return
             await work.GetAsync(cancellationToken)
                 is { Phase: WorkPhase.Succeeded, Result: { } result } same
-            && await kind.IsThereAsync(provider, result, cancellationToken)
+            && await kind.IsReusableAsync(provider, result, cancellationToken)
             && !await PrecedesErasureAsync(same, derivation, cancellationToken)
             ? same
             : null;

@@ -12,7 +12,7 @@ internal sealed partial class DeadSiloFencing(
 )
 {
     private readonly Lock _lock = new();
-    private readonly HashSet<SiloAddress> _living = [];
+    private readonly HashSet<SiloAddress> _liveSilos = [];
     private readonly HashSet<SiloAddress> _unfenced = [];
     private HashSet<SiloAddress> _dead = [];
     private volatile Pass? _pass;
@@ -29,7 +29,7 @@ internal sealed partial class DeadSiloFencing(
             if (_pass is { Task.IsFaulted: false } pass && pass.Version >= snapshot.Version)
                 return pass.Task;
 
-            NoteDeaths(snapshot);
+            RecordDeadSilos(snapshot);
             SiloAddress[] silos = [.. _unfenced];
             _pass = new Pass(
                 snapshot.Version,
@@ -46,15 +46,18 @@ internal sealed partial class DeadSiloFencing(
             EnsureAsync().Ignore();
     }
 
-    private void NoteDeaths(ClusterMembershipSnapshot snapshot)
+    private void RecordDeadSilos(ClusterMembershipSnapshot snapshot)
     {
         // Some clustering providers delete a dead silo's entry at once.
-        HashSet<SiloAddress> dead = [.. _living.Where(silo => !snapshot.Members.ContainsKey(silo))];
-        _living.Clear();
+        HashSet<SiloAddress> dead =
+        [
+            .. _liveSilos.Where(silo => !snapshot.Members.ContainsKey(silo)),
+        ];
+        _liveSilos.Clear();
         foreach (var (silo, member) in snapshot.Members)
         {
             if (!silo.Equals(here.SiloAddress))
-                (member.Status == SiloStatus.Dead ? dead : _living).Add(silo);
+                (member.Status == SiloStatus.Dead ? dead : _liveSilos).Add(silo);
         }
 
         _unfenced.UnionWith(dead.Except(_dead));

@@ -152,11 +152,11 @@ internal sealed partial class CallWatcher(
         );
         if (!_started)
             Start();
-        LookSoon();
+        ScheduleCheck();
     }
 
     // The timer is idle without traffic. Only the first request of a period arms it.
-    private void LookSoon()
+    private void ScheduleCheck()
     {
         if (Volatile.Read(ref _isDue) == 0 && Interlocked.Exchange(ref _isDue, 1) == 0)
             _timer?.Change(_options.DrainPeriod, Timeout.InfiniteTimeSpan);
@@ -336,7 +336,7 @@ internal sealed partial class CallWatcher(
             }
             // The remaining requests are waiting for a profile or arrived during the drain.
             if (Volatile.Read(ref _queued) > 0)
-                LookSoon();
+                ScheduleCheck();
         }
     }
 

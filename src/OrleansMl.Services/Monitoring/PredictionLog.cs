@@ -31,7 +31,7 @@ internal sealed partial class PredictionLog(
     private const int BatchRows = 2_000;
     private static readonly TimeSpan ForgetPeriod = TimeSpan.FromMinutes(10);
     private readonly ConcurrentQueue<Waiting> _queue = new();
-    private readonly Dictionary<string, DateTimeOffset> _forgot = [];
+    private readonly Dictionary<string, DateTimeOffset> _cleanedUpAt = [];
     private readonly SemaphoreSlim _flushing = new(1, 1);
     private List<Waiting> _taken = [];
     private int _queued;
@@ -49,7 +49,7 @@ internal sealed partial class PredictionLog(
         var bytes = 0L;
         foreach (var output in response.Outputs)
         {
-            if (!PredictedValues.IsOfUse(output) || output.Shape[0] > MaxRows)
+            if (!PredictedValues.MayBeNeeded(output) || output.Shape[0] > MaxRows)
                 continue;
             bytes += output.Data.Length;
             if (Volatile.Read(ref _bytes) + bytes > options.Value.QueuedBytes)
@@ -163,9 +163,9 @@ internal sealed partial class PredictionLog(
             );
         if (joined > 0)
             await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
-        if (now - _forgot.GetValueOrDefault(model) < ForgetPeriod)
+        if (now - _cleanedUpAt.GetValueOrDefault(model) < ForgetPeriod)
             return;
-        _forgot[model] = now;
+        _cleanedUpAt[model] = now;
         await store.ForgetAsync(
             model,
             now - TimeSpan.FromSeconds(newest.Traffic?.FeedbackWindowSeconds ?? 0),

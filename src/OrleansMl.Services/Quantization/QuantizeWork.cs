@@ -68,7 +68,7 @@ public sealed class QuantizeWork(
 
     /// <inheritdoc/>
     /// <remarks>A decision of promotion rules is not reused, because the champion may have changed.</remarks>
-    public async Task<bool> IsThereAsync(
+    public async Task<bool> IsReusableAsync(
         QuantizationResult result,
         CancellationToken cancellationToken
     )

@@ -160,8 +160,8 @@ internal sealed partial class ReportBuilder(
         var run = version.Lineage.Run is { } id
             ? await grains.GetGrain<ITrainingRunGrain>(id.Value).GetAsync(stop)
             : null;
-        var isTrainedHere = version is { Lineage.Config: not null, Weights: not null };
-        var plan = isTrainedHere ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
+        var isFromTrainingRun = version is { Lineage.Config: not null, Weights: not null };
+        var plan = isFromTrainingRun ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
 
         var workerObstacle = worker is null ? "it is part of the full report (--full)" : null;
         var splitter =
@@ -174,7 +174,7 @@ internal sealed partial class ReportBuilder(
                 "reports compute no gradients for models that take image files or run a text encoder",
             _ when version.Lineage.QuantizedFrom is not null =>
                 "a quantized model has no gradients",
-            null when isTrainedHere =>
+            null when isFromTrainingRun =>
                 "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
             null when worker is not null => await FindImportObstacleAsync(stop),
@@ -196,9 +196,9 @@ internal sealed partial class ReportBuilder(
             MembershipObstacle = subject.Obstacle,
             Worker = worker,
             RetrainingObstacle =
-                isTrainedHere && splitter.HasEncoders
+                isFromTrainingRun && splitter.HasEncoders
                     ? "reports do not retrain models that take image files or run a text encoder"
-                : isTrainedHere ? workerObstacle
+                : isFromTrainingRun ? workerObstacle
                 : version.Lineage.QuantizedFrom is not null
                     ? "shadow models are not quantized, so they would not resemble this version"
                 : "the model was imported, so its training cannot be repeated",

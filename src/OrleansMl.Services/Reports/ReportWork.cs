@@ -45,7 +45,7 @@ internal sealed class ReportWork(
     }
 
     // Promotion rules read the newest report, so reusing an older one would not have the effect of the request.
-    public async Task<bool> IsThereAsync(
+    public async Task<bool> IsReusableAsync(
         ReportSummary result,
         CancellationToken cancellationToken
     ) =>

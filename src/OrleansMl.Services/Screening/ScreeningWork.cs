@@ -54,7 +54,7 @@ public sealed class ScreeningWork(
     }
 
     /// <inheritdoc/>
-    public async Task<bool> IsThereAsync(
+    public async Task<bool> IsReusableAsync(
         ScreeningResult result,
         CancellationToken cancellationToken
     )

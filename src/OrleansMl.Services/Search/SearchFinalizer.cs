@@ -49,7 +49,7 @@ public sealed class SearchFinalizer(
             - FinalTrainingCost.OverheadSeconds(state, document.Budget);
         var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
         if (chosen is [var (only, _)] && only != ranked[0])
-            state = Finalists.NotePassedOver(state, ranked[0], only);
+            state = Finalists.NoteUnselectedBestTrial(state, ranked[0], only);
         // The estimate is rough, so only a clear overrun is worth a note.
         if (
             selection.FinalSeconds(chosen.Select(choice => choice.Trial), folds: 1)

@@ -38,7 +38,7 @@ internal sealed class SearchTrials(
     /// <summary>Runs a trial up to its next rung. A failure is returned as a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(
         SearchTrial trial,
-        FoldRival? rival,
+        PruningBaseline? rival,
         CancellationToken cancellationToken
     )
     {

@@ -51,7 +51,7 @@ public sealed partial class SearchWork(
     ) => await beginning.FindSourcesAsync(document, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<bool> IsThereAsync(SearchState result, CancellationToken cancellationToken)
+    public async Task<bool> IsReusableAsync(SearchState result, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(result);
         return result.Version is { } version
@@ -206,7 +206,7 @@ public sealed partial class SearchWork(
                 trial.Number,
                 trials.RunAsync(
                     trial,
-                    plan.FindRival(trial, current.Trials),
+                    plan.FindPruningBaseline(trial, current.Trials),
                     trialCancellation.Token
                 )
             );

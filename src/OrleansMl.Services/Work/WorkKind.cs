@@ -59,7 +59,7 @@ public abstract class WorkKind(string name, WorkKindRules options)
     ) => Task.FromResult<string?>(null);
 
     /// <summary>Checks that the resources referenced by an earlier JSON result still exist.</summary>
-    public abstract Task<bool> IsThereAsync(
+    public abstract Task<bool> IsReusableAsync(
         IServiceProvider services,
         string result,
         CancellationToken cancellationToken
@@ -132,13 +132,13 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
             ).ChooseAcceleratorAsync(Read(document), inputs, cancellationToken)
             : null;
 
-    public override async Task<bool> IsThereAsync(
+    public override async Task<bool> IsReusableAsync(
         IServiceProvider services,
         string result,
         CancellationToken cancellationToken
     ) =>
         services.GetRequiredService<TWork>() is IDerivedWork<TDocument, TResult> derived
-        && await derived.IsThereAsync(
+        && await derived.IsReusableAsync(
             JsonSerializer.Deserialize<TResult>(result, ContractsJson.Options)!,
             cancellationToken
         );

@@ -42,11 +42,11 @@ internal sealed partial class ArtifactCollector(
             batch.Add(info);
             if (batch.Count == BatchSize)
             {
-                total = await SiftAsync(batch, before, dryRun, total, cancellationToken);
+                total = await CollectBatchAsync(batch, before, dryRun, total, cancellationToken);
                 batch.Clear();
             }
         }
-        total = await SiftAsync(batch, before, dryRun, total, cancellationToken);
+        total = await CollectBatchAsync(batch, before, dryRun, total, cancellationToken);
         if (!dryRun && store is CachedArtifactStore cached)
             await cached.TrimAsync(references, only: null, cancellationToken);
 
@@ -91,7 +91,7 @@ internal sealed partial class ArtifactCollector(
         }
     }
 
-    private async Task<ArtifactCollection> SiftAsync(
+    private async Task<ArtifactCollection> CollectBatchAsync(
         List<ArtifactInfo> batch,
         DateTimeOffset before,
         bool dryRun,

@@ -12,14 +12,14 @@ internal sealed class LocalArtifactLeases
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ArtifactId, int> _held = [];
-    private readonly HashSet<ArtifactId> _doomed = [];
+    private readonly HashSet<ArtifactId> _pendingDeletion = [];
     private readonly HashSet<ArtifactId> _verified = [];
 
     /// <summary>Checks whether an artifact was deleted while leased, and so is visible only to its lease holders.</summary>
-    public bool IsDoomed(ArtifactId id)
+    public bool IsPendingDeletion(ArtifactId id)
     {
         lock (_lock)
-            return _doomed.Contains(id);
+            return _pendingDeletion.Contains(id);
     }
 
     /// <summary>Checks whether this process has verified the file's hash.</summary>
@@ -53,7 +53,7 @@ internal sealed class LocalArtifactLeases
     {
         lock (_lock)
         {
-            if (_doomed.Contains(id) || !File.Exists(path))
+            if (_pendingDeletion.Contains(id) || !File.Exists(path))
                 return null;
             _held[id] = _held.GetValueOrDefault(id) + 1;
             return new Lease(this, id, path);
@@ -78,7 +78,7 @@ internal sealed class LocalArtifactLeases
                 File.Move(from, to, overwrite: true);
             }
 
-            _doomed.Remove(id);
+            _pendingDeletion.Remove(id);
             _verified.Add(id);
         }
     }
@@ -88,10 +88,10 @@ internal sealed class LocalArtifactLeases
     {
         lock (_lock)
         {
-            if (_doomed.Contains(id) || !File.Exists(path))
+            if (_pendingDeletion.Contains(id) || !File.Exists(path))
                 return false;
             if (_held.ContainsKey(id))
-                _doomed.Add(id);
+                _pendingDeletion.Add(id);
             else
                 Remove(id, path);
             return true;
@@ -130,7 +130,7 @@ internal sealed class LocalArtifactLeases
             if (--_held[id] > 0)
                 return;
             _held.Remove(id);
-            if (_doomed.Remove(id))
+            if (_pendingDeletion.Remove(id))
                 TryRemove(id, path);
         }
     }

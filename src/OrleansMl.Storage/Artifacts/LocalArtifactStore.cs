@@ -109,7 +109,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     public ArtifactReadStream OpenRead(ArtifactId id, ArtifactRange? range, IDisposable? owned)
     {
         var path = PathOf(id);
-        if (_leases.IsDoomed(id) || !File.Exists(path))
+        if (_leases.IsPendingDeletion(id) || !File.Exists(path))
             throw NotFound(id);
         FileStream file;
         try
@@ -229,7 +229,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
 
     private ArtifactInfo? Lookup(ArtifactId id)
     {
-        if (_leases.IsDoomed(id))
+        if (_leases.IsPendingDeletion(id))
             return null;
         var file = new FileInfo(PathOf(id));
         return file.Exists ? new ArtifactInfo(id, file.Length, StoredAt(file)) : null;

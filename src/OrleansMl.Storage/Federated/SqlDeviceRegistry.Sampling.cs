@@ -85,7 +85,7 @@ internal sealed partial class SqlDeviceRegistry
             $"SELECT count(*) FROM oml_federated_device WHERE {Eligible(draw)}",
             row => row.GetInt64(0),
             cancellationToken,
-            ("rho", draw.MostPrivacyRho)
+            ("rho", draw.MaxPrivacyRho)
         );
         var count = counts[0];
         foreach (var block in draw.Except.Distinct().Chunk(MaxBlock))
@@ -139,7 +139,7 @@ internal sealed partial class SqlDeviceRegistry
                 $"SELECT number FROM oml_federated_device WHERE number IN ({string.Join(',', numbers)}) AND {Eligible(draw)}",
                 row => row.GetInt64(0),
                 cancellationToken,
-                ("rho", draw.MostPrivacyRho)
+                ("rho", draw.MaxPrivacyRho)
             ),
         ];
 
@@ -161,7 +161,7 @@ internal sealed partial class SqlDeviceRegistry
                 var seen = 0L;
                 await using var command = connection.CreateCommand(
                     $"SELECT number FROM oml_federated_device WHERE {Eligible(draw)} ORDER BY number",
-                    ("rho", draw.MostPrivacyRho)
+                    ("rho", draw.MaxPrivacyRho)
                 );
                 await using var reader = await command.ExecuteReaderAsync(token);
                 while (await reader.ReadAsync(token))

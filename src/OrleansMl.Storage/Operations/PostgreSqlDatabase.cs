@@ -21,7 +21,7 @@ internal sealed class PostgreSqlDatabase : Database
     private const string IdleLimit = "idle_in_transaction_session_timeout";
 
     // Detecting a pooler takes several attempts, because another client may take the session between two statements.
-    private const int SharingTries = 5;
+    private const int PoolerDetectionAttempts = 5;
 
     // Npgsql's default is 100, which is also PostgreSQL's default limit for all clients together.
     private const int DefaultPoolSize = 10;
@@ -272,7 +272,7 @@ internal sealed class PostgreSqlDatabase : Database
     )
     {
         var own = await ProcessAsync(connection, cancellationToken);
-        for (var i = 0; i < SharingTries; i++)
+        for (var i = 0; i < PoolerDetectionAttempts; i++)
         {
             await using var other = await _dataSource.OpenConnectionAsync(cancellationToken);
             if (

@@ -8,7 +8,7 @@ namespace OrleansMl.Storage.Serving;
 /// <inheritdoc/>
 internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
 {
-    private const string TallyColumns =
+    private const string StatisticsColumns =
         "version, count, sum, sum_of_squares, squared_deviations, deviations_count";
 
     public Task<int> RecordAsync(
@@ -60,7 +60,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             async (connection, token) =>
             {
                 var tallies = await connection.QueryAsync(
-                    $"SELECT {TallyColumns} FROM oml_feedback_tally WHERE model = @model AND experiment = @experiment ORDER BY version",
+                    $"SELECT {StatisticsColumns} FROM oml_feedback_tally WHERE model = @model AND experiment = @experiment ORDER BY version",
                     ReadCounters,
                     token,
                     ("model", model),
@@ -105,7 +105,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
 
         // Creates or locks the row, so that concurrent writers merge one after the other.
         var stored = await connection.QueryAsync(
-            $"INSERT INTO oml_feedback_tally (model, experiment, version, count, sum, sum_of_squares) VALUES (@model, @experiment, @version, 0, 0, 0) ON CONFLICT (model, experiment, version) DO UPDATE SET count = oml_feedback_tally.count RETURNING {TallyColumns}",
+            $"INSERT INTO oml_feedback_tally (model, experiment, version, count, sum, sum_of_squares) VALUES (@model, @experiment, @version, 0, 0, 0) ON CONFLICT (model, experiment, version) DO UPDATE SET count = oml_feedback_tally.count RETURNING {StatisticsColumns}",
             ReadCounters,
             cancellationToken,
             key

@@ -8,9 +8,9 @@ internal sealed class SiloReplies(WorkerObserver observer) : IDisposable
 {
     // Signal activity at this interval, or the silo treats the worker as hung.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
-    private readonly BlockingCollection<WorkerMessage> _heard = [];
+    private readonly BlockingCollection<WorkerMessage> _inbox = [];
 
-    public void Add(WorkerMessage message) => _heard.Add(message, CancellationToken.None);
+    public void Add(WorkerMessage message) => _inbox.Add(message, CancellationToken.None);
 
     /// <summary>Waits for the next message of a type, discarding others.</summary>
     public T Take<T>(CancellationToken stop)
@@ -18,12 +18,12 @@ internal sealed class SiloReplies(WorkerObserver observer) : IDisposable
     {
         while (true)
         {
-            _heard.TryTake(out var message, (int)ReplyTimeout.TotalMilliseconds, stop);
+            _inbox.TryTake(out var message, (int)ReplyTimeout.TotalMilliseconds, stop);
             observer.Wait();
             if (message is T wanted)
                 return wanted;
         }
     }
 
-    public void Dispose() => _heard.Dispose();
+    public void Dispose() => _inbox.Dispose();
 }

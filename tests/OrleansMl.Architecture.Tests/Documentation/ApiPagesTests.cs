@@ -7,7 +7,7 @@ public sealed class ApiPagesTests
     private static readonly string[] Folder = ["docs", "reference", "dotnet"];
 
     [Fact]
-    public void The_api_reference_is_what_the_code_says()
+    public void The_API_reference_matches_the_code()
     {
         var pages = ApiPages.Write("OrleansMl.Contracts", "OrleansMl.Client", "OrleansMl.Devices");
         foreach (var (name, text) in pages)

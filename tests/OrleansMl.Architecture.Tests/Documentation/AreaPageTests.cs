@@ -6,7 +6,7 @@ namespace OrleansMl.Architecture.Tests.Documentation;
 public sealed class AreaPageTests
 {
     [Fact]
-    public void The_kind_of_work_on_the_page_is_the_one_of_the_tests() =>
+    public void The_task_type_on_the_page_matches_the_tested_one() =>
         Assert.Contains(
             $"```csharp\n{Read("tests/OrleansMl.Grains.Tests/Work/CountWork.cs")}```",
             Read("docs/contributing/add-a-task-type.md")

@@ -35,14 +35,14 @@ public sealed partial class DocumentationTests
         Assert.Empty(Pages.SelectMany(page => WrongCommands(page.Path, page.Text)));
 
     [Fact]
-    public void Every_key_of_the_configuration_that_is_named_is_one()
+    public void Every_documented_configuration_key_exists()
     {
         Assert.Empty(Pages.SelectMany(page => UnknownKeys(page.Path, page.Text)));
         Assert.Single(UnknownKeys("docs/page.md", "Set `Silo:Url`, `Silo:` or `Silo:Uri`."));
     }
 
     [Fact]
-    public void There_are_pages_links_paths_and_commands_to_judge()
+    public void The_manual_has_links_paths_and_commands_to_check()
     {
         Assert.Contains(Pages, page => Link().IsMatch(page.Text));
         Assert.Contains(Pages, page => NamedPath().IsMatch(page.Text));
@@ -50,7 +50,7 @@ public sealed partial class DocumentationTests
     }
 
     [Fact]
-    public void The_rules_can_fail()
+    public void The_checks_detect_broken_links_paths_and_commands()
     {
         Assert.Single(
             BrokenLinks(

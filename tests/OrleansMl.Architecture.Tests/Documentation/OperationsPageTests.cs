@@ -38,7 +38,7 @@ public sealed partial class OperationsPageTests
         );
 
     [Fact]
-    public void Every_error_code_of_the_gateway_stands_in_its_page()
+    public void Every_error_code_of_the_gateway_is_documented()
     {
         var page = File.ReadAllText(
             Path.Combine(SourceTree.Root, "docs", "reference", "http-api.md")
@@ -54,7 +54,7 @@ public sealed partial class OperationsPageTests
     }
 
     [Fact]
-    public void The_rule_about_names_can_fail() =>
+    public void An_unknown_metric_is_not_found_in_the_manual() =>
         Assert.DoesNotContain("`oml.never.was`", Page, StringComparison.Ordinal);
 
     [GeneratedRegex(

@@ -37,18 +37,18 @@ public sealed class OptionsPageTests
         ConfigurationSections.Held.Concat(ConfigurationSections.Others);
 
     [Fact]
-    public void The_options_page_is_what_the_code_says() =>
+    public void The_options_page_matches_the_code() =>
         CommittedPage.AssertIs(OptionsPage.Write(), "docs", "reference", "configuration.md");
 
     [Fact]
-    public void Every_option_has_a_meaning() =>
+    public void Every_option_has_a_description() =>
         Assert.All(
             Sections.SelectMany(section => OptionsPage.Keys(section.Section, section.Create())),
             key => Assert.True(key.Meaning.Length > 0, $"{key.Path} has no doc comment.")
         );
 
     [Fact]
-    public void Every_options_class_of_a_silo_stands_in_a_section()
+    public void Every_options_class_of_a_silo_belongs_to_a_section()
     {
         var bound = Sections
             .SelectMany(section => WithNested(section.Create().GetType()))
@@ -156,7 +156,7 @@ public sealed class OptionsPageTests
     )]
     [InlineData("--Storag:Database:Provider", "Storag: unknown key; did you mean Storage?")]
     [InlineData("--Data:MaxFile", "Data:MaxFile: unknown key; did you mean MaxFiles?")]
-    public void A_section_or_key_that_nobody_reads_is_rejected(string argument, string expected)
+    public void An_unknown_section_or_key_is_rejected(string argument, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() =>
             SiloConfiguration.Load(

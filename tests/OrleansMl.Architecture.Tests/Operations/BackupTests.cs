@@ -25,7 +25,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task A_backup_made_while_the_silo_works_restores_what_was_referred_to()
+    public async Task A_backup_of_a_running_silo_restores_every_referenced_artifact()
     {
         ArtifactId kept;
         await using (var services = await OpenAsync(Data))
@@ -91,7 +91,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_that_lacks_what_its_database_refers_to_is_rejected_naming_the_artifact()
+    public async Task A_backup_that_lacks_a_referenced_artifact_is_rejected_with_its_name()
     {
         ArtifactId lost;
         await using (var services = await OpenAsync(Data))

@@ -59,7 +59,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Events_go_out_once_however_often_they_are_handed_over_and_wait_while_the_broker_is_dead()
+    public async Task Events_are_published_once_despite_redelivery_and_wait_while_the_broker_is_down()
     {
         var (forwarder, group) = (Forwarder(), await OutgoingAsync());
         Assert.True(forwarder.Handles(group));
@@ -90,7 +90,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_a_dead_silo_had_published_is_not_published_again_after_the_streams_duplicate_window()
+    public async Task A_dead_silos_events_are_not_republished_after_the_duplicate_window()
     {
         await _link.JetStream.UpdateStreamAsync(
             new StreamConfig("THINGS", ["things.>"])
@@ -130,7 +130,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_event_too_large_for_the_broker_or_its_stream_is_rejected_and_the_next_one_goes_out()
+    public async Task An_event_too_large_for_the_broker_or_its_stream_is_rejected_and_the_next_one_is_published()
     {
         await _link.JetStream.UpdateStreamAsync(
             new StreamConfig("THINGS", ["things.>"]) { MaxMsgSize = 10_000 },
@@ -186,7 +186,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Messages_come_in_once_and_in_order_over_a_dead_broker_and_a_silo_that_takes_over()
+    public async Task Messages_arrive_once_and_in_order_across_a_broker_outage_and_a_failover()
     {
         const int Count = 100;
         await SendAsync(0, Count / 2);
@@ -218,7 +218,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_silos_do_not_take_the_bridge_from_each_other_while_one_waits_for_what_a_dead_one_had()
+    public async Task Two_silos_do_not_compete_for_the_bridge_while_one_waits_for_redelivery()
     {
         // Longer than the lease.
         _options.AckWaitSeconds = 11;
@@ -277,7 +277,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_message_that_gets_lost_on_its_way_is_not_overtaken_and_lost()
+    public async Task A_message_lost_in_transit_is_redelivered_in_order()
     {
         _options.AckWaitSeconds = 8;
         await SendAsync(0, 1);
@@ -311,7 +311,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_went_out_and_comes_back_is_the_same_event()
+    public async Task An_event_is_unchanged_after_a_round_trip()
     {
         _options.Incoming["in"] = "THINGS events";
         await Log.PublishAsync("events", [Event("ä 1").Message], Token);
@@ -375,7 +375,7 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     [InlineData("A b", "x", "Incoming:A b")]
     [InlineData("a", "STREAM", "'STREAM TOPIC'")]
     [InlineData("a", "STREAM Topic!", "'STREAM TOPIC'")]
-    public void A_wrong_route_is_named(string name, string route, string named) =>
+    public void An_invalid_route_is_named_in_the_error(string name, string route, string named) =>
         Assert.Contains(
             named,
             Assert.Single(

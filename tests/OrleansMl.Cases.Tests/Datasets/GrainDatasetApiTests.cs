@@ -81,7 +81,7 @@ public sealed class GrainDatasetApiTests(CasesSilo silo) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_catalogue_is_paged_and_has_summaries()
+    public async Task The_catalog_is_paged_and_has_summaries()
     {
         foreach (var name in (string[])["grain-list-a", "grain-list-b"])
             await ImportAsync(name, Enumerable.Range(0, 20).Select(i => new { i }));

@@ -14,7 +14,11 @@ public sealed class OtherFormatsTests(CasesSilo silo)
     [InlineData("workbook.xlsx", "kind", "box", "tube", "box", "tube", "box")]
     [InlineData("workbook.xlsx", "width", "2", "2.4", "1.8", "2.2", "2.1")]
     [InlineData("rows.json", "height", "4.1", "5.3", "3.9", "6", "4.4")]
-    public async Task Values_come_in_as_they_are(string file, string column, params string[] values)
+    public async Task Values_are_imported_unchanged(
+        string file,
+        string column,
+        params string[] values
+    )
     {
         var rows = await ImportAsync(file);
         var got = rows.Select(r => r[column]).ToArray();
@@ -38,7 +42,7 @@ public sealed class OtherFormatsTests(CasesSilo silo)
     [Theory]
     [InlineData("orders.xlsx")]
     [InlineData("orders-1904.xlsx")]
-    public async Task A_workbook_is_read_as_people_see_it(string file)
+    public async Task A_workbook_is_read_as_it_is_displayed(string file)
     {
         var rows = await ImportAsync(file);
         string[] Column(string name) => [.. rows.Select(r => r[name])];

@@ -127,7 +127,7 @@ public sealed class TextTableTests(CasesSilo silo)
         "name:text=Zoë|Crème|Jürgen|Señor city:text=Köln|Besançon|Málaga|Århus seats:integer=24|18|40|32",
         "separated by tabs"
     )]
-    public async Task A_table_comes_in_as_its_owner_reads_it(
+    public async Task A_text_table_is_imported_with_the_intended_values(
         string file,
         string columns,
         string said
@@ -171,7 +171,7 @@ public sealed class TextTableTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task An_unclear_decimal_mark_is_asked_for_and_either_answer_can_be_given()
+    public async Task An_ambiguous_decimal_mark_must_be_specified_and_either_choice_works()
     {
         var path = CasesSilo.File("data/semicolon-dot-unclear.csv");
         var rejected = (await silo.Oml("dataset", "import", "tanks", path)).Ended(2);
@@ -209,7 +209,7 @@ public sealed class TextTableTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_word_among_numbers_is_asked_about_and_can_be_taken_as_missing()
+    public async Task A_word_among_numbers_is_reported_and_can_be_treated_as_missing()
     {
         var path = CasesSilo.File("data/word-among-numbers.csv");
         var rejected = (await silo.Oml("dataset", "import", "rooms", path)).Ended(2);
@@ -238,7 +238,7 @@ public sealed class TextTableTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Dates_come_in_as_dates()
+    public async Task Dates_are_imported_as_dates()
     {
         var manifest = (
             await silo.Oml(

@@ -88,7 +88,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     }
 
     [Fact]
-    public async Task A_table_goes_from_its_file_to_predictions_as_the_page_says()
+    public async Task A_table_is_imported_trained_and_served_as_documented()
     {
         var text = await RunAsync(Quickstart, Oml);
 

@@ -16,7 +16,7 @@ namespace OrleansMl.Cases.Tests.Features;
 public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
 {
     [Fact]
-    public async Task Each_row_is_there_once_with_what_was_known_at_its_moment()
+    public async Task Each_row_is_joined_once_with_the_values_known_at_its_timestamp()
     {
         await ImportAsync(
             "asked",
@@ -83,7 +83,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task A_model_that_was_trained_with_features_is_asked_by_keys_from_everywhere()
+    public async Task A_model_trained_with_features_predicts_from_keys_through_every_API()
     {
         var random = new Random(5);
         var people = Enumerable.Range(0, 40).Select(i => (Id: i, Score: i % 10)).ToList();
@@ -233,7 +233,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task Clients_of_Feast_are_answered_as_by_its_server()
+    public async Task Feast_clients_get_the_same_responses_as_from_a_Feast_server()
     {
         await ImportAsync(
             "drivers",
@@ -274,7 +274,7 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task What_cant_be_is_rejected_at_once_and_named()
+    public async Task Invalid_feature_requests_are_rejected_immediately_with_the_cause()
     {
         await ImportAsync(
             "marks",

@@ -32,7 +32,7 @@ public sealed class SqlExpressionTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task A_misspelt_column_in_double_quotes_is_rejected_with_the_nearest_name()
+    public async Task A_misspelled_column_in_double_quotes_is_rejected_with_the_nearest_name()
     {
         await ImportOrdersAsync("sql-misspelt");
         var view = await WriteAsync(

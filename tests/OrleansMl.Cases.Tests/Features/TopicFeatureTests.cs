@@ -6,7 +6,7 @@ namespace OrleansMl.Cases.Tests.Features;
 public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
 {
     [Fact]
-    public async Task Events_count_beside_a_table_and_an_alert_tells_that_none_come()
+    public async Task Events_are_combined_with_a_table_and_an_alert_reports_when_none_arrive()
     {
         await ImportAsync("meters", "day,meter,litres,note", "2025-01-01,7,1.5,first");
         (await Silo.Oml("topic", "create", "readings")).Done();
@@ -72,7 +72,7 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task A_topic_that_gets_little_for_long_makes_few_files_and_versions()
+    public async Task A_low_volume_topic_creates_few_files_and_versions()
     {
         const int Times = 14;
         (await Silo.Oml("topic", "create", "steps")).Done();

@@ -20,7 +20,7 @@ public sealed class ExampleFlowTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_example_goes_from_files_to_a_served_model_and_on_to_a_better_one()
+    public async Task The_example_flow_imports_files_serves_a_model_and_promotes_a_better_one()
     {
         File.Copy(
             Path.Combine(DocumentedWorld.Root(), "examples", "flow.yaml"),

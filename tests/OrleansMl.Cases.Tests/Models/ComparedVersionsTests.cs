@@ -13,7 +13,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Each_output_is_judged_by_its_own_column_and_loss()
+    public async Task Each_output_is_evaluated_with_its_own_column_and_loss()
     {
         var random = new Random(1);
         var rows = Enumerable

@@ -15,7 +15,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
     [InlineData("two-lengths", "two-lengths")]
     [InlineData("any-rank", "any-rank.0", "any-rank.1", "any-rank.2")]
     [InlineData("threshold", "threshold.left-out", "threshold.sent")]
-    public async Task A_model_of_another_tool_answers_as_in_its_own(
+    public async Task An_imported_model_predicts_the_same_as_in_its_original_framework(
         string model,
         params string[] requests
     )
@@ -27,7 +27,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Edges_may_be_fewer_than_nodes_and_rows_none()
+    public async Task A_graph_may_have_fewer_edges_than_nodes_and_a_request_may_have_no_rows()
     {
         (await ImportAsync("edges", "graph-edges.onnx")).Done();
         (await ImportAsync("no-rows", "rows-alone.onnx")).Done();
@@ -37,7 +37,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Missing_values_go_where_the_model_takes_them()
+    public async Task Missing_values_are_accepted_where_the_model_supports_them()
     {
         var trees = (await ImportAsync("trees", "trees-missing.onnx", "--json")).Done().Json;
         Assert.True(
@@ -83,7 +83,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_thousand_classes_keep_their_names_to_the_letter()
+    public async Task A_thousand_classes_keep_their_exact_names()
     {
         var labels = CasesSilo.File("onnx/thousand-classes.txt");
         (await ImportAsync("classes", "thousand-classes.onnx", "--labels", labels)).Done();
@@ -106,7 +106,7 @@ public sealed class ForeignModelTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Weights_in_a_second_file_are_sent_with_the_model_or_asked_for()
+    public async Task External_weights_are_uploaded_with_the_model_or_reported_as_missing()
     {
         var weights = CasesSilo.File("onnx/two-files.onnx.data");
         (await ImportAsync("two-files", "two-files.onnx", weights)).Done();
@@ -127,7 +127,11 @@ public sealed class ForeignModelTests(CasesSilo silo)
     [InlineData("not-onnx.zip", "zip archive", "unpack")]
     [InlineData("not-onnx.safetensors", "weights without a graph", "export")]
     [InlineData("not-onnx.lfs.onnx", "Git LFS", "git lfs pull")]
-    public async Task What_is_no_model_is_called_what_it_is(string file, string what, string how)
+    public async Task A_file_that_is_not_a_model_is_rejected_with_its_actual_format(
+        string file,
+        string what,
+        string how
+    )
     {
         var error = (await ImportAsync("other", file)).Ended(2).Error;
 

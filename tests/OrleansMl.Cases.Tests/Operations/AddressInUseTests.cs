@@ -5,7 +5,7 @@ public sealed class AddressInUseTests(CasesSilo silo)
     [Theory]
     [InlineData("--url")]
     [InlineData("--grpc-url")]
-    public async Task The_address_is_named(string option)
+    public async Task The_error_names_the_address_that_is_in_use(string option)
     {
         var rejected = await CasesSilo.OmlAt(
             "http://127.0.0.1:0",

@@ -8,7 +8,7 @@ public sealed class PackagedAppsTests(CasesSilo silo)
     private const int Devices = 3;
 
     [Fact]
-    public async Task Programs_of_the_pages_work_from_the_packages_alone()
+    public async Task The_documented_programs_work_with_only_the_packages()
     {
         using var apps = new AppFolder();
         var address = ("http://127.0.0.1:8080", silo.Address.GetLeftPart(UriPartial.Authority));

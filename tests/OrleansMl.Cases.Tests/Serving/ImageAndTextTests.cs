@@ -24,7 +24,7 @@ public sealed class ImageAndTextTests(CasesSilo silo)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Files_and_texts_get_the_same_results_over_http_grpc_and_grains()
+    public async Task Files_and_strings_get_the_same_results_over_HTTP_gRPC_and_grains()
     {
         (
             await silo.Oml("model", "import", Colors, CasesSilo.File("preprocessing/colors.onnx"))

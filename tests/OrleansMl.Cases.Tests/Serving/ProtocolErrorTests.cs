@@ -12,7 +12,7 @@ public sealed class ProtocolErrorTests(CasesSilo silo)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Who_sends_40_MiB_in_one_go_gets_the_answer_with_the_limit()
+    public async Task A_40_MiB_request_gets_an_error_that_states_the_limit()
     {
         using var client = new TcpClient();
         await client.ConnectAsync(silo.Address.Host, silo.Address.Port, Token);
@@ -33,7 +33,7 @@ public sealed class ProtocolErrorTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Texts_that_are_no_utf8_are_rejected_in_json_and_given_in_binary()
+    public async Task Strings_that_are_not_UTF8_are_rejected_in_JSON_and_accepted_in_binary()
     {
         (await silo.Oml("model", "import", "latin-1", CasesSilo.File("onnx/latin-1.onnx"))).Done();
         var request = JsonNode.Parse(
@@ -52,7 +52,7 @@ public sealed class ProtocolErrorTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_null_where_the_model_takes_none_is_named_with_its_place()
+    public async Task A_null_for_a_non_nullable_input_is_reported_with_its_position()
     {
         (
             await silo.Oml("model", "import", "rows-null", CasesSilo.File("onnx/rows-alone.onnx"))
@@ -74,7 +74,7 @@ public sealed class ProtocolErrorTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Numbers_in_json_are_read_as_the_model_takes_them()
+    public async Task JSON_numbers_are_parsed_as_the_models_datatype()
     {
         (
             await silo.Oml("model", "import", "rows-typed", CasesSilo.File("onnx/rows-alone.onnx"))

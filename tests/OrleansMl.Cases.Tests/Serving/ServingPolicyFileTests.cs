@@ -5,7 +5,7 @@ namespace OrleansMl.Cases.Tests.Serving;
 public sealed class ServingPolicyFileTests(CasesSilo silo)
 {
     [Fact]
-    public async Task A_misspelt_key_is_named_with_the_right_one_and_the_policy_stays()
+    public async Task A_misspelled_key_is_rejected_with_a_suggestion_and_the_policy_is_unchanged()
     {
         await ImportAsync("misspelt");
         (
@@ -31,7 +31,7 @@ public sealed class ServingPolicyFileTests(CasesSilo silo)
     [InlineData("serving/serving-cache.json", "maxAgeSeconds")]
     [InlineData("serving/serving-limits.json", "requestsPerSecond")]
     [InlineData("serving/serving-watch.json", "strange-rows")]
-    public async Task The_examples_are_taken_as_they_are(string file, string part)
+    public async Task The_example_policies_are_accepted_unchanged(string file, string part)
     {
         await ImportAsync("exemplary");
         (await silo.Oml("model", "serving", "exemplary", Example(file))).Done();

@@ -4,7 +4,7 @@ namespace OrleansMl.Cases.Tests.Training;
 public sealed class CallersKeepTheirVersionTests(CasesSilo silo)
 {
     [Fact]
-    public async Task Calls_continue_to_the_version_they_fit_until_somebody_moves_the_alias()
+    public async Task Callers_keep_the_compatible_version_until_the_alias_is_moved_explicitly()
     {
         (await silo.Oml("dataset", "import", "kept", CasesSilo.File("data/codes.csv"))).Done();
         await TrainAsync("[{ name: weight, type: number }]");

@@ -4,7 +4,7 @@ namespace OrleansMl.Cases.Tests.Training;
 public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
 {
     [Fact]
-    public async Task Unix_times_a_minute_apart_get_answers_a_minute_apart()
+    public async Task Unix_times_a_minute_apart_get_predictions_a_minute_apart()
     {
         await TrainAsync("seen", "more/seen.csv", "more/seen.yaml");
 
@@ -13,7 +13,7 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task What_never_varied_has_no_effect_and_an_unseen_plan_is_neither_good_nor_bad()
+    public async Task A_constant_column_has_no_effect_and_an_unseen_category_is_neutral()
     {
         (await silo.Oml("dataset", "import", "year", CasesSilo.File("more/year.csv"))).Done();
         var unseen = new List<double>();
@@ -47,7 +47,7 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Three_kinds_that_lie_apart_are_told_apart()
+    public async Task Three_separable_classes_are_distinguished()
     {
         var run = await TrainAsync("three-kinds", "data/three-kinds.csv", "data/three-kinds.yaml");
 
@@ -55,7 +55,7 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Rows_without_a_target_are_left_out_and_that_is_said()
+    public async Task Rows_without_a_target_are_left_out_with_a_note()
     {
         var run = await TrainAsync(
             "empty-targets",
@@ -71,7 +71,7 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_date_tells_its_season_and_as_a_category_is_warned_of()
+    public async Task A_date_encodes_its_season_and_a_date_used_as_a_category_gets_a_warning()
     {
         var typed = silo.Scratch("dates-typed.yaml");
         await File.WriteAllTextAsync(

@@ -4,7 +4,7 @@ namespace OrleansMl.Cases.Tests.Training;
 public sealed class MissingWordTests(CasesSilo silo)
 {
     [Fact]
-    public async Task That_Namibia_was_read_as_no_value_is_said_with_the_option_that_keeps_it()
+    public async Task The_country_code_NA_read_as_missing_is_reported_with_the_option_that_keeps_it()
     {
         var file = CasesSilo.File("more/country.csv");
 

@@ -74,7 +74,7 @@ public sealed class TopicCommandTests
     }
 
     [Fact]
-    public async Task A_subscription_is_sent_as_its_file_stands()
+    public async Task A_subscription_file_is_sent_unchanged()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("PUT", "/api/v1/topics/in/subscriptions/s", Group());
@@ -129,7 +129,7 @@ public sealed class TopicCommandTests
     }
 
     [Fact]
-    public async Task Dead_letters_are_tried_again_by_id()
+    public async Task Dead_letters_are_retried_by_id()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

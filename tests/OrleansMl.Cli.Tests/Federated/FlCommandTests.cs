@@ -120,7 +120,7 @@ public sealed class FlCommandTests
     [InlineData("pause", "job phones is running, pause requested\n")]
     [InlineData("resume", "job phones is running\n")]
     [InlineData("cancel", "job phones was cancelled\n")]
-    public async Task A_command_is_told_with_what_it_did(string verb, string told)
+    public async Task A_command_prints_its_effect(string verb, string told)
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

@@ -29,7 +29,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_same_seed_is_the_same_rounds()
+    public async Task The_same_seed_gives_the_same_rounds()
     {
         await using var first = await FakeFederation.StartAsync();
         await using var second = await FakeFederation.StartAsync();
@@ -71,7 +71,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task How_far_a_backdoor_is_open_is_said_at_the_end()
+    public async Task The_backdoor_success_rate_is_printed_at_the_end()
     {
         await using var federation = await FakeFederation.StartAsync();
 
@@ -99,7 +99,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Devices_that_go_away_are_counted_and_others_take_their_place()
+    public async Task Devices_that_drop_out_are_counted_and_replaced()
     {
         await using var federation = await FakeFederation.StartAsync(admits: int.MaxValue);
 
@@ -111,7 +111,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_waits_behind_a_device_that_had_its_turn_in_the_round()
+    public async Task A_simulated_device_does_not_check_in_twice_for_one_round()
     {
         // With 5 devices and 3 updates per round, some devices participate again in the second round.
         await using var federation = await FakeFederation.StartAsync();
@@ -199,7 +199,7 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_device_that_cant_train_ends_the_simulation_with_the_reason()
+    public async Task A_device_that_cannot_train_ends_the_simulation_with_the_reason()
     {
         await using var federation = await FakeFederation.StartAsync();
         Write("images", [0, 0, 8, 2, 0, 0, 0, Images, 0, 0, 0, 1, .. new byte[Images]]);

@@ -25,7 +25,7 @@ public sealed class ModelCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Watching_shows_measures_and_alerts()
+    public async Task Monitoring_shows_metrics_and_alerts()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var alert = new

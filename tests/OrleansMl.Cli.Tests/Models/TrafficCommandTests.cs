@@ -63,7 +63,7 @@ public sealed class TrafficCommandTests : IDisposable
         };
 
     [Fact]
-    public async Task Traffic_is_shown_with_figures_canary_and_decisions()
+    public async Task Traffic_is_shown_with_metrics_canary_and_decisions()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/models/fashion/traffic", Traffic());
@@ -158,7 +158,7 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_split_replaces_the_traffic_alone_and_only_what_was_read()
+    public async Task A_split_replaces_only_the_traffic_section_of_the_revision_that_was_read()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -249,7 +249,7 @@ public sealed class TrafficCommandTests : IDisposable
     [InlineData("champion")]
     [InlineData("=3")]
     [InlineData("champion=much")]
-    public async Task A_share_that_is_none_is_named(string share)
+    public async Task An_invalid_traffic_weight_is_named(string share)
     {
         await using var gateway = await FakeGateway.StartAsync();
 
@@ -261,7 +261,7 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_canary_of_a_file_is_sent_and_rolled_back_with_a_reason()
+    public async Task A_canary_from_a_file_is_started_and_rolled_back_with_a_reason()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var file = Path.Combine(_folder, "canary.json");
@@ -367,7 +367,7 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Versions_are_listed_loaded_released_and_measured()
+    public async Task Versions_are_listed_loaded_unloaded_and_measured()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var duration = new { count = 4, ns = 8_000_000 };
@@ -434,7 +434,7 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_policy_that_is_shown_can_be_given_back()
+    public async Task A_printed_policy_can_be_submitted_again()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var policy = new

@@ -43,7 +43,7 @@ public sealed class StatusCommandTests
     };
 
     [Fact]
-    public async Task Plain_output_has_no_lines_and_no_colours()
+    public async Task Plain_output_has_no_borders_and_no_colors()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/status", Status);
@@ -62,7 +62,7 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
-    public async Task An_open_upgrade_is_told_with_the_command_that_finishes_it()
+    public async Task An_open_upgrade_is_reported_with_the_command_that_finishes_it()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/status", Status with { Upgrading = true });
@@ -77,7 +77,7 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
-    public async Task A_slot_whose_run_is_not_told_is_not_called_idle()
+    public async Task A_slot_whose_run_is_hidden_is_not_shown_as_idle()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var slots = Status.Pool.Slots.Select(slot => slot with { Run = null }).ToList();
@@ -117,7 +117,7 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
-    public async Task Json_is_the_gateways_own()
+    public async Task JSON_output_is_the_gateways_response()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/status", Status);

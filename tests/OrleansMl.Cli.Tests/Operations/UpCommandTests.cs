@@ -63,7 +63,7 @@ public sealed class UpCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task With_a_configuration_it_is_the_address_there_that_must_be_free()
+    public async Task The_address_in_a_configuration_file_must_be_free()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -89,7 +89,7 @@ public sealed class UpCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_left_of_a_silo_that_rejects_to_start()
+    public async Task A_silo_that_fails_to_start_leaves_nothing_behind()
     {
         var data = Path.Combine(_folder, "data");
         var error = new StringWriter();
@@ -146,7 +146,7 @@ public sealed class UpCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_silo_beside_the_program_comes_first_and_none_is_an_error_that_says_where_it_was_sought()
+    public void A_silo_next_to_the_program_is_preferred_and_a_missing_one_lists_the_searched_paths()
     {
         var beside = Touch("app/silo/OrleansMl.Silo");
 

@@ -85,7 +85,7 @@ public sealed class KeyCommandTests
     }
 
     [Fact]
-    public async Task Audit_passes_its_filters_on_and_lists()
+    public async Task Audit_forwards_its_filters_and_lists_the_entries()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -119,7 +119,7 @@ public sealed class KeyCommandTests
     }
 
     [Fact]
-    public async Task Limit_sends_what_was_given_and_nothing_else()
+    public async Task Limit_sends_only_the_specified_limits()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -153,7 +153,7 @@ public sealed class KeyCommandTests
     }
 
     [Fact]
-    public async Task Usage_shows_counts_and_what_is_left()
+    public async Task Usage_shows_counts_and_the_remaining_quota()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

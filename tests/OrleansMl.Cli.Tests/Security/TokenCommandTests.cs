@@ -7,7 +7,7 @@ namespace OrleansMl.Cli.Tests.Security;
 public sealed class TokenCommandTests
 {
     [Fact]
-    public async Task Issue_sends_what_is_wanted_and_prints_the_token_alone()
+    public async Task Issue_sends_the_requested_options_and_prints_only_the_token()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -51,7 +51,7 @@ public sealed class TokenCommandTests
     }
 
     [Fact]
-    public async Task Rotate_says_from_when_on_the_new_key_signs()
+    public async Task Rotate_prints_when_the_new_key_starts_signing()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

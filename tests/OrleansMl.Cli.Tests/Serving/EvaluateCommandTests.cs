@@ -109,7 +109,7 @@ public sealed class EvaluateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_of_the_asked_split_are_predicted()
+    public async Task Rows_of_the_requested_split_are_predicted()
     {
         await using var gateway = await FakeGateway.StartAsync();
         Serve(gateway, reported: 0.5);

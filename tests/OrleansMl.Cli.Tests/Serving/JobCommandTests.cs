@@ -50,7 +50,7 @@ public sealed class JobCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_job_exits_as_failed_and_a_result_that_is_not_there_as_conflict()
+    public async Task A_failed_job_exits_as_failed_and_a_missing_result_as_a_conflict()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

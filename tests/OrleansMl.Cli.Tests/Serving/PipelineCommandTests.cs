@@ -30,7 +30,7 @@ public sealed class PipelineCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_and_show_tell_what_it_takes_and_gives()
+    public async Task Check_and_show_print_the_inputs_and_outputs()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", "/api/v1/pipelines/validate", Version().Signature);
@@ -46,7 +46,7 @@ public sealed class PipelineCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_is_told_with_its_place_and_exits_as_bad_input()
+    public async Task An_error_is_printed_with_its_location_and_exits_as_invalid_input()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

@@ -21,7 +21,7 @@ public sealed class PredictCommandTests
     };
 
     [Fact]
-    public async Task Values_of_a_row_are_numbers_truth_values_lists_or_text()
+    public async Task Values_of_a_row_are_numbers_booleans_lists_or_strings()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", "/api/v1/models/churn/predict", Answer);
@@ -66,7 +66,7 @@ public sealed class PredictCommandTests
     }
 
     [Fact]
-    public async Task An_explanation_is_asked_for_and_its_largest_contribution_comes_first()
+    public async Task An_explanation_is_requested_and_its_largest_contribution_is_listed_first()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

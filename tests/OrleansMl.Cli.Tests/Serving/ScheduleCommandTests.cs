@@ -29,7 +29,7 @@ public sealed class ScheduleCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_firing_by_hand_exits_as_failed()
+    public async Task A_failed_manual_firing_exits_as_failed()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

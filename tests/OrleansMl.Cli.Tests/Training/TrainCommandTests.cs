@@ -141,7 +141,7 @@ public sealed class TrainCommandTests
     }
 
     [Fact]
-    public async Task With_json_the_final_state_is_all_that_comes()
+    public async Task With_JSON_only_the_final_state_is_printed()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway
@@ -229,7 +229,7 @@ public sealed class TrainCommandTests
     }
 
     [Fact]
-    public async Task Errors_in_the_configuration_come_with_their_places()
+    public async Task Configuration_errors_are_printed_with_their_locations()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

@@ -18,7 +18,7 @@ public sealed class WorkCommandTests : IDisposable
     [Theory]
     [InlineData(false, WorkPhase.Succeeded, 0, "is running, 1.0 MiB of 4.0 MiB (25%), 1,234 rows")]
     [InlineData(true, WorkPhase.Failed, 1, "has failed, 4.0 MiB of 4.0 MiB (100%), 1,234 rows")]
-    public async Task Submitted_work_is_followed_to_its_end_with_sizes_counts_and_percent(
+    public async Task A_submitted_task_is_followed_to_its_end_with_sizes_counts_and_percent(
         bool terminal,
         WorkPhase end,
         int code,
@@ -58,7 +58,7 @@ public sealed class WorkCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Work_is_listed_by_phase_and_what_has_ended_can_not_be_cancelled()
+    public async Task Tasks_are_listed_by_phase_and_a_finished_task_cannot_be_cancelled()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var summary = new WorkSummary

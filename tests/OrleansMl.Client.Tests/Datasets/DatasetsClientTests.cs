@@ -58,7 +58,7 @@ public sealed class DatasetsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_import_begins_again_as_the_same_command()
+    public async Task An_interrupted_import_restarts_with_the_same_command_id()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -101,7 +101,7 @@ public sealed class DatasetsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_with_the_data_ends_the_import()
+    public async Task Invalid_data_ends_the_import()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -130,7 +130,7 @@ public sealed class DatasetsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_not_there_is_named_before_anything_is_sent()
+    public async Task A_missing_file_is_reported_before_anything_is_sent()
     {
         await using var gateway = await FakeGateway.StartAsync();
         using var client = Client(gateway, new ManualClock());

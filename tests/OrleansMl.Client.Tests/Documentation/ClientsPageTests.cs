@@ -27,7 +27,7 @@ public sealed partial class ClientsPageTests
     }
 
     [Fact]
-    public void The_rule_about_examples_can_fail() =>
+    public void The_example_check_detects_an_uncompiled_example() =>
         Assert.DoesNotContain(
             Lines("var answer = await client.NoSuchCallAsync();"),
             Lines(File.ReadAllText(PathOf("ClientsPage.cs")))

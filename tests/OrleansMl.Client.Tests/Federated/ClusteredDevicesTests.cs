@@ -34,7 +34,7 @@ public sealed class ClusteredDevicesTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Two_models_serve_two_groups_that_contradict_each_other_and_one_cant(long seed)
+    public async Task Two_models_fit_two_conflicting_groups_that_one_model_cannot(long seed)
     {
         var (common, _) = await TrainAsync(clusters: 1, seed);
         var (own, chosen) = await TrainAsync(clusters: 2, seed);
@@ -47,7 +47,7 @@ public sealed class ClusteredDevicesTests : IDisposable
     }
 
     [Fact]
-    public async Task An_app_s_own_training_chooses_among_the_models()
+    public async Task A_custom_trainer_chooses_among_the_models()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Other = [.. rounds.Weights.Select(weight => weight - 1)];
@@ -76,7 +76,7 @@ public sealed class ClusteredDevicesTests : IDisposable
     }
 
     [Fact]
-    public async Task An_app_s_training_that_chooses_no_model_is_told_how()
+    public async Task A_custom_trainer_that_chooses_no_model_gets_instructions()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Other = rounds.Weights;

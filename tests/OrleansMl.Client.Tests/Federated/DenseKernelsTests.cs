@@ -37,7 +37,7 @@ public sealed class DenseKernelsTests
 
     [Theory]
     [MemberData(nameof(Sizes))]
-    public void Rows_are_added_by_factors_that_stand_either_way(int rows, int depth, int length)
+    public void Rows_are_added_with_factors_in_either_layout(int rows, int depth, int length)
     {
         var random = new Random(rows * depth + length);
         var factors = SmallModel.Numbers(random, rows * depth, 2);

@@ -16,7 +16,7 @@ public sealed class DenseTrainerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void A_step_goes_down_the_slope_of_the_loss(
+    public void A_step_follows_the_negative_gradient_of_the_loss(
         DenseActivation activation,
         DenseLoss loss,
         int outputs
@@ -73,7 +73,7 @@ public sealed class DenseTrainerTests
     [InlineData(null, 5, 3, 5)]
     [InlineData(3, null, 0, 3)]
     [InlineData(1, null, 100, 1)]
-    public void Epochs_or_steps_say_how_long_it_trains(
+    public void Epochs_or_steps_determine_the_training_length(
         int? epochs,
         int? steps,
         int batch,
@@ -102,7 +102,7 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void The_same_seed_gives_the_same_weights_and_another_one_others()
+    public void The_same_seed_gives_the_same_weights_and_another_seed_different_ones()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 8, 6, 5, 3);
         var examples = SmallModel.Examples(network, 20);
@@ -115,7 +115,7 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void It_learns_what_can_be_learned()
+    public void The_trainer_fits_a_learnable_task()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 2, 16, 8, 2);
         var random = new Random(3);
@@ -140,7 +140,7 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void The_base_is_scored_before_it_changes_where_the_plan_asks()
+    public void The_base_model_is_scored_before_training_if_the_plan_requests_it()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 6, 5, 4, 3);
         var examples = SmallModel.Examples(network, 130);
@@ -168,7 +168,7 @@ public sealed class DenseTrainerTests
     }
 
     [Fact]
-    public void Examples_that_dont_fit_the_model_are_rejected_with_what_was_expected()
+    public void Examples_that_do_not_fit_the_model_are_rejected_with_the_expected_format()
     {
         var network = SmallModel.Network(DenseActivation.Relu, DenseLoss.Softmax, 4, 3, 2, 2);
         var weights = Weights(network);

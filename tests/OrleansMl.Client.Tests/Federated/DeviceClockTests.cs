@@ -9,7 +9,7 @@ public sealed class DeviceClockTests
     [InlineData(-1)]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task A_time_to_come_back_at_is_counted_from_the_servers_own(int daysOff)
+    public async Task The_retry_time_is_relative_to_the_servers_clock(int daysOff)
     {
         await using var rounds = await FakeRounds.StartAsync();
         // A proxy may send a date instead of seconds.

@@ -13,7 +13,7 @@ public sealed class DeviceSessionTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_update_is_the_change_of_the_weights_with_what_was_told_of_it()
+    public async Task An_update_contains_the_weight_delta_and_its_metadata()
     {
         await using var rounds = await FakeRounds.StartAsync();
         using var client = Client(rounds);
@@ -45,7 +45,10 @@ public sealed class DeviceSessionTests
     [Theory]
     [InlineData(UpdateEncoding.Int8, 0.01)]
     [InlineData(UpdateEncoding.Int4, 0.1)]
-    public async Task Rounded_updates_come_out_near_the_change(UpdateEncoding encoding, double near)
+    public async Task Quantized_updates_are_close_to_the_weight_delta(
+        UpdateEncoding encoding,
+        double near
+    )
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Plan = rounds.Plan with { Update = new DeviceEncoding { Encoding = encoding } };
@@ -60,7 +63,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task What_top_k_leaves_out_comes_with_a_later_update()
+    public async Task Values_dropped_by_top_k_are_sent_in_a_later_update()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Plan = rounds.Plan with
@@ -153,7 +156,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task A_device_clips_its_change_where_the_plan_asks()
+    public async Task A_device_clips_its_update_if_the_plan_requires_it()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Plan = rounds.Plan with { Privacy = new DevicePrivacy { Clip = 0.5 } };
@@ -169,7 +172,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task Local_privacy_adds_noise_of_the_deviation_that_the_plan_asks_for()
+    public async Task Local_privacy_adds_noise_with_the_planned_standard_deviation()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Plan = rounds.Plan with
@@ -215,7 +218,7 @@ public sealed class DeviceSessionTests
     [Theory]
     [InlineData("fedavg")]
     [InlineData("scaffold")]
-    public async Task What_devices_dont_share_stays_on_the_device_and_is_trained_on(string strategy)
+    public async Task Private_weights_stay_on_the_device_and_are_trained_further(string strategy)
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Head = [1, 2, 3];
@@ -269,7 +272,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task A_token_that_ran_out_is_renewed_by_the_secret()
+    public async Task An_expired_token_is_renewed_with_the_secret()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Gateway.On(
@@ -311,7 +314,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task The_same_store_is_the_same_device()
+    public async Task The_same_store_gives_the_same_device_identity()
     {
         await using var rounds = await FakeRounds.StartAsync();
         using var client = Client(rounds);
@@ -347,7 +350,7 @@ public sealed class DeviceSessionTests
     }
 
     [Fact]
-    public async Task A_device_comes_back_when_it_was_told_to()
+    public async Task A_device_returns_at_the_time_that_the_server_specified()
     {
         await using var rounds = await FakeRounds.StartAsync();
         rounds.Gateway.On(

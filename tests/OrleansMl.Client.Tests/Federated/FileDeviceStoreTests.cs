@@ -24,7 +24,7 @@ public sealed class FileDeviceStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task What_an_app_was_ended_in_is_no_entry()
+    public async Task A_partially_written_entry_is_ignored()
     {
         var store = new FileDeviceStore(Folder);
         await store.WriteAsync("control-phones", new byte[] { 1 }, Token);
@@ -40,7 +40,7 @@ public sealed class FileDeviceStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_else_reads_the_secret()
+    public async Task Only_the_owner_can_read_the_secret()
     {
         if (OperatingSystem.IsWindows())
         {

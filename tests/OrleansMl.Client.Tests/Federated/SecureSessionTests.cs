@@ -32,7 +32,7 @@ public sealed class SecureSessionTests
     }
 
     [Fact]
-    public async Task With_a_random_mask_only_the_drawn_places_are_sent()
+    public async Task With_a_random_mask_only_the_sampled_positions_are_sent()
     {
         await using var rounds = await SecureRounds.StartAsync(
             Devices,
@@ -57,7 +57,7 @@ public sealed class SecureSessionTests
     }
 
     [Fact]
-    public async Task With_privacy_all_updates_count_alike_and_bring_their_part_of_the_noise()
+    public async Task With_privacy_all_updates_have_equal_weight_and_add_their_part_of_the_noise()
     {
         const double Noise = 2;
         await using var rounds = await SecureRounds.StartAsync(
@@ -79,7 +79,7 @@ public sealed class SecureSessionTests
     }
 
     [Fact]
-    public async Task A_session_to_which_the_server_names_a_device_twice_tells_no_share()
+    public async Task A_session_reveals_no_share_if_the_server_lists_a_device_twice()
     {
         await using var rounds = await SecureRounds.StartAsync(Devices);
         // Both kinds of share of one device would open its update.

@@ -32,7 +32,7 @@ public sealed class ModelsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Other_bytes_than_the_hash_says_leave_no_file()
+    public async Task A_download_with_the_wrong_hash_leaves_no_file()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -61,7 +61,7 @@ public sealed class ModelsClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_download_begins_again()
+    public async Task An_interrupted_download_restarts()
     {
         var content = new byte[100_000];
         new Random(5).NextBytes(content);

@@ -11,7 +11,7 @@ public sealed class BinaryTensorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Tensors_go_and_come_as_bytes_behind_the_json()
+    public async Task Tensors_are_sent_and_received_as_bytes_after_the_JSON()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var json = """
@@ -60,7 +60,7 @@ public sealed class BinaryTensorsTests
     [Theory]
     [InlineData("1000", "1000")]
     [InlineData("x", "'x'")]
-    public async Task A_length_of_json_that_is_not_in_the_body_is_no_answer(
+    public async Task A_JSON_length_beyond_the_body_is_an_invalid_response(
         string length,
         string named
     )
@@ -78,7 +78,7 @@ public sealed class BinaryTensorsTests
     }
 
     [Fact]
-    public async Task Tensors_larger_than_the_rest_of_the_body_are_no_answer()
+    public async Task Tensors_larger_than_the_rest_of_the_body_are_an_invalid_response()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var json = """

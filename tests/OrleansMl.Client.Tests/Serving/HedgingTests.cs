@@ -5,7 +5,7 @@ namespace OrleansMl.Client.Tests.Serving;
 public sealed class HedgingTests
 {
     [Fact]
-    public void Hedges_are_at_most_a_burst_and_then_a_share_of_the_calls()
+    public void Hedges_are_limited_to_a_burst_and_then_a_fraction_of_the_calls()
     {
         var budget = new HedgingBudget(0.1, burst: 3);
         var sent = 0;
@@ -20,7 +20,7 @@ public sealed class HedgingTests
     }
 
     [Fact]
-    public void A_quiet_time_saves_no_more_than_a_burst()
+    public void An_idle_period_accumulates_at_most_one_burst()
     {
         var budget = new HedgingBudget(1, burst: 2);
         for (var i = 0; i < 1000; i++)

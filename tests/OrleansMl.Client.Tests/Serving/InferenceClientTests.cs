@@ -16,7 +16,7 @@ public sealed class InferenceClientTests
         Assert.Single(Assert.Single(answer.Outputs).AsFloat32());
 
     [Fact]
-    public async Task Tensors_of_every_type_go_and_come_in_binary()
+    public async Task Tensors_of_every_type_round_trip_in_binary()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -68,7 +68,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_busy_server_is_asked_again_when_it_said_and_told_what_time_is_left()
+    public async Task A_busy_server_is_retried_after_its_Retry_After_with_the_remaining_time()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -102,7 +102,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_wait_longer_than_the_call_has_is_rejected_at_once_with_the_servers_words()
+    public async Task A_wait_longer_than_the_timeout_fails_immediately_with_the_servers_message()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -142,7 +142,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task An_answer_that_breaks_off_is_asked_for_elsewhere_at_once()
+    public async Task A_truncated_response_is_retried_immediately_on_another_endpoint()
     {
         await using var dying = await FakeGateway.StartAsync();
         dying.On(
@@ -165,7 +165,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_request_of_a_sequence_that_may_have_been_done_is_not_repeated()
+    public async Task A_sequence_request_that_may_have_been_applied_is_not_retried()
     {
         await using var dying = await FakeGateway.StartAsync();
         dying.On(
@@ -221,7 +221,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_request_of_a_sequence_that_never_left_is_repeated()
+    public async Task A_sequence_request_that_was_never_sent_is_retried()
     {
         await using var healthy = await InferenceProtocol.ScoringAsync(2);
         using var client = Client(new ManualClock(), ClosedPort(), healthy.Address);
@@ -244,7 +244,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_slow_server_is_passed_by_a_hedge_and_its_request_is_cancelled()
+    public async Task A_hedge_overtakes_a_slow_server_and_cancels_its_request()
     {
         await using var slow = await FakeGateway.StartAsync();
         var (arrived, cancelled) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -286,7 +286,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task An_endpoint_that_does_not_answer_is_left_alone_until_its_pause_is_over()
+    public async Task An_unresponsive_endpoint_is_skipped_until_its_circuit_closes()
     {
         await using var dying = await FakeGateway.StartAsync();
         var answers = false;
@@ -317,7 +317,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task When_every_endpoint_is_left_alone_the_error_says_so_and_for_how_long()
+    public async Task When_every_circuit_is_open_the_error_says_so_and_for_how_long()
     {
         using var client = Client(
             new ManualClock(),
@@ -334,7 +334,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task A_call_that_is_given_up_ends_so()
+    public async Task A_cancelled_call_ends_with_cancellation()
     {
         await using var slow = await FakeGateway.StartAsync();
         var (arrived, gone) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -353,7 +353,7 @@ public sealed class InferenceClientTests
     [Theory]
     [InlineData("Inference-Header-Content-Length", "no number")]
     [InlineData("Inference-Header-Content-Length", "3")]
-    public async Task An_answer_that_is_none_is_told_from_one(string header, string value)
+    public async Task An_invalid_response_is_detected(string header, string value)
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -374,7 +374,7 @@ public sealed class InferenceClientTests
     }
 
     [Fact]
-    public async Task An_answer_larger_than_the_limit_is_rejected_by_its_name()
+    public async Task A_response_larger_than_the_limit_is_rejected_with_the_name_of_the_limit()
     {
         await using var gateway = await InferenceProtocol.ScoringAsync(1);
         using var client = Client(
@@ -409,7 +409,7 @@ public sealed class InferenceClientTests
     [InlineData("Hedging.Percentile")]
     [InlineData("Breaker.MinRequests")]
     [InlineData("Breaker.Pause")]
-    public void A_wrong_option_is_rejected_by_name(string option)
+    public void An_invalid_option_is_rejected_by_name(string option)
     {
         var options = new OrleansMlClientOptions { Hedging = new HedgingOptions() };
         _ = option switch

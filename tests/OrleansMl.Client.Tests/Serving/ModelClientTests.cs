@@ -13,7 +13,7 @@ public sealed class ModelClientTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Images_go_as_one_tensor_and_come_back_as_labels()
+    public async Task Images_are_sent_as_one_tensor_and_labels_are_returned()
     {
         await using var gateway = await FakeGateway.StartAsync();
         Registry(gateway, 2, Images(["Bag", "Coat", "Shirt"]));
@@ -117,7 +117,7 @@ public sealed class ModelClientTests
     }
 
     [Fact]
-    public async Task Named_features_go_to_the_asked_version()
+    public async Task Named_features_are_sent_to_the_requested_version()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(
@@ -155,7 +155,7 @@ public sealed class ModelClientTests
     }
 
     [Fact]
-    public async Task Tensors_of_every_type_are_read_from_an_answer_in_JSON()
+    public async Task Tensors_of_every_type_are_read_from_a_JSON_response()
     {
         await using var gateway = await FakeGateway.StartAsync();
         InferenceTensor[] tensors =
@@ -227,7 +227,7 @@ public sealed class ModelClientTests
     }
 
     [Fact]
-    public async Task An_output_with_other_elements_than_its_shape_is_rejected()
+    public async Task An_output_whose_element_count_differs_from_its_shape_is_rejected()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson(

@@ -30,7 +30,7 @@ public sealed class TypedModelTests
     ];
 
     [Fact]
-    public async Task Rows_become_tensors_and_outputs_rows()
+    public async Task Rows_are_converted_to_tensors_and_outputs_to_rows()
     {
         var client = new ScriptedClient(
             PassengerInputs,
@@ -79,7 +79,7 @@ public sealed class TypedModelTests
     }
 
     [Fact]
-    public async Task Arrays_of_every_form_go_there_and_back()
+    public async Task Arrays_of_every_shape_round_trip()
     {
         TensorSignature[] tensors =
         [
@@ -139,7 +139,7 @@ public sealed class TypedModelTests
     private sealed record NoOutput(float Probability);
 
     [Fact]
-    public async Task What_does_not_fit_is_named_with_what_was_expected_and_found()
+    public async Task A_mismatch_is_reported_with_the_expected_and_actual_values()
     {
         await RejectedAsync<Wrong, Anything>(
             "Wrong.Age has the type Single (FP32)",
@@ -209,7 +209,7 @@ public sealed class TypedModelTests
     }
 
     [Fact]
-    public async Task A_model_of_fixed_rows_takes_as_many()
+    public async Task A_model_with_a_fixed_batch_size_requires_that_many_rows()
     {
         var client = new ScriptedClient([Tensor("X", "FP32", 1, 2)], [Tensor("Y", "FP32", 1)])
         {
@@ -244,7 +244,7 @@ public sealed class TypedModelTests
     }
 
     [Fact]
-    public async Task Values_by_signature_become_its_types_and_shapes()
+    public async Task Values_are_converted_to_the_types_and_shapes_of_the_signature()
     {
         var client = new ScriptedClient(
             [

@@ -119,7 +119,7 @@ public sealed class RunsClientTests
     }
 
     [Fact]
-    public async Task A_stream_that_breaks_repeatedly_without_news_is_given_up()
+    public async Task A_stream_that_breaks_repeatedly_without_new_events_is_abandoned()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(
@@ -146,7 +146,7 @@ public sealed class RunsClientTests
     }
 
     [Fact]
-    public async Task A_submission_keeps_its_id_through_its_tries()
+    public async Task A_submission_keeps_its_id_across_retries()
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.On(

@@ -37,7 +37,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
     private ValueTask<string> GetAsync() => _tokens.GetAsync(TestContext.Current.CancellationToken);
 
     [Fact]
-    public async Task Calls_that_meet_wait_for_one_token()
+    public async Task Concurrent_calls_wait_for_one_token()
     {
         var first = GetAsync().AsTask();
         var second = GetAsync().AsTask();
@@ -49,7 +49,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task The_next_token_is_asked_for_behind_the_calls_and_an_old_one_is_not_shown()
+    public async Task The_next_token_is_fetched_in_the_background_and_an_expired_one_is_not_sent()
     {
         var first = GetAsync().AsTask();
         _asked[0].SetResult(Answer("a"));
@@ -89,7 +89,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Calls_that_meet_share_a_failure_which_holds_for_a_moment()
+    public async Task Concurrent_calls_share_a_failure_that_is_cached_briefly()
     {
         var calls = Enumerable.Range(0, 3).Select(_ => GetAsync().AsTask()).ToList();
         _asked.Single().SetException(new OrleansMlException("away"));
@@ -106,7 +106,7 @@ public sealed class ClusterTokenSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_that_gives_up_leaves_the_others_their_token()
+    public async Task A_cancelled_call_does_not_cancel_the_token_request_of_other_calls()
     {
         using var limit = new CancellationTokenSource();
         var hasty = _tokens.GetAsync(limit.Token).AsTask();

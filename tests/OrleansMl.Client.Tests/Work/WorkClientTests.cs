@@ -9,7 +9,7 @@ public sealed class WorkClientTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Work_that_changes_nothing_for_long_is_waited_for_by_one_request()
+    public async Task Waiting_for_an_unchanged_task_takes_one_request()
     {
         await using var gateway = await FakeGateway.StartAsync();
         var (asked, over) = (new TaskCompletionSource(), new TaskCompletionSource());

@@ -16,7 +16,7 @@ public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_import_whose_silo_is_killed_ends_in_the_undisturbed_manifest_and_its_caller_gets_it()
+    public async Task An_import_whose_silo_is_killed_returns_the_same_manifest_as_an_undisturbed_one()
     {
         var csv = Path.Combine(cluster.Script.Folder, "readings.csv");
         await WriteAsync(csv);

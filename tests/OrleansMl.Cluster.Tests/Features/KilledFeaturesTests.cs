@@ -35,7 +35,7 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Answers_and_training_see_the_same_whatever_is_killed()
+    public async Task Serving_and_training_see_the_same_features_despite_killed_silos()
     {
         var random = new Random(20_260_102);
         var client = cluster.Client;

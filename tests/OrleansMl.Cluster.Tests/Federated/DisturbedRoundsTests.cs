@@ -43,7 +43,7 @@ public sealed class DisturbedRoundsTests(
 
     // Takes minutes; run by scripts/soak federated.
     [Fact(Explicit = true)]
-    public async Task A_database_that_goes_away_in_the_middle_of_a_round_costs_no_acknowledged_update()
+    public async Task A_database_outage_during_a_round_loses_no_acknowledged_update()
     {
         const int Rounds = SiloKills.Stretch * 3;
         var expected = await undisturbed.GetAsync(Rounds);

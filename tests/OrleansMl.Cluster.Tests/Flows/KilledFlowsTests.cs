@@ -35,7 +35,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Data_that_comes_while_silos_die_is_learned_once()
+    public async Task Data_that_arrives_while_silos_die_is_trained_on_once()
     {
         var client = cluster.Client;
         await ImportAsync("orders-trial", 0, isBroken: false, append: false);
@@ -70,7 +70,7 @@ public sealed class KilledFlowsTests(ClusterFixture cluster, ITestOutputHelper o
 
     // Takes an hour; run by scripts/soak flows.
     [Fact(Explicit = true)]
-    public async Task Each_minute_has_its_run_whatever_silos_die()
+    public async Task Each_minute_has_one_run_despite_killed_silos()
     {
         var minutes = Number("OML_SOAK_MINUTES", 60);
         var seed = Number("OML_TEST_SEED", 20_260_101);

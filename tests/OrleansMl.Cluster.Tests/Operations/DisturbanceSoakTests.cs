@@ -16,7 +16,7 @@ public sealed class DisturbanceSoakTests(ClusterFixture cluster, ITestOutputHelp
     private static readonly string[] Silos = ["silo-1", "silo-2", "silo-3"];
 
     [Fact(Explicit = true)]
-    public async Task No_call_fails_while_silos_die_the_database_goes_and_people_look()
+    public async Task No_call_fails_during_silo_kills_database_outages_and_console_use()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var minutes = Number("OML_SOAK_MINUTES", 2);

@@ -9,7 +9,7 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_database_that_is_unavailable_for_a_minute_costs_nothing_that_was_acknowledged()
+    public async Task A_database_outage_of_a_minute_loses_nothing_that_was_acknowledged()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         string[] silos = ["silo-1", "silo-2", "silo-3"];

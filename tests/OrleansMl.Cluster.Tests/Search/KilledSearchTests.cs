@@ -25,7 +25,7 @@ public sealed class KilledSearchTests(ClusterFixture cluster, ITestOutputHelper 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Killed_silos_cost_no_trial_and_no_trial_is_done_twice()
+    public async Task Killed_silos_neither_lose_nor_repeat_a_trial()
     {
         var client = cluster.Client;
         var file = Path.Combine(Path.GetTempPath(), $"flowers-{Guid.NewGuid():N}.csv");

@@ -10,7 +10,7 @@ public sealed class ChartScaleTests
     [InlineData(0.0, 20_000.0, "0 10k 20k")]
     [InlineData(5.0, 5.0, "4.5 5.0 5.5")]
     [InlineData(0.0, 0.0, "-1 0 1")]
-    public void Marks_are_round_and_hold_all_values(double low, double high, string marks)
+    public void Ticks_are_round_numbers_and_cover_all_values(double low, double high, string marks)
     {
         var scale = new ChartScale([low, high], 0, 100, 3);
 
@@ -20,7 +20,7 @@ public sealed class ChartScaleTests
     }
 
     [Fact]
-    public void What_is_no_number_is_left_out()
+    public void Non_finite_values_are_left_out()
     {
         var scale = new ChartScale([double.NaN, double.PositiveInfinity, 1, 2], 0, 100, 3);
 
@@ -33,7 +33,7 @@ public sealed class ChartScaleTests
     [InlineData(1e-300)]
     [InlineData(1e300)]
     [InlineData(-3.5)]
-    public void Any_size_has_marks(double value)
+    public void Values_of_any_magnitude_have_ticks(double value)
     {
         var scale = new ChartScale([value, value * 2], 0, 100, 4);
 

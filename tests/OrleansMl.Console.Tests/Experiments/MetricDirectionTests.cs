@@ -16,6 +16,6 @@ public sealed class MetricDirectionTests
     [InlineData("accuracy_std", null)]
     [InlineData("learning_rate", null)]
     [InlineData("glossary_size", null)]
-    public void A_direction_is_given_only_where_the_name_tells_it(string metric, bool? expected) =>
+    public void A_direction_is_inferred_only_from_a_known_name(string metric, bool? expected) =>
         Assert.Equal(expected, MetricDirection.HigherIsBetter(metric));
 }

@@ -21,7 +21,7 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
     [Theory]
     [InlineData("browser-devices", 1)]
     [InlineData("browser-groups", 2)]
-    public async Task Browsers_carry_a_job_to_its_end(string job, int clusters)
+    public async Task Browsers_complete_a_federated_job(string job, int clusters)
     {
         await using var pages = await ServeAsync();
         var address = await AddressAsync(pages);

@@ -10,7 +10,7 @@ namespace OrleansMl.Console.Tests.Federated;
 public sealed partial class FederatedMetricsTests(ConsoleWorld world)
 {
     [Fact]
-    public async Task The_series_of_every_alert_are_there()
+    public async Task The_series_of_every_alert_exist()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await FederatedJobs.EndedAsync(world);
@@ -32,7 +32,7 @@ public sealed partial class FederatedMetricsTests(ConsoleWorld world)
     }
 
     [Fact]
-    public async Task A_job_s_privacy_is_a_series_until_the_job_ends()
+    public async Task A_jobs_privacy_is_exported_as_a_series_until_the_job_ends()
     {
         using var http = Open();
         await SubmitPrivateAsync("ending");

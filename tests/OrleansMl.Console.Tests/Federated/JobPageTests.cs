@@ -8,7 +8,7 @@ namespace OrleansMl.Console.Tests.Federated;
 public sealed class JobPageTests(ConsoleWorld world, Browser browser)
 {
     [Fact]
-    public async Task A_job_s_rounds_come_onto_its_open_page_from_where_it_is_paused_resumed_and_cancelled()
+    public async Task A_job_page_shows_new_rounds_and_can_pause_resume_and_cancel_the_job()
     {
         const string Job = "endless-rounds";
         await FederatedJobs.SubmitAsync(world, Job, rounds: 1_000);

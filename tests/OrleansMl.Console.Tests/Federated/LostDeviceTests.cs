@@ -8,7 +8,7 @@ namespace OrleansMl.Console.Tests.Federated;
 public sealed class LostDeviceTests(ConsoleWorld world, Browser browser)
 {
     [Fact]
-    public async Task A_device_that_got_the_weights_and_never_sent_an_update_is_told_on_the_job_s_page()
+    public async Task A_device_that_downloaded_the_weights_but_sent_no_update_is_shown_on_the_job_page()
     {
         const string Job = "lossy";
         var cancellationToken = TestContext.Current.CancellationToken;

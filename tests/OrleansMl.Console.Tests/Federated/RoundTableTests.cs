@@ -20,7 +20,7 @@ public sealed class RoundTableTests
     };
 
     [Fact]
-    public async Task Refusals_are_told_by_their_reasons_and_drop_outs_are_what_is_left()
+    public async Task Rejections_are_listed_by_reason_and_the_remaining_devices_are_dropouts()
     {
         await using var services = new ServiceCollection().AddLogging().BuildServiceProvider();
         await using var renderer = new HtmlRenderer(
@@ -55,7 +55,7 @@ public sealed class RoundTableTests
         Assert.Equal(text, JobStatistics.RoundSuffix(round, succeeded, rounds: 10));
 
     [Fact]
-    public void Drop_outs_are_told_by_the_step_before_which_they_were_lost()
+    public void Dropouts_are_listed_by_the_step_that_they_missed()
     {
         var masked = Round with
         {
@@ -83,6 +83,6 @@ public sealed class RoundTableTests
     }
 
     [Fact]
-    public void A_round_of_which_a_silo_s_counts_are_missing_has_no_fewer_than_no_drop_outs() =>
+    public void Dropouts_are_never_negative_when_the_counts_of_a_silo_are_missing() =>
         Assert.Equal(0, JobStatistics.CountUnresponsive(Round with { Selected = 2 }));
 }

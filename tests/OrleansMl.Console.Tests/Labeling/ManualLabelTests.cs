@@ -49,7 +49,7 @@ public sealed class ManualLabelTests(ConsoleWorld world)
     }
 
     [Fact]
-    public async Task Orders_offer_their_own_rows_and_people_at_work_get_different_ones()
+    public async Task Each_order_offers_its_own_rows_and_concurrent_users_get_different_ones()
     {
         using var labeling = await MessageLabeling.CreateAsync(world, "ordered");
         using var other = await labeling.ConnectAsync(AccessRole.Trainer);

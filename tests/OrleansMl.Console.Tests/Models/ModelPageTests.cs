@@ -31,7 +31,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_version_shows_where_it_comes_from_and_what_it_takes()
+    public async Task A_version_shows_its_origin_and_its_inputs()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/models/{ConsoleWorld.Model}");
@@ -62,7 +62,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task An_alias_is_moved_after_a_second_look_and_never_over_another_ones_move()
+    public async Task An_alias_move_needs_confirmation_and_never_overwrites_a_concurrent_move()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/models/{ConsoleWorld.Model}");
@@ -91,7 +91,7 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task What_new_data_did_is_shown_version_by_version()
+    public async Task The_effect_of_new_data_is_shown_for_each_version()
     {
         var grain = world
             .Silo.Services.GetRequiredService<IGrainFactory>()

@@ -4,7 +4,7 @@ namespace OrleansMl.Console.Tests.Operations;
 public sealed class AccessibilityTests(ConsoleWorld world, Browser browser)
 {
     [Fact]
-    public async Task The_check_of_accessibility_can_fail()
+    public async Task The_accessibility_check_detects_a_violation()
     {
         await using var tab = await browser.OpenAsync(world.Empty.Url);
         await tab.Page.GotoAsync("/console/models");
@@ -17,7 +17,7 @@ public sealed class AccessibilityTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task The_watch_for_other_places_can_fail()
+    public async Task The_check_for_cross_origin_requests_detects_a_violation()
     {
         await using var tab = await browser.OpenAsync(world.Empty.Url);
         await tab.Page.GotoAsync("/console/models");

@@ -87,7 +87,7 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
     }
 
     [Fact]
-    public async Task Pages_forbid_scripts_of_others_frames_and_caches()
+    public async Task Pages_forbid_third_party_scripts_framing_and_caching()
     {
         using var http = new HttpClient { BaseAddress = new Uri(world.Silo.Url) };
         using var answer = await http.GetAsync(
@@ -111,7 +111,10 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
     [Theory]
     [InlineData("--Console:Enabled", "false")]
     [InlineData("--roles", "serve")]
-    public async Task Switched_off_or_without_the_role_there_is_no_page(string key, string value)
+    public async Task There_are_no_pages_if_the_console_is_disabled_or_the_role_is_missing(
+        string key,
+        string value
+    )
     {
         var folder = Directory.CreateTempSubdirectory("oml-console-off-").FullName;
         try

@@ -14,7 +14,7 @@ public sealed class ListingTests
     );
 
     [Fact]
-    public async Task Ten_thousand_rows_are_passed_through_page_by_page_each_once()
+    public async Task Paging_through_ten_thousand_rows_returns_each_once()
     {
         var rows = Enumerable.Range(0, 10_000).Select(i => $"m-{i}").ToList();
 
@@ -22,7 +22,7 @@ public sealed class ListingTests
     }
 
     [Fact]
-    public async Task A_viewer_of_some_models_gets_those_alone_however_few_they_are()
+    public async Task A_viewer_limited_to_some_models_gets_only_those_however_few_they_are()
     {
         var rows = Enumerable
             .Range(0, 10_000)
@@ -36,7 +36,7 @@ public sealed class ListingTests
     }
 
     [Fact]
-    public async Task One_page_never_reads_the_whole_catalogue()
+    public async Task One_page_never_reads_the_whole_catalog()
     {
         var catalog = new Rows([.. Enumerable.Range(0, 50_000).Select(i => $"other-{i}")]);
 
@@ -48,7 +48,7 @@ public sealed class ListingTests
     }
 
     [Fact]
-    public async Task The_page_before_is_known_where_nothing_is_passed_over()
+    public async Task The_previous_page_is_known_if_no_rows_are_filtered_out()
     {
         var catalog = new Rows([.. Enumerable.Range(0, 100).Select(i => $"m-{i}")]);
 

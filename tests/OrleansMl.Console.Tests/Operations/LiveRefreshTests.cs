@@ -13,7 +13,7 @@ public sealed class LiveRefreshTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Pages_of_one_refresh_share_a_reading_and_the_next_refresh_reads_again()
+    public async Task Pages_share_one_read_per_refresh()
     {
         var clock = CreateClock();
         var reads = 0;

@@ -49,7 +49,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task What_is_not_there_is_a_page_that_says_so()
+    public async Task A_missing_resource_gets_a_not_found_page()
     {
         await using var tab = await browser.OpenAsync(world.Empty.Url);
 
@@ -74,7 +74,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_page_says_that_its_silo_is_gone_and_is_live_again_when_it_is_back()
+    public async Task A_page_reports_that_its_silo_is_down_and_reconnects_when_it_returns()
     {
         var folder = Directory.CreateTempSubdirectory("oml-console-lost-").FullName;
         try
@@ -127,7 +127,7 @@ public sealed class OverviewTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_page_whose_connection_never_begins_is_still_and_says_so()
+    public async Task A_page_that_never_connects_is_static_and_says_so()
     {
         await using var tab = await browser.OpenAsync(world.Empty.Url);
         await tab.Page.RouteAsync("**/_blazor/negotiate**", route => route.AbortAsync());

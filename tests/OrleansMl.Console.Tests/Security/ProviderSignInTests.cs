@@ -84,7 +84,7 @@ public sealed class ProviderSignInTests(SignInCluster cluster, Browser browser)
     }
 
     [Fact]
-    public async Task A_user_without_a_role_is_told_what_to_do_and_is_audited()
+    public async Task A_user_without_a_role_gets_instructions_and_is_audited()
     {
         using var http = cluster.CreateClient();
 

@@ -22,7 +22,7 @@ public sealed class SessionKeyTests
     );
 
     [Fact]
-    public async Task What_one_silo_protects_another_of_the_cluster_reads_and_no_other_cluster()
+    public async Task Data_protected_by_one_silo_is_readable_only_within_its_cluster()
     {
         await using var one = await StartAsync(new Keys(First));
         await using var two = await StartAsync(new Keys(First));
@@ -35,7 +35,7 @@ public sealed class SessionKeyTests
     }
 
     [Fact]
-    public async Task A_new_secret_protects_and_the_old_one_still_reads()
+    public async Task A_new_secret_protects_data_and_the_old_one_still_decrypts()
     {
         var keys = new Keys(First);
         await using var silo = await StartAsync(keys);

@@ -10,7 +10,7 @@ namespace OrleansMl.Console.Tests.Security;
 public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
 {
     [Fact]
-    public async Task An_unauthenticated_caller_signs_in_gets_where_he_wanted_and_signs_out()
+    public async Task An_unauthenticated_caller_signs_in_reaches_the_requested_page_and_signs_out()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync("wrong", "/console/models");
@@ -39,7 +39,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_session_is_not_taken_by_the_api()
+    public async Task The_API_does_not_accept_a_session()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key);
@@ -100,7 +100,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_viewer_of_some_models_sees_those_alone_and_can_change_nothing()
+    public async Task A_viewer_limited_to_some_models_sees_only_those_and_can_change_nothing()
     {
         var (_, secret) = await world.CreateKeyAsync(AccessRole.Reader, ConsoleWorld.OtherModel);
         await using var tab = await browser.OpenAsync(world.Silo.Url);
@@ -132,7 +132,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_key_that_may_not_read_is_told_so()
+    public async Task A_key_without_read_permission_gets_an_explanation()
     {
         var (_, secret) = await world.CreateKeyAsync(AccessRole.Predictor);
         await using var tab = await browser.OpenAsync(world.Silo.Url);
@@ -144,7 +144,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task A_form_that_no_page_gave_out_changes_nothing()
+    public async Task A_form_without_an_antiforgery_token_changes_nothing()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key);
@@ -181,7 +181,7 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task Below_a_proxys_path_signing_in_stays_there()
+    public async Task Signing_in_behind_a_proxy_keeps_its_path_prefix()
     {
         using var http = new HttpClient(
             new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false }
@@ -232,6 +232,6 @@ public sealed partial class SignInTests(ConsoleWorld world, Browser browser)
     [InlineData("/console//elsewhere.example", "/console")]
     [InlineData("/consoles", "/console")]
     [InlineData("/console\\elsewhere", "/console")]
-    public void Signing_in_leads_to_the_console_alone(string? asked, string target) =>
+    public void Signing_in_redirects_only_to_the_console(string? asked, string target) =>
         Assert.Equal(target, Console.Home.SignInEndpoints.Target(asked));
 }

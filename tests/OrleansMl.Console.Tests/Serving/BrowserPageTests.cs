@@ -18,7 +18,7 @@ public sealed class BrowserPageTests(ConsoleWorld world, Browser browser) : IDis
     public void Dispose() => Directory.Delete(_site, recursive: true);
 
     [Fact]
-    public async Task A_page_of_another_site_predicts_and_reads_refusals()
+    public async Task A_page_from_another_origin_can_predict_and_read_errors()
     {
         var cancel = TestContext.Current.CancellationToken;
         var page = await File.ReadAllTextAsync(

@@ -54,7 +54,7 @@ public sealed class SweepCoverageTests(ConsoleWorld world)
     [InlineData("<a href='javascript:alert(1)'>", "scheme javascript")]
     [InlineData("<a href='/console/runs'>", "leaves the proxy's path")]
     [InlineData("<a href='?sort=name'>", "against <base>")]
-    public void The_check_of_markup_can_fail(string html, string problem)
+    public void The_markup_check_detects_a_violation(string html, string problem)
     {
         using var page = PageMarkup.Parse(html);
 

@@ -6,7 +6,7 @@ namespace OrleansMl.Console.Tests.Training;
 public sealed class RunCurvesTests
 {
     [Fact]
-    public void Points_become_a_chart_a_metric_with_a_curve_a_series_the_loss_first()
+    public void Points_are_grouped_into_one_chart_per_metric_and_one_curve_per_series_with_the_loss_first()
     {
         var curves = new RunCurves();
         curves.Add([

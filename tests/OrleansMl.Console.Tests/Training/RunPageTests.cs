@@ -14,7 +14,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
     private const string Curve = "#chart-loss-title";
 
     [Fact]
-    public async Task A_run_that_trains_draws_its_curve_on_an_open_page_and_is_cancelled_there()
+    public async Task A_running_run_draws_its_curve_live_and_can_be_cancelled_on_its_page()
     {
         var run = await world.SubmitEndlessAsync("endless");
         await using var tab = await browser.OpenAsync(world.Silo.Url);
@@ -75,7 +75,7 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task Without_a_script_the_page_of_an_ended_run_is_whole()
+    public async Task The_page_of_a_finished_run_is_complete_without_JavaScript()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url, script: false);
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/runs/{world.Run.Id}");

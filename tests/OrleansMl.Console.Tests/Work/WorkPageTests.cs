@@ -12,7 +12,7 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Work_of_a_registered_kind_is_watched_cancelled_and_resumed_on_its_page()
+    public async Task A_task_of_a_registered_type_is_watched_cancelled_and_resumed_on_its_page()
     {
         var work = await world.Client.Work.SubmitAsync(
             PatientWork.Kind,
@@ -89,7 +89,7 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
     }
 
     [Fact]
-    public async Task Imports_are_listed_for_viewers_of_all_models_alone()
+    public async Task Imports_are_listed_only_for_viewers_of_all_models()
     {
         await using var tab = await browser.OpenAsync(world.Silo.Url);
         await tab.SignInAsync(ConsoleWorld.Key, "/console/work?phase=succeeded&q=import+moons@1");

@@ -15,7 +15,7 @@ public sealed class TlsConnectionTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Two_silos_of_one_authority_talk()
+    public async Task Two_silos_with_the_same_authority_connect()
     {
         var (server, client) = await TalkAsync(
             _ours.Issue("silo", "a"),
@@ -29,7 +29,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_is_taken_where_clients_may_come()
+    public async Task A_client_is_accepted_where_clients_are_allowed()
     {
         var (server, _) = await TalkAsync(
             _ours.Issue("silo", "a"),
@@ -113,7 +113,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_changed_certificate_is_read_again_and_a_broken_one_passed_over()
+    public void A_changed_certificate_is_reloaded_and_a_broken_one_is_ignored()
     {
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         var file = _ours.Issue("silo", "a");
@@ -131,7 +131,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public void Files_that_are_no_certificates_are_rejected_by_name()
+    public void Files_that_are_not_certificates_are_rejected_by_name()
     {
         var file = Path.GetTempFileName();
         try

@@ -11,7 +11,7 @@ public sealed class PromotionsTests
     private const int Rows = 400;
 
     [Fact]
-    public void Chance_alone_seldom_makes_a_champion_and_a_real_gain_nearly_always_does()
+    public void Sampling_noise_rarely_promotes_a_version_and_a_real_gain_nearly_always_does()
     {
         var random = new Random(7);
         var (lucky, earned) = (0, 0);
@@ -32,7 +32,7 @@ public sealed class PromotionsTests
     }
 
     [Fact]
-    public void The_noise_is_that_of_the_differences_row_by_row()
+    public void The_noise_is_estimated_from_paired_row_differences()
     {
         double[] gains = [0.5, 0.1, -0.2, 0.4, 0.3];
         var tally = new SliceComparisonAccumulator("all");
@@ -51,7 +51,7 @@ public sealed class PromotionsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Chance_seldom_makes_a_champion_when_the_gain_varies_by_group_or_by_day(
+    public void Sampling_noise_rarely_promotes_a_version_when_the_gain_varies_by_group_or_by_day(
         bool isGrouped
     )
     {
@@ -141,7 +141,7 @@ public sealed class PromotionsTests
     }
 
     [Fact]
-    public void A_version_that_leaves_rows_unanswered_is_no_champion_however_good_on_the_rest()
+    public void A_version_that_fails_on_some_rows_is_not_promoted_however_good_it_is_on_the_rest()
     {
         var (deserves, reason) = Promotions.Decide(
             Of(Score("all", 0.5, 0.1)) with
@@ -160,7 +160,7 @@ public sealed class PromotionsTests
     [InlineData(0.0, 0.5, true)]
     [InlineData(0.0, 0.0, false)]
     [InlineData(0.5, -0.5, false)]
-    public void Of_several_outputs_one_is_to_be_better_and_none_worse(
+    public void With_several_outputs_one_must_improve_and_none_may_get_worse(
         double price,
         double late,
         bool deserves
@@ -182,7 +182,7 @@ public sealed class PromotionsTests
     }
 
     [Fact]
-    public void A_condition_is_one_slice_and_a_column_one_for_each_value_even_of_numbers()
+    public void A_condition_defines_one_slice_and_a_column_one_slice_per_value_even_for_numbers()
     {
         var tally = new OutputComparisonAccumulator(["heavy", "region"]);
         foreach (
@@ -219,7 +219,7 @@ public sealed class PromotionsTests
         );
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() =>
+    public void The_reference_page_matches_the_parsed_keys() =>
         RepositoryFiles.AssertKeys("promote.md", typeof(PromoteDocument));
 
     private static ModelComparison Compare(Random random, double error, double other)

@@ -12,7 +12,7 @@ public sealed class DatasetDatesTests
     [InlineData("2024-01-15T09:07:00.5Z", "2024-01-15 09:07:00.5")]
     [InlineData("2024-01-15T01:07:00+02:00", "2024-01-14 23:07:00")]
     [InlineData("0001-01-01", "0001-01-01")]
-    public void A_date_is_shown_as_the_day_alone_at_midnight_and_with_its_time_in_UTC_else(
+    public void A_date_is_shown_without_a_time_at_midnight_and_with_its_UTC_time_otherwise(
         string text,
         string shown
     )
@@ -22,7 +22,7 @@ public sealed class DatasetDatesTests
     }
 
     [Fact]
-    public void Every_date_that_a_column_can_hold_comes_back_from_its_text() =>
+    public void Every_date_that_a_column_can_hold_round_trips_through_text() =>
         Gen.Long[DatasetDates.Earliest, DatasetDates.Latest]
             .Seeded()
             .Sample(date =>
@@ -34,6 +34,6 @@ public sealed class DatasetDatesTests
     [InlineData("2024-13-01")]
     [InlineData("2024")]
     [InlineData("")]
-    public void What_is_not_an_ISO_date_is_not_read(string text) =>
+    public void Text_that_is_not_an_ISO_date_is_not_parsed(string text) =>
         Assert.False(DatasetDates.TryParse(text, out _));
 }

@@ -133,7 +133,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void Long_integers_keep_every_digit_of_their_ends_and_their_deviation()
+    public void Long_integers_keep_every_digit_of_their_minimum_maximum_and_deviation()
     {
         var ids = Enumerable.Range(0, 1000).Select(i => 9_007_199_254_740_993 + i).ToArray();
         var column = Sum([
@@ -149,7 +149,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void Integers_that_continue_as_numbers_have_no_counted_values()
+    public void Integer_columns_that_widen_to_floats_have_no_value_counts()
     {
         var columns = Sum([new Row(0, 0.5, 3, null, null, [0, 0], [0, 0, 0])])[0].Columns;
         SplitStatistics Of(ColumnStatistics column) =>
@@ -195,7 +195,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void The_values_of_all_columns_together_are_bounded_the_largest_first()
+    public void The_total_number_of_counted_values_is_bounded_by_truncating_the_largest_columns_first()
     {
         var limits = new StatisticsLimits(KeptWhenTruncated: 3, DistinctValuesInAll: 20);
         var rows = Enumerable
@@ -208,7 +208,7 @@ public sealed class DatasetStatisticsTests
     }
 
     [Fact]
-    public void Counting_stops_where_its_memory_ends()
+    public void Counting_stops_at_the_memory_limit()
     {
         var limits = new StatisticsLimits(BytesOfDistinctValues: 64 * 10);
         var rows = Enumerable

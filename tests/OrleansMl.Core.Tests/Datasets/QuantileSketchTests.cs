@@ -33,7 +33,7 @@ public sealed class QuantileSketchTests
     }
 
     [Fact]
-    public void As_many_different_values_as_the_capacity_are_exact()
+    public void Distinct_values_up_to_the_capacity_are_exact()
     {
         var sketch = new QuantileSketch(50);
         var values = Enumerable.Range(0, 20_000).Select(i => (double)(i * 37 % 50)).ToList();
@@ -46,7 +46,7 @@ public sealed class QuantileSketchTests
     }
 
     [Fact]
-    public void Two_streams_together_are_within_both_bounds_and_the_points_between() =>
+    public void Merged_streams_stay_within_the_sum_of_both_error_bounds() =>
         // Exclude heavily repeated values, which bias the ranks below them.
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 3], Gen.Int)
             .Seeded()
@@ -108,7 +108,7 @@ public sealed class QuantileSketchTests
     }
 
     [Fact]
-    public void Few_values_are_kept_exactly_and_those_that_are_no_numbers_are_left_out()
+    public void A_few_values_are_kept_exactly_and_non_finite_ones_are_left_out()
     {
         var sketch = new QuantileSketch(64);
         foreach (var value in new[] { 3, 1, 2, 2, double.NaN, double.PositiveInfinity, -0.0, 0 })
@@ -121,7 +121,7 @@ public sealed class QuantileSketchTests
     }
 
     [Fact]
-    public void Two_sets_together_have_their_ranks_added()
+    public void Merging_two_sets_adds_their_ranks()
     {
         var combined = QuantilePoints.Combine(
             Points((1, 10), (3, 20)),

@@ -21,7 +21,7 @@ public sealed class SplitAssignerTests
     );
 
     [Fact]
-    public void Strata_keep_their_shares_to_within_one_row_in_every_split_after_every_row()
+    public void Strata_keep_their_fractions_to_within_one_row_in_every_split_after_every_row()
     {
         Gen.Select(Shares, Gen.Long, Gen.Int[0, 3].Array[1, 3000])
             .Seeded()
@@ -55,7 +55,7 @@ public sealed class SplitAssignerTests
     }
 
     [Fact]
-    public void The_same_seed_splits_the_same_and_another_otherwise()
+    public void The_same_seed_gives_the_same_split_and_another_seed_a_different_one()
     {
         foreach (
             var policy in new[]
@@ -86,7 +86,7 @@ public sealed class SplitAssignerTests
     [Theory]
     [InlineData(SplitKind.Hash)]
     [InlineData(SplitKind.Random)]
-    public void Shares_are_kept_on_average(SplitKind kind)
+    public void Fractions_are_met_on_average(SplitKind kind)
     {
         var assigner = new SplitAssigner(
             new SplitPolicy
@@ -123,7 +123,7 @@ public sealed class SplitAssignerTests
     }
 
     [Fact]
-    public void Rows_beside_given_test_rows_only_train_and_validate()
+    public void With_a_given_test_set_the_other_rows_are_only_used_for_training_and_validation()
     {
         foreach (var stratify in new[] { null, "y" })
         {
@@ -172,7 +172,7 @@ public sealed class SplitAssignerTests
         0.5,
         "splits: the validation fraction 0.5 and test fraction 0.5 leave no training rows. Their sum must be less than 1."
     )]
-    public void Impossible_shares_are_rejected(double validation, double test, string expected) =>
+    public void Invalid_fractions_are_rejected(double validation, double test, string expected) =>
         Assert.Equal(expected, Rejection(new SplitPolicy { Validation = validation, Test = test }));
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class SplitAssignerTests
     [InlineData("test/part-1.csv", null)]
     [InlineData("contest.csv", null)]
     [InlineData("", null)]
-    public void A_file_name_tells_its_split_by_a_whole_word(string name, byte? split) =>
+    public void A_file_name_determines_its_split_by_a_whole_word(string name, byte? split) =>
         Assert.Equal(split, DatasetSplits.OfFileName(name));
 
     private static string Rejection(SplitPolicy policy) =>

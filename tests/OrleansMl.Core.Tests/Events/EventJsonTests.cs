@@ -24,7 +24,7 @@ public sealed class EventJsonTests
         );
 
     [Fact]
-    public void Fields_are_gathered_from_where_the_mapping_says()
+    public void Fields_are_read_from_their_mapped_paths()
     {
         var mapping = new EventMapping
         {
@@ -68,7 +68,7 @@ public sealed class EventJsonTests
     }
 
     [Fact]
-    public void An_answers_id_is_the_same_for_the_same_event_and_never_too_long()
+    public void A_prediction_id_is_the_same_for_the_same_event_and_never_too_long()
     {
         var group = Group(epoch: 5);
 
@@ -87,7 +87,7 @@ public sealed class EventJsonTests
     }
 
     [Fact]
-    public void The_example_is_a_subscription_as_the_page_says()
+    public void The_example_subscription_parses_as_documented()
     {
         var json = YamlJson.Convert(RepositoryFiles.Example("events-subscription.yaml"));
         var spec = JsonSerializer.Deserialize<SubscriptionSpec>(json, ContractsJson.Options)!;
@@ -123,14 +123,14 @@ public sealed class EventJsonTests
     [InlineData("a: 1\nb: [true, 'true', 1.5, ~]", """{"a":1,"b":[true,"true",1.5,null]}""")]
     [InlineData("{\"a\": {\"b\": \"x\"}}", """{"a":{"b":"x"}}""")]
     [InlineData("a: nan", """{"a":"nan"}""")]
-    public void YAML_means_the_JSON_of_its_core_schema(string yaml, string json) =>
+    public void YAML_is_converted_to_JSON_by_the_core_schema(string yaml, string json) =>
         Assert.Equal(json, YamlJson.Convert(yaml));
 
     [Theory]
     [InlineData("a: [", "line")]
     [InlineData("a: 1\n---\nb: 2", "one YAML document")]
     [InlineData("", "one YAML document")]
-    public void A_wrong_document_is_rejected(string yaml, string named) =>
+    public void An_invalid_document_is_rejected(string yaml, string named) =>
         Assert.Contains(
             named,
             Assert.Throws<InvalidInputException>(() => YamlJson.Convert(yaml)).Message,
@@ -138,7 +138,7 @@ public sealed class EventJsonTests
         );
 
     [Fact]
-    public void Aliases_that_stand_for_billions_are_rejected()
+    public void YAML_aliases_that_expand_to_billions_of_nodes_are_rejected()
     {
         var bomb = new StringBuilder("a0: &a0 [1,1,1,1,1,1,1,1,1,1]\n");
         for (var i = 1; i < 10; i++)

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tests.Events;
 public sealed class PartitionShareTests
 {
     [Fact]
-    public void Whatever_the_start_three_turns_of_all_members_leave_every_partition_with_one_evenly() =>
+    public void Three_rounds_assign_all_partitions_evenly_from_any_initial_state() =>
         Gen.Select(Gen.Int[1, 64], Gen.Int[1, 12], Gen.Int[0, 15].Array[64])
             .Seeded()
             .Sample(
@@ -43,14 +43,14 @@ public sealed class PartitionShareTests
             );
 
     [Fact]
-    public void A_member_that_has_its_share_keeps_what_it_has() =>
+    public void A_member_with_its_fair_share_keeps_its_partitions() =>
         Assert.Equal([1, 3], PartitionShare.Of("b", ["a", "b"], ["a", "b", "a", "b"]));
 
     [Fact]
-    public void A_newcomer_does_not_take_what_cannot_be_divided() =>
+    public void A_new_member_takes_no_partition_if_they_cannot_be_divided_more_evenly() =>
         Assert.Equal([0, 2], PartitionShare.Of("b", ["a", "b"], ["b", null, "b"]));
 
     [Fact]
-    public void Whoever_is_no_member_has_nothing() =>
+    public void A_non_member_gets_no_partitions() =>
         Assert.Empty(PartitionShare.Of("c", ["a", "b"], [null, null]));
 }

@@ -73,7 +73,7 @@ public sealed class DenseNetworksTests
     }
 
     [Fact]
-    public void Columns_of_a_table_stand_one_after_the_other_each_with_its_own_scale()
+    public void Table_columns_are_concatenated_each_with_its_own_scale()
     {
         var network = DenseNetworks.TryOf(TrainingPlanner.Plan(Table, TableData()).Model)!;
 
@@ -87,7 +87,7 @@ public sealed class DenseNetworksTests
     }
 
     [Fact]
-    public void A_number_is_foretold_by_squared_error_where_it_is_not_scaled()
+    public void An_unscaled_numeric_output_is_trained_with_squared_error()
     {
         var plan = TrainingPlanner.Plan(
             Table.Replace("{ name: bought, type: binary }", "{ name: change, type: number }"),
@@ -104,7 +104,10 @@ public sealed class DenseNetworksTests
     [InlineData("type: binary }]", "type: binary, loss: { class_weights: balanced } }]")]
     [InlineData("type: binary }]", "type: binary }, { name: change, type: number }]")]
     [InlineData("{ name: bought, type: binary }", "{ name: spent, type: number }")]
-    public void What_a_device_would_train_differently_is_no_dense_network(string from, string to)
+    public void A_network_that_a_device_would_train_differently_is_not_a_dense_network(
+        string from,
+        string to
+    )
     {
         Assert.Contains(from, Table, StringComparison.Ordinal);
         var plan = TrainingPlanner.Plan(Table.Replace(from, to), TableData());

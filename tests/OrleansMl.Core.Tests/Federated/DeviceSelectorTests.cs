@@ -94,7 +94,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void No_more_devices_get_work_than_the_silo_has_places_for()
+    public void No_more_devices_get_a_task_than_the_silos_quota_allows()
     {
         Open(Offer("a", share: 2));
 
@@ -109,7 +109,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public async Task At_once_from_many_threads_no_place_is_given_twice()
+    public async Task Concurrent_check_ins_never_get_the_same_place()
     {
         Open(Offer("a", share: 100));
 
@@ -161,7 +161,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void A_secure_round_that_trusts_no_server_wants_devices_with_certified_keys()
+    public void A_secure_round_in_active_mode_requires_devices_with_certified_keys()
     {
         Open(
             Offer(
@@ -213,7 +213,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void A_drawn_device_always_has_its_place()
+    public void A_sampled_device_always_gets_a_task()
     {
         Open(Offer("drawn", share: 0, members: [1, 2, 3]));
 
@@ -241,7 +241,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void A_task_stands_as_the_book_says()
+    public void A_task_has_the_status_that_the_offers_state()
     {
         Assert.Equal(DeviceTaskStatus.Unknown, _selector.GetTaskStatus(Task("a", 1)));
         Open(Offer("a", round: 5), Offer("buffered", round: 5, oldest: 3));
@@ -257,7 +257,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void An_older_book_changes_nothing()
+    public void Older_offers_change_nothing()
     {
         _selector.Apply(new OfferBook { Revision = 7, Offers = [Offer("new")] });
 
@@ -287,7 +287,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public async Task A_device_that_went_away_takes_no_place()
+    public async Task A_disconnected_device_takes_no_place()
     {
         using var gone = new CancellationTokenSource();
         var waiting = _selector.WaitAsync(Ask(1), TimeSpan.FromSeconds(60), gone.Token).AsTask();
@@ -300,7 +300,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public async Task A_used_up_share_is_told_once()
+    public async Task An_exhausted_quota_is_reported_once()
     {
         Open(Offer("a", share: 1));
         _ = _selector.Report();
@@ -321,7 +321,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void A_device_of_a_round_that_waited_for_it_has_time_and_comes_back_soon_when_rejected()
+    public void A_device_that_a_round_waited_for_gets_enough_time_and_retries_soon_when_rejected()
     {
         var first = Offer("a", share: 20);
         Open(first);
@@ -339,7 +339,7 @@ public sealed class DeviceSelectorTests
     }
 
     [Fact]
-    public void Devices_of_a_quick_job_are_asked_back_as_soon_as_its_next_round_may_open()
+    public void Devices_of_a_fast_job_are_told_to_return_when_its_next_round_can_open()
     {
         var first = Offer("a", share: 20);
         // How long its rounds take is not known yet.

@@ -26,7 +26,7 @@ public sealed class DeviceTokenTests
         new(id, RandomNumberGenerator.GetBytes(32), _time.GetUtcNow());
 
     [Fact]
-    public void A_token_says_what_it_was_issued_for_until_it_expires()
+    public void A_token_returns_its_claims_until_it_expires()
     {
         var claims = new DeviceClaims(long.MaxValue - 5, 77, Start.AddDays(7));
 
@@ -40,7 +40,7 @@ public sealed class DeviceTokenTests
     }
 
     [Fact]
-    public void A_token_changed_in_any_place_is_unknown()
+    public void A_token_altered_at_any_position_is_unknown()
     {
         var token = _tokens.Issue(new DeviceClaims(1, 1, Start.AddDays(7)));
 
@@ -82,7 +82,7 @@ public sealed class DeviceTokenTests
     }
 
     [Fact]
-    public void One_kind_of_token_is_never_taken_for_another()
+    public void One_kind_of_token_is_never_accepted_as_another()
     {
         var device = _tokens.Issue(new DeviceClaims(1, 1, Start.AddDays(7)));
         var task = _tokens.IssueTask(new TaskClaims("a", 1, 1, 1, Start.AddDays(7)));
@@ -116,7 +116,7 @@ public sealed class DeviceTokenTests
     }
 
     [Fact]
-    public void Tokens_outlive_the_key_that_signs_but_not_its_retirement()
+    public void Tokens_survive_key_rotation_but_not_the_retirement_of_their_key()
     {
         var old = _keys.Active!;
         var token = _tokens.Issue(new DeviceClaims(1, 1, Start.AddDays(7)));

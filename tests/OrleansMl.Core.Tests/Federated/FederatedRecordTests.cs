@@ -24,7 +24,7 @@ public sealed class FederatedRecordTests
 
     [Theory]
     [MemberData(nameof(Records))]
-    public void A_record_that_travels_has_an_alias_of_ours(Type record) =>
+    public void Every_wire_record_has_an_OrleansMl_alias(Type record) =>
         Assert.Equal(
             // A renamed record keeps its released alias.
             record.Name == "UpdateMetadata"
@@ -34,7 +34,7 @@ public sealed class FederatedRecordTests
         );
 
     [Fact]
-    public void A_leafs_exact_sums_come_back() =>
+    public void The_exact_sums_of_a_leaf_round_trip() =>
         AssertComesBack(
             new LeafResult
             {
@@ -50,7 +50,7 @@ public sealed class FederatedRecordTests
         );
 
     [Fact]
-    public void An_update_comes_back_to_the_bit() =>
+    public void An_update_round_trips_bit_for_bit() =>
         AssertComesBack(
             new UpdateEntry
             {
@@ -72,7 +72,7 @@ public sealed class FederatedRecordTests
         );
 
     [Fact]
-    public void An_offer_comes_back_with_its_plan() =>
+    public void An_offer_round_trips_with_its_plan() =>
         AssertComesBack(
             new RoundOffer
             {

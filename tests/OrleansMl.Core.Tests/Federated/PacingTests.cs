@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Tests.Federated;
 public sealed class PacingTests
 {
     [Fact]
-    public void A_few_devices_come_back_when_the_next_round_opens()
+    public void A_few_devices_return_when_the_next_round_opens()
     {
         foreach (var draw in new[] { 0, 0.5, 0.999 })
             Assert.InRange(Pacing.RetryAfterSeconds(10, 10, 60, 25, draw), 25, 31);
@@ -15,7 +15,7 @@ public sealed class PacingTests
     [Theory]
     [InlineData(1_000_000, 100, 60)]
     [InlineData(100_000, 1000, 600)]
-    public void Of_many_devices_twice_as_many_come_in_a_period_as_a_round_takes(
+    public void Many_devices_are_paced_to_twice_the_cohort_size_per_period(
         long population,
         int target,
         double period

@@ -19,7 +19,7 @@ public sealed class RateTableTests
     }
 
     [Fact]
-    public void Nobody_is_rejected_for_what_another_asked()
+    public void One_callers_requests_never_cause_another_callers_rejection()
     {
         var table = new RateTable(1, 4, _time);
 

@@ -21,7 +21,7 @@ public sealed class FlowRunSchedulerTests
         """;
 
     [Fact]
-    public void Steps_run_as_soon_as_what_they_wait_for_has_ended()
+    public void Steps_run_as_soon_as_their_dependencies_have_ended()
     {
         var course = Course(Diamond);
 
@@ -42,7 +42,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void What_follows_from_a_rejection_is_skipped_but_for_what_is_done_in_that_case()
+    public void Steps_after_a_rejection_are_skipped_except_those_that_handle_it()
     {
         var course = Course(Diamond);
         _ = Names(course);
@@ -88,7 +88,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void Whoever_continues_does_again_what_failed_and_nothing_else()
+    public void A_resumed_run_repeats_only_the_failed_steps()
     {
         var course = Course(Diamond);
         _ = Names(course);
@@ -101,7 +101,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void A_failure_is_heard_of_behind_the_steps_that_were_skipped_for_it()
+    public void A_failure_propagates_past_the_steps_that_were_skipped_because_of_it()
     {
         var course = Course(
             "steps: { a: { do: x }, b: { do: x, after: [a] }, c: { do: x, after: [b] }, tell: { do: x, after: [c], when: failed, with: { why: '${failure}' } } }"
@@ -124,7 +124,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void Whoever_continues_has_the_results_of_a_list()
+    public void A_resumed_run_keeps_the_results_of_a_list()
     {
         const string Flow =
             "steps: { each: { do: x, for_each: [a] }, all: { do: x, with: { of: '${each}' } } }";
@@ -137,7 +137,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void The_largest_run_can_be_written_down_and_keeps_what_its_steps_name()
+    public void The_largest_run_can_be_saved_and_keeps_the_values_that_its_steps_reference()
     {
         var flow = $$"""
             steps:
@@ -206,7 +206,7 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void A_value_that_is_given_for_a_text_stays_one()
+    public void A_value_given_for_a_string_parameter_stays_a_string()
     {
         Assert.True(
             FlowDocument.TryParse(
@@ -240,7 +240,7 @@ public sealed class FlowRunSchedulerTests
         "expected exactly one of"
     )]
     [InlineData("steps: { a: { do: x, wit: {} } }", "did you mean 'with'")]
-    public void What_is_wrong_is_said_with_its_place(string text, string expected)
+    public void An_error_is_reported_with_its_location(string text, string expected)
     {
         Assert.False(FlowDocument.TryParse(text, out _, out var errors));
         Assert.Contains(expected, errors[0].ToString());
@@ -258,11 +258,11 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() =>
+    public void The_reference_page_matches_the_parsed_keys() =>
         RepositoryFiles.AssertKeys("flow.md", typeof(FlowDocument));
 
     [Fact]
-    public void Each_example_is_read()
+    public void Every_example_parses()
     {
         foreach (var file in Directory.GetFiles(RepositoryFiles.PathOf("examples"), "flow*.yaml"))
             Assert.True(

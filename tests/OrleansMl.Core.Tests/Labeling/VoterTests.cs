@@ -91,7 +91,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() =>
+    public void The_reference_page_matches_the_parsed_keys() =>
         RepositoryFiles.AssertKeys("labeling.md", typeof(LabelingDocument));
 
     private static short Vote(Voter voter, string? text)

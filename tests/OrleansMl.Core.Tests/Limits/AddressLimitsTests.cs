@@ -48,7 +48,7 @@ public sealed class AddressLimitsTests
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
-    public void Loopback_is_limited_only_where_asked(string address)
+    public void Loopback_is_limited_only_if_configured(string address)
     {
         Assert.Equal(50, Count(Of(), address, 50));
         Assert.Equal(10, Count(Of(o => o.LimitLoopback = true), address, 50));
@@ -69,7 +69,7 @@ public sealed class AddressLimitsTests
     }
 
     [Fact]
-    public void Options_and_policies_that_make_no_sense_are_rejected_by_key()
+    public void Invalid_options_and_policies_are_rejected_by_key()
     {
         Assert.Empty(new LimitOptions().Problems());
         Assert.Null(new LimitOptions().DefaultPolicy());

@@ -21,7 +21,7 @@ public sealed class LimitPolicyTests
     }
 
     [Fact]
-    public void The_examples_are_read_and_allowed()
+    public void The_examples_parse_and_are_valid()
     {
         var policy = Example<ServingPolicy>("serving/serving-limits.json");
         Assert.Empty(ServingPolicyChecks.Problems(policy));

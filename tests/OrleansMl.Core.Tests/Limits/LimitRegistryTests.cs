@@ -20,7 +20,7 @@ public sealed class LimitRegistryTests
         (await silo.AdmitAsync(silo.OfKey("k", policy, 1)!, 0, CancellationToken.None)).IsAdmitted;
 
     [Fact]
-    public void The_silos_together_let_no_more_through_than_rate_and_burst_and_one_request_a_silo() =>
+    public void The_silos_together_admit_at_most_rate_plus_burst_plus_one_request_per_silo() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[0, 60].Array[4, 60])
             .Seeded()
             .Sample(
@@ -97,7 +97,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task What_one_silo_does_not_need_another_gets()
+    public async Task Capacity_that_one_silo_does_not_need_goes_to_another()
     {
         using var world = new LimitWorld();
         var (busy, quiet) = (world.AddSilo(), world.AddSilo());
@@ -121,7 +121,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task Without_the_cluster_a_silo_continues_by_its_share_until_the_lease_ends_and_then_rejects()
+    public async Task An_isolated_silo_uses_its_share_until_the_lease_ends_and_then_rejects()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -141,7 +141,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task An_idle_share_is_given_back_and_its_burst_comes_back_only_as_fast_as_the_rate()
+    public async Task An_idle_share_is_returned_and_its_burst_refills_only_at_the_rate()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -162,7 +162,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task A_changed_limit_holds_at_once_and_an_older_one_is_passed_over()
+    public async Task A_changed_limit_applies_immediately_and_an_older_one_is_ignored()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -181,7 +181,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task Rows_have_a_rate_and_a_request_with_more_than_the_burst_is_told_so()
+    public async Task Rows_are_rate_limited_and_a_request_above_the_burst_gets_an_explanation()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -196,7 +196,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task Requests_at_a_time_are_limited()
+    public async Task Concurrent_requests_are_limited()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -211,7 +211,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task Silos_use_a_quota_up_together_and_never_more_though_one_is_killed()
+    public async Task Silos_share_a_quota_and_never_exceed_it_even_if_one_is_killed()
     {
         using var world = new LimitWorld();
         var policy = new LimitPolicy { RequestsPerDay = 100 };
@@ -244,7 +244,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task An_answer_that_was_lost_counts_once_and_grants_once()
+    public async Task A_lost_response_is_counted_once_and_granted_once()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -270,7 +270,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public async Task A_quota_that_is_raised_or_taken_away_holds_at_once()
+    public async Task A_raised_or_removed_quota_applies_immediately()
     {
         using var world = new LimitWorld();
         var silo = world.AddSilo();
@@ -306,7 +306,7 @@ public sealed class LimitRegistryTests
     }
 
     [Fact]
-    public void Callers_by_tokens_have_a_limit_each_until_there_are_too_many_and_then_one_an_issuer()
+    public void Token_callers_are_limited_individually_up_to_a_maximum_and_then_per_issuer()
     {
         using var world = new LimitWorld();
         Assert.Null(world.AddSilo().OfToken("corp", "ann"));

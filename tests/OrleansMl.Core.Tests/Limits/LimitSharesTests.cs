@@ -41,7 +41,7 @@ public sealed class LimitSharesTests
     }
 
     [Fact]
-    public void Silos_never_hold_more_than_the_whole_whatever_is_lost() =>
+    public void Shares_never_exceed_the_limit_whichever_messages_are_lost() =>
         Gen.Select(
                 Gen.Int[1, 5],
                 Gen.Select(Gen.Int[0, 4], Gen.Double[0, 3], Gen.Int[0, 4000], Gen.Int[0, 9]).Array[
@@ -78,7 +78,7 @@ public sealed class LimitSharesTests
             );
 
     [Fact]
-    public void Each_silo_comes_to_the_least_of_its_demand_and_an_equal_part() =>
+    public void Each_silo_converges_to_the_smaller_of_its_demand_and_an_equal_share() =>
         Gen.Double[0.05, 3]
             .Array[1, 6]
             .Seeded()
@@ -125,7 +125,7 @@ public sealed class LimitSharesTests
     }
 
     [Fact]
-    public void A_first_share_begins_with_what_nobody_can_have_used_and_later_ones_with_nothing()
+    public void The_first_share_starts_with_the_unused_burst_and_later_ones_start_empty()
     {
         var shares = Begin(idle: 100 * Second);
 

@@ -15,7 +15,7 @@ public sealed class TokenBucketTests
         );
 
     [Fact]
-    public void Over_no_window_more_is_given_than_its_rate_and_the_burst() =>
+    public void No_window_admits_more_than_the_rate_plus_the_burst() =>
         Loads
             .Seeded()
             .Sample(
@@ -47,7 +47,7 @@ public sealed class TokenBucketTests
             );
 
     [Fact]
-    public void Who_waits_as_long_as_told_is_served() =>
+    public void A_caller_that_waits_for_the_stated_time_is_admitted() =>
         Loads
             .Seeded()
             .Sample(
@@ -71,7 +71,7 @@ public sealed class TokenBucketTests
             );
 
     [Fact]
-    public void Threads_together_take_no_more_than_there_is()
+    public void Concurrent_threads_take_no_more_tokens_than_the_bucket_holds()
     {
         var bucket = new TokenBucket(1, 1000, 1000, 0, Frequency);
         var taken = 0;
@@ -93,7 +93,7 @@ public sealed class TokenBucketTests
     }
 
     [Fact]
-    public void A_closed_bucket_gives_nothing_more_and_tells_what_was_in_it()
+    public void A_closed_bucket_admits_nothing_and_returns_its_remaining_tokens()
     {
         var bucket = new TokenBucket(10, 20, 20, 0, Frequency);
         Assert.Equal(0, bucket.Take(5, 0));
@@ -105,7 +105,7 @@ public sealed class TokenBucketTests
     }
 
     [Fact]
-    public void More_than_the_burst_is_given_from_a_full_bucket_alone_and_paid_back()
+    public void A_request_above_the_burst_needs_a_full_bucket_and_is_repaid()
     {
         var bucket = new TokenBucket(10, 10, 10, 0, Frequency);
 

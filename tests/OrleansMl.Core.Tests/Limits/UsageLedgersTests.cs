@@ -34,7 +34,7 @@ public sealed class UsageLedgersTests
     }
 
     [Fact]
-    public void Whatever_silos_are_killed_and_whatever_answers_are_lost_no_more_is_let_through_than_the_quotas() =>
+    public void Quotas_are_never_exceeded_despite_killed_silos_and_lost_responses() =>
         Gen.Select(
                 Gen.Long[0, 200],
                 Gen.Long[0, 400],
@@ -160,7 +160,7 @@ public sealed class UsageLedgersTests
     }
 
     [Fact]
-    public void What_a_lost_silo_had_set_aside_counts_as_used()
+    public void The_reservation_of_a_lost_silo_counts_as_used()
     {
         var policy = new LimitPolicy { RequestsPerDay = 100 };
         var (ledger, grant) = UsageLedgers.Apply(

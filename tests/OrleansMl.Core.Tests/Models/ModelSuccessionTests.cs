@@ -9,7 +9,7 @@ public sealed class ModelSuccessionTests
     private static readonly ModelSignature Served = Signature(Input("age"), Input("city", "BYTES"));
 
     [Fact]
-    public void A_version_with_another_input_leaves_calls_where_they_are_and_says_how_to_move_them()
+    public void A_version_with_another_input_does_not_take_over_calls_and_says_how_to_move_them()
     {
         var next = Decide([], Signature(Input("age"), Input("city", "BYTES"), Input("weight")));
 
@@ -21,7 +21,7 @@ public sealed class ModelSuccessionTests
     }
 
     [Fact]
-    public void Rules_that_hold_move_no_alias_to_a_version_that_its_callers_cannot_take()
+    public void Passing_rules_do_not_move_an_alias_to_an_incompatible_version()
     {
         var held = new PromotionDecision
         {
@@ -40,7 +40,7 @@ public sealed class ModelSuccessionTests
     }
 
     [Fact]
-    public void A_name_that_was_only_held_continues_to_the_next_version_that_its_callers_can_take()
+    public void An_alias_that_was_only_held_in_place_moves_to_the_next_compatible_version()
     {
         // Widening an integer input to floating point still accepts existing requests.
         var fits = Signature(Input("age", "FP64"), Input("city", "BYTES"));

@@ -67,7 +67,7 @@ public sealed class OnnxWeightsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_cut_anywhere_is_rejected_not_misread()
+    public void A_file_truncated_anywhere_is_rejected_and_not_misread()
     {
         var bytes = Onnx(
             Tensor("layer.weight", [2, 3], new float[6], 9, false),

@@ -47,11 +47,11 @@ public sealed class PromotionRuleTests
     [InlineData("champion.test.accuracy == 0.90", true)]
     // Without a split: test, else validation.
     [InlineData("auc > 0.98", true)]
-    public void A_rule_is_judged_by_its_figures(string rule, bool holds) =>
+    public void A_rule_is_evaluated_on_its_metrics(string rule, bool holds) =>
         Assert.Equal(holds, PromotionRule.Parse(rule).Evaluate(Candidate, Champion).Holds);
 
     [Fact]
-    public void The_reason_lists_each_comparison_with_both_figures()
+    public void The_reason_lists_each_comparison_with_both_values()
     {
         var verdict = PromotionRule
             .Parse("accuracy >= 0.95 and loss <= champion.loss + 0.1")
@@ -69,7 +69,7 @@ public sealed class PromotionRuleTests
     [InlineData("accuracy >= champion.accuracy")]
     [InlineData("not accuracy < champion.accuracy")]
     [InlineData("accuracy > 0.9 and not (loss > champion.loss)")]
-    public void Without_a_champion_comparisons_with_it_hold_nobody_back(string rule)
+    public void Without_a_champion_comparisons_with_it_do_not_block_a_version(string rule)
     {
         var verdict = PromotionRule.Parse(rule).Evaluate(Candidate, null);
 
@@ -78,7 +78,7 @@ public sealed class PromotionRuleTests
     }
 
     [Fact]
-    public void The_first_model_must_still_keep_the_other_conditions() =>
+    public void The_first_version_must_still_meet_the_other_conditions() =>
         Assert.False(
             PromotionRule
                 .Parse("accuracy >= 0.99 and accuracy >= champion.accuracy")
@@ -93,7 +93,7 @@ public sealed class PromotionRuleTests
     [InlineData("train.accuracy > 0", "no metric train.accuracy")]
     [InlineData("auc > champion.auc", "the champion, version 3, has no metric champion.auc")]
     [InlineData("nan < 1", "not a finite number")]
-    public void A_metric_that_is_unknown_keeps_the_version_back(string rule, string reason)
+    public void An_unknown_metric_blocks_the_version(string rule, string reason)
     {
         var verdict = PromotionRule.Parse(rule).Evaluate(Candidate, Champion);
 
@@ -173,7 +173,7 @@ public sealed class PromotionRuleTests
     }
 
     [Fact]
-    public void All_rules_must_hold_and_none_moves_nothing()
+    public void All_rules_must_pass_and_an_empty_list_promotes_nothing()
     {
         var rules = PromotionPolicy.Parse(["accuracy >= 0.9", "loss < 0.1"]);
 

@@ -32,7 +32,7 @@ public sealed class AlertEvaluationTests
     }
 
     [Fact]
-    public void A_window_within_the_bound_begins_the_count_again()
+    public void A_window_within_the_bound_resets_the_count()
     {
         var run = new Run(Rule with { ForWindows = 2 });
 
@@ -55,7 +55,7 @@ public sealed class AlertEvaluationTests
     }
 
     [Fact]
-    public void Windows_measured_together_hide_what_one_of_them_has()
+    public void Pooled_windows_hide_a_violation_in_one_of_them()
     {
         var together = new Run(Rule with { Windows = 4 });
         for (var i = 0; i < 3; i++)
@@ -66,7 +66,7 @@ public sealed class AlertEvaluationTests
     }
 
     [Fact]
-    public void A_rule_without_a_feature_raises_an_alert_for_each_that_passes()
+    public void A_rule_without_a_feature_raises_an_alert_for_each_feature_over_the_bound()
     {
         var run = new Run(Rule with { Feature = null, Measure = WatchMeasure.LInfinity });
 
@@ -187,7 +187,7 @@ public sealed class AlertEvaluationTests
     }
 
     [Fact]
-    public void The_example_is_a_policy_that_may_be_set()
+    public void The_example_is_a_valid_policy()
     {
         var request = JsonSerializer.Deserialize<ServingPolicyRequest>(
             RepositoryFiles.Example("serving-watch.json"),

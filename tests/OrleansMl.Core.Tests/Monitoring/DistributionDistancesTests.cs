@@ -30,7 +30,7 @@ public sealed class DistributionDistancesTests
         0.39186816064715513,
         0.3
     )]
-    public void Distances_are_those_of_another_library(
+    public void Distances_match_a_reference_library(
         long[] live,
         long[] reference,
         double psi,
@@ -49,7 +49,7 @@ public sealed class DistributionDistancesTests
     [InlineData(new long[] { 1, 1, 1, 1 }, new long[] { 7, 1, 1, 1 }, 0.45, 0.1519113672)]
     [InlineData(new long[] { 9, 1 }, new long[] { 1, 9 }, 0.8, 0.5310044064)]
     [InlineData(new long[] { 1, 0 }, new long[] { 0, 1 }, 1, 1)]
-    public void Divergences_are_those_that_are_published(
+    public void Divergences_match_published_values(
         long[] before,
         long[] after,
         double chebyshev,
@@ -65,7 +65,7 @@ public sealed class DistributionDistancesTests
     }
 
     [Fact]
-    public void Histograms_with_other_borders_are_cut_at_all_of_them()
+    public void Histograms_with_different_edges_are_split_at_all_edges()
     {
         var (live, reference) = DistributionDistances.Cut(
             [Point(1, 0), Point(2, 4), Point(4, 8)],
@@ -84,7 +84,7 @@ public sealed class DistributionDistancesTests
     }
 
     [Fact]
-    public void Distances_are_symmetric_and_zero_of_the_same_shares()
+    public void Distances_are_symmetric_and_zero_for_equal_distributions()
     {
         Pairs
             .Seeded()
@@ -126,14 +126,14 @@ public sealed class DistributionDistancesTests
     }
 
     [Fact]
-    public void Shares_with_nothing_in_common_are_as_far_as_can_be()
+    public void Disjoint_distributions_have_the_maximum_distance()
     {
         Assert.Equal(1, DistributionDistances.JensenShannon([5, 0], [0, 9]), 1e-12);
         Assert.Equal(1, DistributionDistances.Chebyshev([5, 0], [0, 9]), 1e-12);
     }
 
     [Fact]
-    public void Nothing_can_be_compared_with_nothing()
+    public void An_empty_distribution_cannot_be_compared()
     {
         foreach (var distance in All)
         {

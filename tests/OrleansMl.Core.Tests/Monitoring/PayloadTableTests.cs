@@ -40,7 +40,7 @@ public sealed class PayloadTableTests
     }
 
     [Fact]
-    public void Excluded_columns_are_left_out_and_the_caller_is_kept_only_where_asked_for()
+    public void Excluded_columns_are_left_out_and_the_caller_is_kept_only_on_request()
     {
         var call = WatchWorld.Call(41);
         var without = new PayloadTable(call, new PayloadPolicy { Exclude = ["city", "churned"] });
@@ -57,7 +57,7 @@ public sealed class PayloadTableTests
     }
 
     [Fact]
-    public void A_call_with_other_tensors_begins_another_table_and_adds_nothing()
+    public void A_call_with_other_tensors_starts_a_new_table_and_is_not_appended()
     {
         var call = WatchWorld.Call(41);
         var table = new PayloadTable(call, new PayloadPolicy());
@@ -73,7 +73,7 @@ public sealed class PayloadTableTests
     }
 
     [Fact]
-    public void Images_vectors_and_integers_keep_their_form_and_what_has_none_is_left_out()
+    public void Images_vectors_and_integers_keep_their_types_and_unsupported_tensors_are_left_out()
     {
         var call = WatchWorld.Call(1) with
         {
@@ -99,7 +99,7 @@ public sealed class PayloadTableTests
     }
 
     [Fact]
-    public void A_share_of_ids_is_sampled_and_the_same_id_always_alike()
+    public void A_fraction_of_ids_is_sampled_deterministically()
     {
         var draws = Enumerable
             .Range(0, 20_000)

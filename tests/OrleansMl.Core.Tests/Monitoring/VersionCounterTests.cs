@@ -48,7 +48,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void Calls_like_the_training_data_measure_next_to_nothing_and_others_much()
+    public void Calls_like_the_training_data_have_small_distances_and_others_large_ones()
     {
         var profile = WatchWorld.Profile();
         var alike = new VersionCounter(profile, 4);
@@ -71,7 +71,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void Counts_of_two_silos_together_are_those_of_one_that_saw_all()
+    public void Merged_counts_of_two_silos_equal_those_of_one_silo_with_all_calls()
     {
         var profile = WatchWorld.Profile();
         var all = new VersionCounter(profile, 4);
@@ -92,7 +92,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void A_call_counts_in_the_window_it_was_answered_in_until_that_is_durable()
+    public void A_call_counts_in_the_window_of_its_response_until_that_window_is_durable()
     {
         var profile = WatchWorld.Profile(new WatchPolicy { WindowSeconds = 60 });
         var counter = new VersionCounter(profile, 4);
@@ -112,7 +112,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void A_silo_that_cannot_report_holds_no_more_windows_than_it_may()
+    public void A_silo_that_cannot_report_keeps_a_bounded_number_of_windows()
     {
         var profile = WatchWorld.Profile(new WatchPolicy { WindowSeconds = 60 });
         var counter = new VersionCounter(profile, 3);
@@ -124,7 +124,7 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
-    public void Outliers_are_numbers_far_off_categories_never_seen_and_values_that_were_never_missing()
+    public void Outliers_are_extreme_numbers_unseen_categories_and_unexpected_missing_values()
     {
         var profile = WatchWorld.Profile();
         var counter = new VersionCounter(profile, 4);

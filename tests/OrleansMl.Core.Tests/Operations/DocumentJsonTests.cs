@@ -19,7 +19,10 @@ public sealed class DocumentJsonTests
         """{"sequences":{"states":[{"input":"a","output":"b","shape":[1],"intial":[0]}]}}""",
         "sequences.states[0]: unknown key 'intial'; did you mean 'initial'?"
     )]
-    public void A_misspelt_key_is_named_with_the_nearest_right_one(string json, string expected)
+    public void A_misspelled_key_is_reported_with_the_nearest_valid_one(
+        string json,
+        string expected
+    )
     {
         var error = Assert.Throws<JsonException>(() => DocumentJson.Read<ServingPolicy>(json));
 
@@ -49,7 +52,7 @@ public sealed class DocumentJsonTests
         );
 
     [Fact]
-    public void What_is_no_json_keeps_the_parsers_own_place() =>
+    public void Invalid_JSON_keeps_the_position_from_the_parser() =>
         Assert.Contains(
             "LineNumber",
             Assert

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Tests.Operations;
 public sealed class DurationBucketsTests
 {
     [Fact]
-    public void Wherever_all_times_lie_their_bucket_is_within_a_twentieth_of_them()
+    public void A_bucket_bound_is_within_five_percent_of_any_duration()
     {
         var bounds = DurationBuckets.Between(-6, 3);
 
@@ -17,7 +17,7 @@ public sealed class DurationBucketsTests
     }
 
     [Fact]
-    public void Bounds_are_short_because_each_stands_in_many_lines()
+    public void Bounds_are_short_because_they_appear_in_many_lines()
     {
         Assert.Equal(
             ["0.001", "0.00158", "0.00251", "0.00398", "0.00631", "0.01"],

@@ -63,7 +63,7 @@ public sealed class OutputReaderTests
     [Theory]
     [InlineData(1, 39, 2)]
     [InlineData(3, 40, 3)]
-    public void A_few_stray_labels_do_not_make_a_binary_model_multiclass(
+    public void A_few_unexpected_labels_do_not_make_a_binary_model_multiclass(
         int strays,
         int kept,
         int classes

@@ -9,7 +9,7 @@ public sealed class DueFiringTests
     private static readonly DateTimeOffset Begin = At("2026-01-01T00:00Z");
 
     [Fact]
-    public void Nothing_is_due_before_its_time_and_one_firing_at_it()
+    public void Nothing_is_due_before_its_time_and_one_firing_is_due_at_it()
     {
         Assert.Null(Due(Spec("0 * * * *"), Begin.AddMinutes(59)));
 
@@ -21,7 +21,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void After_a_downtime_one_job_is_made_for_the_newest_and_the_others_are_missed()
+    public void After_downtime_only_the_newest_firing_runs_and_the_others_are_missed()
     {
         var due = Due(Spec("0 * * * *"), Begin.AddHours(5).AddMinutes(20))!;
 
@@ -34,7 +34,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void A_schedule_that_skips_makes_none_of_what_is_late_and_the_newest_that_is_not()
+    public void A_skipping_schedule_drops_late_firings_and_runs_the_newest_timely_one()
     {
         var spec = Spec("0 * * * *") with { Misfire = MisfirePolicy.Skip };
 
@@ -48,7 +48,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void One_that_is_late_alone_is_missed_alone()
+    public void A_single_late_firing_is_the_only_one_missed()
     {
         var spec = Spec("0 * * * *") with { Misfire = MisfirePolicy.Skip };
 
@@ -58,7 +58,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void With_jitter_a_firing_is_due_at_its_own_moment_and_not_before()
+    public void With_jitter_a_firing_is_due_at_its_jittered_time_and_not_before()
     {
         var spec = Spec("0 * * * *") with { Jitter = TimeSpan.FromMinutes(59) };
         var comes = Times(spec).Jittered(Begin.AddHours(2));
@@ -68,7 +68,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void Where_each_is_to_fire_all_that_are_not_late_do_and_of_a_long_downtime_the_newest()
+    public void With_catch_up_all_timely_firings_run_and_after_long_downtime_only_the_newest()
     {
         var spec = Spec("* * * * *") with { Misfire = MisfirePolicy.FireAll };
 
@@ -96,7 +96,7 @@ public sealed class DueFiringTests
     [InlineData("30 2 * * *")]
     [InlineData("*/20 * * * *")]
     [InlineData("0 3 * * *")]
-    public void What_runs_is_what_was_said_whatever_clocks_do(string cron)
+    public void Firings_follow_the_schedule_despite_clock_changes(string cron)
     {
         foreach (var policy in Enum.GetValues<MisfirePolicy>())
         {
@@ -128,7 +128,7 @@ public sealed class DueFiringTests
     }
 
     [Fact]
-    public void Counting_what_a_long_downtime_missed_has_an_end()
+    public void Counting_missed_firings_after_long_downtime_is_bounded()
     {
         var due = Due(Spec("* * * * *"), Begin.AddDays(2_000))!;
 

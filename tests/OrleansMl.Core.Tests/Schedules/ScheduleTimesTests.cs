@@ -8,21 +8,21 @@ namespace OrleansMl.Core.Tests.Schedules;
 public sealed class ScheduleTimesTests
 {
     [Fact]
-    public void A_time_that_clocks_pass_over_comes_at_the_next_that_exists() =>
+    public void A_time_skipped_by_daylight_saving_fires_at_the_next_valid_time() =>
         Assert.Equal(
             ["2026-03-28T01:30Z", "2026-03-29T01:00Z", "2026-03-30T00:30Z"],
             Next("30 2 * * *", "Europe/Berlin", "2026-03-28T00:00Z", 3)
         );
 
     [Fact]
-    public void An_expression_of_single_times_comes_once_where_an_hour_comes_twice() =>
+    public void A_fixed_time_fires_once_in_a_repeated_hour() =>
         Assert.Equal(
             ["2026-10-24T00:30Z", "2026-10-25T00:30Z", "2026-10-26T01:30Z"],
             Next("30 2 * * *", "Europe/Berlin", "2026-10-24T00:00Z", 3)
         );
 
     [Fact]
-    public void An_expression_of_intervals_comes_in_both_equal_hours() =>
+    public void An_interval_expression_fires_in_both_repeated_hours() =>
         Assert.Equal(
             [
                 "2026-10-25T00:00Z",
@@ -35,14 +35,14 @@ public sealed class ScheduleTimesTests
         );
 
     [Fact]
-    public void A_day_is_a_day_of_the_zone_at_the_other_end_of_the_date_line() =>
+    public void Days_follow_the_time_zone_across_the_date_line() =>
         Assert.Equal(
             ["2026-01-01T10:00Z", "2026-01-02T10:00Z"],
             Next("0 0 * * *", "Pacific/Kiritimati", "2026-01-01T00:00Z", 2)
         );
 
     [Fact]
-    public void Bounds_hold_on_both_sides_and_include_their_own_times()
+    public void Both_bounds_apply_and_are_inclusive()
     {
         var spec = Spec("0 * * * *") with
         {
@@ -63,7 +63,7 @@ public sealed class ScheduleTimesTests
     [InlineData("", "UTC", "cron: expected 1 to 100 characters")]
     [InlineData("* * * * *", "Mars/Olympus", "time_zone: expected an IANA time zone")]
     [InlineData("* * * * *", "../etc/passwd", "time_zone: expected an IANA time zone")]
-    public void What_can_not_be_read_is_named(string cron, string zone, string expected)
+    public void An_unparsable_value_is_named(string cron, string zone, string expected)
     {
         Assert.False(
             ScheduleTimes.TryCreate("s", Spec(cron, zone), out _, out var problem),
@@ -77,7 +77,7 @@ public sealed class ScheduleTimesTests
     [InlineData("0 0 30 2 *", "matches no future time")]
     [InlineData("* * * * *", "at least 00:05:00 apart, got 00:01:00")]
     [InlineData("0,3 4 * * *", "at least 00:05:00 apart, got 00:03:00")]
-    public void Times_that_may_not_be_are_rejected(string cron, string expected) =>
+    public void Disallowed_times_are_rejected(string cron, string expected) =>
         Assert.Contains(expected, string.Join(' ', Problems(Spec(cron))), StringComparison.Ordinal);
 
     [Fact]

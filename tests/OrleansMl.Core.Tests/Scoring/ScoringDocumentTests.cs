@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Tests.Scoring;
 public sealed class ScoringDocumentTests
 {
     [Fact]
-    public void The_example_is_read_whole()
+    public void The_example_parses_completely()
     {
         Assert.True(
             ScoringDocument.TryParse(
@@ -32,7 +32,7 @@ public sealed class ScoringDocumentTests
     [InlineData("{model: m, dataset: d, outputs: o}", "did you mean 'output'?")]
     [InlineData("{model: m, dataset: d, chunk_rows: 0}", "from 1 to 1,000,000")]
     [InlineData("{model: m, dataset: d, keep_seconds: 1}", "from 60")]
-    public void What_is_wrong_is_said_with_its_place(string text, string expected)
+    public void An_error_is_reported_with_its_location(string text, string expected)
     {
         Assert.False(ScoringDocument.TryParse(text, out _, out var errors));
 
@@ -50,7 +50,7 @@ public sealed class ScoringDocumentTests
     }
 
     [Fact]
-    public void Tensors_come_back_from_a_file_as_they_were_and_no_cut_file_is_read() =>
+    public void Tensors_round_trip_through_a_file_and_a_truncated_file_is_rejected() =>
         Gen.Select(Gen.Byte.Array[0, 50], Gen.Byte.Array[0, 50], Gen.Int[0, 200])
             .Seeded()
             .Sample(

@@ -23,7 +23,7 @@ public sealed class ScoringPlannerTests
     }
 
     [Fact]
-    public async Task A_version_registered_a_moment_ago_is_the_latest()
+    public async Task A_newly_registered_version_is_the_latest()
     {
         Assert.Equal(new ModelVersionId("churn", 1), await ResolveAsync("latest"));
 
@@ -33,7 +33,7 @@ public sealed class ScoringPlannerTests
     }
 
     [Fact]
-    public async Task A_repeated_submission_means_the_first_ones_version_unless_it_names_another()
+    public async Task A_repeated_submission_keeps_the_original_version_unless_it_names_another()
     {
         _models.Add("churn", latest: 3);
         var known = new InferenceJobSnapshot
@@ -48,7 +48,7 @@ public sealed class ScoringPlannerTests
     }
 
     [Fact]
-    public async Task What_names_no_version_is_rejected()
+    public async Task A_reference_that_resolves_to_no_version_is_rejected()
     {
         await Assert.ThrowsAsync<InvalidInputException>(() =>
             _planner.ResolveAsync("No Name", "", null, TestContext.Current.CancellationToken)

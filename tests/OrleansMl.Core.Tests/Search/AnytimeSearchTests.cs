@@ -241,15 +241,19 @@ public sealed class AnytimeSearchTests
     }
 
     [Fact]
-    public void A_note_says_how_to_get_a_best_trial_that_was_passed_over()
+    public void A_note_says_how_to_get_a_best_trial_that_was_not_selected()
     {
-        var state = Finalists.NotePassedOver(State(), Trial(1, "trees"), Trial(2, "trees"));
+        var state = Finalists.NoteUnselectedBestTrial(
+            State(),
+            Trial(1, "trees"),
+            Trial(2, "trees")
+        );
 
         Assert.Contains("set 'ensemble: 1'", Assert.Single(state.Notes), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_rival_is_the_best_trial_of_the_same_space_that_has_certainly_ended()
+    public void The_pruning_baseline_is_the_best_trial_of_the_same_space_that_has_certainly_ended()
     {
         var plan = new SearchPlan(Spaces, ["log_loss"], SearchMethod.Tpe, seed: 1, parallel: 2);
         List<SearchTrial> trials =
@@ -259,9 +263,9 @@ public sealed class AnytimeSearchTests
             Trial(3, "trees", 2, 2, 2, 2, 2),
         ];
 
-        Assert.Null(plan.FindRival(Trial(8, "trees"), trials));
-        Assert.Equal(3, plan.FindRival(Trial(10, "trees"), trials)!.Scores[0]);
-        Assert.Equal(2, plan.FindRival(Trial(11, "trees"), trials)!.Scores[0]);
+        Assert.Null(plan.FindPruningBaseline(Trial(8, "trees"), trials));
+        Assert.Equal(3, plan.FindPruningBaseline(Trial(10, "trees"), trials)!.Scores[0]);
+        Assert.Equal(2, plan.FindPruningBaseline(Trial(11, "trees"), trials)!.Scores[0]);
     }
 
     [Theory]

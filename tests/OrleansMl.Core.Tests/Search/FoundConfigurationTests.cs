@@ -44,7 +44,7 @@ public sealed class FoundConfigurationTests
     }
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() =>
+    public void The_reference_page_matches_the_parsed_keys() =>
         RepositoryFiles.AssertKeys("search.md", typeof(SearchDocument));
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class FoundConfigurationTests
     }
 
     [Fact]
-    public void What_was_found_trains_as_it_is()
+    public void The_best_configuration_trains_unchanged()
     {
         var spaces = DefaultSpaces.Of(
             new SearchDocument { Targets = ["left the firm"] },
@@ -136,7 +136,7 @@ public sealed class FoundConfigurationTests
     }
 
     [Fact]
-    public void Models_are_joined_that_are_better_together()
+    public void Models_that_are_better_together_form_an_ensemble()
     {
         // Two models are complementary; the third is never confident.
         float[] truths = [1, 0, 1, 0, 1, 0];
@@ -163,7 +163,7 @@ public sealed class FoundConfigurationTests
     )]
     [InlineData("seed: { choices: [] }", "training.seed: expected a list of one or more choices")]
     [InlineData("x: { from: 0, to: 4, scale: log }", "With a log scale, 'from' must be above 0")]
-    public void A_range_that_is_none_is_rejected_with_its_place(string training, string expected)
+    public void An_invalid_range_is_rejected_with_its_location(string training, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() => Read($"training: {{ {training} }}"));
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
@@ -179,7 +179,7 @@ public sealed class FoundConfigurationTests
         "{ dataset: customers, targets: [plan], optimize: [roc] }",
         "'roc' is not a metric of the model's outputs"
     )]
-    public void What_cannot_be_searched_for_is_rejected_before_anything_is_tried(
+    public void An_unsearchable_setting_is_rejected_before_any_trial(
         string document,
         string expected
     )
@@ -222,7 +222,7 @@ public sealed class FoundConfigurationTests
             : throw new InvalidInputException(string.Join("; ", errors));
 
     [Fact]
-    public void What_was_best_on_the_tables_most_alike_is_tried_behind_the_first_own_values()
+    public void The_best_values_from_similar_tables_are_tried_after_the_defaults()
     {
         var flowers = new TableTraits(150, 4, 0, 0, 3);
         PastSearch[] past =

@@ -27,14 +27,14 @@ public sealed class SearchPlanTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void The_same_seed_samples_the_same_trials_whoever_is_quicker(int other)
+    public void The_same_seed_samples_the_same_trials_regardless_of_completion_order(int other)
     {
         Assert.Equal(Play(4, order: 0), Play(4, order: other));
         Assert.NotEqual(Play(4, order: 0), Play(4, order: 0, seed: 2));
     }
 
     [Fact]
-    public void It_comes_nearer_to_what_is_good_than_chance()
+    public void The_search_gets_closer_to_the_optimum_than_random_sampling()
     {
         double[] found = [.. Enumerable.Range(1, 15).Select(seed => Best(SearchMethod.Tpe, seed))];
         double[] drawn =
@@ -53,7 +53,7 @@ public sealed class SearchPlanTests
     }
 
     [Fact]
-    public void A_space_that_is_used_up_says_so()
+    public void An_exhausted_space_is_reported()
     {
         var few = new NamedSpace("few", SearchSpace.Read("x: { choices: [1, 2, 3] }"), []);
 
@@ -64,7 +64,7 @@ public sealed class SearchPlanTests
     }
 
     [Fact]
-    public void Of_those_that_answered_a_part_the_best_third_continues()
+    public void The_best_third_of_the_trials_scored_on_a_subset_continues()
     {
         var plan = new SearchPlan([Plain], ["accuracy"], SearchMethod.Random, 1, 2);
         List<SearchTrial> trials =
@@ -95,7 +95,7 @@ public sealed class SearchPlanTests
     }
 
     [Fact]
-    public void Of_two_metrics_what_no_other_beats_in_both_is_marked()
+    public void With_two_metrics_the_Pareto_front_is_marked()
     {
         string[] metrics = ["accuracy", "mae"];
         var trials = new[] { (0.9, 5.0), (0.8, 1.0), (0.7, 2.0) }

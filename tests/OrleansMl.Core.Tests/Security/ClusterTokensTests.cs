@@ -73,7 +73,7 @@ public sealed class ClusterTokensTests
     [Theory]
     [InlineData(null)]
     [InlineData("s1")]
-    public void A_silo_that_can_t_read_the_api_keys_takes_no_token_of_one(string? secret)
+    public void A_silo_that_cannot_read_the_API_keys_accepts_no_token_issued_to_one(string? secret)
     {
         var token = Issue(secret);
 
@@ -88,7 +88,7 @@ public sealed class ClusterTokensTests
     }
 
     [Fact]
-    public void A_silo_that_has_not_heard_of_a_new_secret_yet_does_not_call_it_replaced()
+    public void A_silo_that_has_not_yet_read_a_new_secret_does_not_report_it_as_replaced()
     {
         Apply(1, "s1", null, null);
         _time.Advance(TimeSpan.FromSeconds(1));

@@ -40,7 +40,7 @@ public sealed class KeyRingTests
     }
 
     [Fact]
-    public void An_older_copy_never_brings_a_key_back()
+    public void An_older_copy_never_restores_a_revoked_key()
     {
         var ring = Ring();
         ring.Apply(Of(2, "a"), _time.GetTimestamp());
@@ -52,7 +52,7 @@ public sealed class KeyRingTests
     }
 
     [Fact]
-    public void A_copy_is_believed_for_its_time_and_a_new_look_renews_it()
+    public void A_copy_is_trusted_until_it_expires_and_a_refresh_renews_it()
     {
         var ring = Ring();
         Assert.True(ring.IsStale);
@@ -68,7 +68,7 @@ public sealed class KeyRingTests
     }
 
     [Fact]
-    public void A_secret_of_another_length_or_case_is_another()
+    public void A_secret_with_another_length_or_case_does_not_match()
     {
         var ring = Ring();
         ring.Apply(Of(1, "oml_a_S"), _time.GetTimestamp());
@@ -99,7 +99,7 @@ public sealed class KeyRingTests
         Assert.Equal(permitted, new ModelPatterns([pattern]).Permit(model));
 
     [Fact]
-    public void No_pattern_permits_nothing_and_wrong_ones_are_named()
+    public void An_empty_pattern_list_permits_nothing_and_invalid_patterns_are_named()
     {
         Assert.False(new ModelPatterns([]).Permit("m"));
         Assert.Single(ModelPatterns.Problems([]));

@@ -23,7 +23,7 @@ public sealed class GoldenCheckTests
     }
 
     [Fact]
-    public void A_difference_within_the_tolerance_passes_and_is_given()
+    public void A_difference_within_the_tolerance_passes_and_is_reported()
     {
         using var session = new FixedSession([
             Floats("p", [2], 0.25005f, 300.02f),

@@ -40,7 +40,7 @@ public sealed class ModelRouteTests
         (await GetAsync(routes, name)).Model.LatestVersion;
 
     [Fact]
-    public async Task A_young_route_answers_without_a_call()
+    public async Task A_fresh_route_is_returned_without_a_call()
     {
         var routes = Routes();
         _source.Add("young", 1);
@@ -71,7 +71,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task A_route_past_its_time_answers_once_more_while_it_is_fetched_again()
+    public async Task A_stale_route_is_served_while_it_is_refreshed()
     {
         var routes = Routes();
         _source.Add("stale", 1);
@@ -92,7 +92,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task A_new_version_that_loads_for_longer_than_a_call_may_take_is_waited_for()
+    public async Task A_new_version_that_loads_for_longer_than_the_call_timeout_is_awaited()
     {
         var predictor = new SlowLoads();
         var routes = Routes(predictor: predictor);
@@ -119,7 +119,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task While_the_model_cannot_be_asked_the_old_route_serves_up_to_its_limit()
+    public async Task While_the_model_grain_is_unavailable_the_old_route_serves_up_to_its_limit()
     {
         var routes = Routes(options => options.StaleSeconds = 60);
         _source.Add("away", 1);
@@ -168,7 +168,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task A_model_that_was_not_there_is_found_once_it_is()
+    public async Task A_missing_model_is_found_once_it_exists()
     {
         var routes = Routes();
         await Assert.ThrowsAsync<NotFoundException>(() => LatestAsync(routes, "later"));
@@ -178,7 +178,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task A_promotion_while_a_route_is_read_is_not_taken_for_a_move_by_somebody_else()
+    public async Task A_promotion_during_a_route_read_is_not_mistaken_for_a_manual_move()
     {
         var policy = new TrafficPolicy { Canary = new CanaryPolicy { Version = "2" } };
         _source.Models["churn"] = TrafficWorld.Model(champion: 1);
@@ -214,7 +214,7 @@ public sealed class ModelRouteTests
     }
 
     [Fact]
-    public async Task What_is_no_name_is_rejected_and_never_asked_for()
+    public async Task An_invalid_name_is_rejected_without_a_grain_call()
     {
         var routes = Routes();
 

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Tests.Serving;
 public sealed class TensorWideningTests
 {
     [Fact]
-    public void Numbers_come_in_the_models_datatype_where_it_holds_them_all()
+    public void Numbers_are_widened_to_the_models_datatype_if_that_is_lossless()
     {
         Assert.Equal([0.5, -3], Check<float, double>("FP32", "FP64", 0.5f, -3));
         Assert.Equal([-7L, int.MaxValue], Check<int, long>("INT32", "INT64", -7, int.MaxValue));
@@ -25,10 +25,7 @@ public sealed class TensorWideningTests
     [InlineData("INT32", "UINT64")]
     [InlineData("FP32", "INT64")]
     [InlineData("FP32", "BOOL")]
-    public void What_could_lose_something_is_rejected_with_the_datatype_to_send(
-        string sent,
-        string taken
-    )
+    public void A_lossy_conversion_is_rejected_with_the_datatype_to_send(string sent, string taken)
     {
         var error = Assert.Throws<InvalidInputException>(() => Check(sent, taken, new byte[8]));
 
@@ -82,7 +79,7 @@ public sealed class TensorWideningTests
             .Single();
 
     [Fact]
-    public void Callers_of_an_older_version_are_understood_by_one_that_takes_more_exact_numbers()
+    public void A_version_with_wider_input_types_accepts_callers_of_an_older_version()
     {
         var signature = new ModelSignature
         {

@@ -108,7 +108,7 @@ public sealed class TensorValidationTests
     [Theory]
     [InlineData(float.NaN, "NaN")]
     [InlineData(float.PositiveInfinity, "Infinity")]
-    public void A_value_that_is_not_finite_is_rejected_with_its_place(float value, string text) =>
+    public void A_non_finite_value_is_rejected_with_its_position(float value, string text) =>
         Rejected(
             $"input 'age': expected finite values, got {text} at element 2",
             Request(Age(1, 2, value), City("a", "b", "c"))
@@ -123,7 +123,7 @@ public sealed class TensorValidationTests
     [InlineData("FP32", float.NegativeInfinity, true, false)]
     [InlineData("FP64", float.PositiveInfinity, true, false)]
     [InlineData("FP64", float.NegativeInfinity, true, false)]
-    public void Only_nan_and_only_where_values_may_be_missing_is_let_through(
+    public void NaN_is_accepted_only_where_values_may_be_missing(
         string datatype,
         float value,
         bool allowsMissing,
@@ -169,7 +169,7 @@ public sealed class TensorValidationTests
     [InlineData("BF16", new byte[] { 0x80, 0x7F }, "Infinity")]
     [InlineData("BF16", new byte[] { 0xC0, 0x7F }, "NaN")]
     [InlineData("BOOL", new byte[] { 2 }, "2")]
-    public void Every_type_with_bad_values_is_looked_through(
+    public void Every_type_that_can_hold_invalid_values_is_checked(
         string datatype,
         byte[] data,
         string value

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Tests.Training;
 public sealed class WorkerChannelTests
 {
     [Fact]
-    public void What_is_sent_is_received_in_order_even_in_small_pieces()
+    public void Messages_are_received_in_order_even_in_small_pieces()
     {
         Gen.Select(Gen.Int[1, 7], Gen.Double.Array[0, 50], Gen.String)
             .Seeded()
@@ -67,7 +67,7 @@ public sealed class WorkerChannelTests
     }
 
     [Fact]
-    public void Frames_cut_short_are_rejected()
+    public void Truncated_frames_are_rejected()
     {
         Assert.Contains("is truncated", Reject([1, 0]));
         Assert.Contains("is truncated", Reject([10, 0, 0, 0, (byte)'{']));
@@ -79,7 +79,7 @@ public sealed class WorkerChannelTests
     [InlineData("{}")]
     [InlineData("""{"type":"shutDownTheMoon"}""")]
     [InlineData("""{"type":"checkpoint","step":1}""")]
-    public void Frames_that_are_no_message_are_rejected(string body)
+    public void Frames_that_are_not_messages_are_rejected(string body)
     {
         var bytes = Encoding.UTF8.GetBytes(body);
         Reject([(byte)bytes.Length, 0, 0, 0, .. bytes]);

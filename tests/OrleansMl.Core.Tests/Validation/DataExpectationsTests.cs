@@ -6,11 +6,11 @@ namespace OrleansMl.Core.Tests.Validation;
 public sealed class DataExpectationsTests
 {
     [Fact]
-    public void The_reference_in_the_documentation_is_what_is_read() =>
+    public void The_reference_page_matches_the_parsed_keys() =>
         RepositoryFiles.AssertKeys("expectations.md", typeof(DataExpectations));
 
     [Fact]
-    public void The_example_is_read()
+    public void The_example_parses()
     {
         Assert.True(
             DataExpectations.TryParse(

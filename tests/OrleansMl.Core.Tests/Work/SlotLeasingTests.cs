@@ -16,7 +16,7 @@ public sealed class SlotLeasingTests
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Runs_get_slots_in_their_order_and_pass_over_those_that_no_slot_suits()
+    public void Runs_get_slots_in_order_and_those_that_no_slot_suits_are_skipped()
     {
         var leasing = Empty();
         Enqueue(leasing, "a", "cuda");
@@ -36,7 +36,7 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void The_highest_priority_comes_first_then_whoever_has_the_fewest_slots()
+    public void The_highest_priority_goes_first_and_then_the_owner_with_the_fewest_slots()
     {
         var leasing = Empty();
         foreach (var work in (string[])["a1", "a2", "a3", "b1"])
@@ -53,7 +53,7 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void What_needs_several_slots_gets_them_at_once_on_one_silo_and_later_work_does_not_take_them()
+    public void A_multi_slot_task_gets_its_slots_at_once_on_one_silo_and_later_tasks_do_not_take_them()
     {
         var leasing = Empty();
         leasing.Enqueue(Ask("wide") with { Slots = 2 }, QueueLimit);
@@ -151,7 +151,7 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void A_slot_is_not_leased_again_on_word_that_is_older_than_its_last_lease()
+    public void A_slot_is_not_leased_again_from_a_report_older_than_its_last_lease()
     {
         var leasing = Leased(out _);
         Assert.Single(leasing.Expire(Start + Rules.Expiry));
@@ -163,7 +163,7 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void Leases_of_a_silo_that_started_again_are_lost_at_once_and_its_old_reports_count_no_more()
+    public void Leases_of_a_restarted_silo_are_lost_immediately_and_its_old_reports_are_ignored()
     {
         var leasing = Leased(out _);
 
@@ -208,14 +208,14 @@ public sealed class SlotLeasingTests
     }
 
     [Fact]
-    public void A_lease_that_could_not_be_started_is_taken_back_and_both_rest()
+    public void A_lease_that_could_not_start_is_revoked_and_both_slot_and_run_back_off()
     {
         var leasing = Leased(out var lease);
         var until = Start + TimeSpan.FromSeconds(3);
-        leasing.TakeBack("lease-99", Work("a"), "no", until);
+        leasing.RevokeUnstartedLease("lease-99", Work("a"), "no", until);
         Assert.NotNull(leasing.FindLease(Work("a")));
 
-        leasing.TakeBack(lease.LeaseId, Work("a"), "no", until);
+        leasing.RevokeUnstartedLease(lease.LeaseId, Work("a"), "no", until);
         leasing.AcknowledgeLoss(Work("a"), 1);
         leasing.Observe(Report("s1", 1, ("cpu:0", null, 0), ("cpu:1", null, 0)), Start);
 
@@ -258,7 +258,7 @@ public sealed class SlotLeasingTests
     ).Array[0, 120];
 
     [Fact]
-    public void No_slot_has_two_leases_no_run_two_slots_and_the_first_come_is_first_served() =>
+    public void No_slot_has_two_leases_no_run_has_two_slots_and_the_queue_is_FIFO() =>
         Steps
             .Seeded()
             .Sample(

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tests.Work;
 public sealed class WorkErrorTests
 {
     [Fact]
-    public void Who_waits_for_work_that_somebody_cancelled_hears_so()
+    public void A_caller_waiting_for_a_cancelled_task_gets_the_cancellation()
     {
         var error = WorkError.Of(
             new WorkSnapshot

@@ -14,7 +14,7 @@ public sealed class WorkStateMachineTests
     [InlineData(AttemptOutcome.Crashed)]
     [InlineData(AttemptOutcome.Hung)]
     [InlineData(AttemptOutcome.OutOfMemory)]
-    public void A_failure_of_its_own_counts_and_the_last_one_allowed_fails_the_work(
+    public void A_tasks_own_failure_counts_and_the_last_allowed_one_fails_the_task(
         AttemptOutcome outcome
     )
     {
@@ -33,7 +33,7 @@ public sealed class WorkStateMachineTests
     [Theory]
     [InlineData(AttemptOutcome.LeaseLost)]
     [InlineData(AttemptOutcome.HandedOver)]
-    public void A_silo_that_left_does_not_count_but_not_endlessly(AttemptOutcome outcome)
+    public void A_lost_silo_does_not_count_as_a_failure_up_to_a_limit(AttemptOutcome outcome)
     {
         var fourth = Close(outcome, "gone", failed: 2, lost: 3);
 
@@ -45,7 +45,7 @@ public sealed class WorkStateMachineTests
     }
 
     [Fact]
-    public void Input_that_can_never_be_used_fails_at_once()
+    public void Invalid_input_fails_immediately()
     {
         var failed = Close(AttemptOutcome.InvalidInput, "no such column", 0, 0);
         Assert.Equal((WorkPhase.Failed, "no such column"), (failed.Phase, failed.Error));
@@ -56,7 +56,7 @@ public sealed class WorkStateMachineTests
     [InlineData(AttemptOutcome.LeaseLost)]
     [InlineData(AttemptOutcome.InvalidInput)]
     [InlineData(AttemptOutcome.Cancelled)]
-    public void Work_that_is_to_be_cancelled_never_queues_again(AttemptOutcome outcome)
+    public void A_task_that_is_being_cancelled_is_never_queued_again(AttemptOutcome outcome)
     {
         var asked = Running(0, 0).Cancel(Now);
         Assert.Equal((WorkPhase.Running, AttemptDirective.Cancel), (asked.Phase, asked.Directive));
@@ -66,8 +66,9 @@ public sealed class WorkStateMachineTests
     [Theory]
     [InlineData(AttemptOutcome.Running)]
     [InlineData(AttemptOutcome.Succeeded)]
-    public void An_attempt_with_a_result_or_at_work_has_not_ended_so(AttemptOutcome outcome) =>
-        Assert.Throws<ArgumentOutOfRangeException>(() => Close(outcome, "", 0, 0));
+    public void An_attempt_cannot_be_closed_with_the_outcome_of_a_result_or_of_a_running_attempt(
+        AttemptOutcome outcome
+    ) => Assert.Throws<ArgumentOutOfRangeException>(() => Close(outcome, "", 0, 0));
 
     [Fact]
     public void Only_the_newest_attempt_may_write_and_only_while_it_runs()
@@ -88,7 +89,7 @@ public sealed class WorkStateMachineTests
     }
 
     [Fact]
-    public void Resumed_work_has_all_its_attempts_again_and_counts_them_on()
+    public void A_resumed_task_gets_its_attempts_back_and_continues_their_numbering()
     {
         var again = Close(AttemptOutcome.InvalidInput, "no", 2, 4).Resume();
 

@@ -134,7 +134,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
-    public async Task What_appended_rows_leave_open_is_read_as_before()
+    public async Task Omitted_options_of_an_append_are_inherited_from_the_parent()
     {
         var parent = Import.Commit(
             await RunAsync(
@@ -155,7 +155,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Fact]
-    public async Task Integers_become_numbers_beside_appended_decimals_unless_they_would_lose_digits()
+    public async Task Integers_widen_to_numbers_when_decimals_are_appended_unless_they_would_lose_digits()
     {
         var parent = Import.Commit(await RunAsync("a\n1\n2\n", new SplitPolicy()));
         var second = await RunAsync("a\n2.5\n", new SplitPolicy(), parent);

@@ -13,7 +13,7 @@ public sealed class CsvImportTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task Kinds_are_inferred_and_missing_values_kept_apart()
+    public async Task Kinds_are_inferred_and_missing_values_are_recognized()
     {
         var result = await _import.RunAsync(
             _import.File(
@@ -139,7 +139,7 @@ public sealed class CsvImportTests : IDisposable
         "__split,b\n1,2\n",
         "Dataset 'd': the column name '__split' is reserved. Rename the column."
     )]
-    public async Task Malformed_csv_is_rejected_naming_the_place(string text, string expected) =>
+    public async Task Malformed_CSV_is_rejected_with_the_location(string text, string expected) =>
         Assert.Equal(expected, await _import.RefusalAsync(_import.File("t.csv", text)));
 
     [Theory]
@@ -179,7 +179,7 @@ public sealed class CsvImportTests : IDisposable
     [InlineData("yes", "perhaps", ColumnKind.Text, "perhaps")]
     [InlineData("N", "Y", ColumnKind.Boolean, true)]
     [InlineData("x", "é", ColumnKind.Text, "é")]
-    public async Task A_value_counts_the_same_wherever_it_stands(
+    public async Task A_value_is_parsed_the_same_at_any_position(
         string value,
         string other,
         ColumnKind kind,
@@ -198,7 +198,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Kinds_that_cannot_be_are_rejected()
+    public async Task Invalid_column_kinds_are_rejected()
     {
         Task<string> RefusalAsync(string column, ColumnKind kind) =>
             _import.RefusalAsync(
@@ -222,7 +222,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Letters_that_no_encoding_fits_are_rejected_with_the_place()
+    public async Task Bytes_that_fit_no_encoding_are_rejected_with_the_location()
     {
         byte[] cut = [.. "a\nJos"u8, 0xC3];
         Assert.Contains(
@@ -241,7 +241,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Characters_on_either_side_of_a_buffer_come_through_whole()
+    public async Task Characters_that_span_a_buffer_boundary_are_read_intact()
     {
         // Four-byte characters at every offset around the reader's buffer of 64 KiB.
         for (var pad = 0; pad < 5; pad++)
@@ -268,7 +268,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_not_there_and_an_unknown_format_are_rejected()
+    public async Task A_missing_file_and_an_unknown_format_are_rejected()
     {
         Assert.StartsWith(
             "gone.csv: the file was not found or is not readable.",
@@ -299,7 +299,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_come_in_bounded_shards_in_their_order()
+    public async Task Rows_are_written_in_order_to_bounded_shards()
     {
         _import.Options.MaxRowsPerBatch = 7;
         _import.Options.MaxRowsPerShard = 20;
@@ -313,7 +313,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public void Any_table_written_as_csv_comes_back_equal()
+    public void Any_table_round_trips_through_CSV()
     {
         var text = Gen.String[
                 Gen.OneOf(

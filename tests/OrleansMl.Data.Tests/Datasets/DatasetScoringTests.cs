@@ -56,7 +56,9 @@ public sealed class DatasetScoringTests : IDisposable
     [InlineData(null)]
     [InlineData("train")]
     [InlineData("test")]
-    public async Task Every_row_of_the_split_gets_its_own_answer_once_and_in_order(string? split)
+    public async Task Every_row_of_the_split_gets_its_own_prediction_once_and_in_order(
+        string? split
+    )
     {
         var manifest = await ImportAsync();
         var report = new Report();
@@ -91,7 +93,7 @@ public sealed class DatasetScoringTests : IDisposable
     }
 
     [Fact]
-    public async Task A_job_that_is_interrupted_at_any_chunk_makes_the_very_files_of_an_undisturbed_one()
+    public async Task A_job_interrupted_at_any_chunk_writes_the_same_files_as_an_undisturbed_one()
     {
         var manifest = await ImportAsync();
         var undisturbed = new Report();
@@ -131,7 +133,7 @@ public sealed class DatasetScoringTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_that_no_model_input_can_be_are_rejected_before_anything_runs()
+    public async Task Columns_that_cannot_be_model_inputs_are_rejected_before_anything_runs()
     {
         var manifest = await ImportAsync();
 
@@ -163,7 +165,7 @@ public sealed class DatasetScoringTests : IDisposable
     }
 
     [Fact]
-    public async Task A_value_that_the_model_cannot_take_costs_its_own_row_alone_and_is_named()
+    public async Task An_invalid_value_fails_only_its_own_row_and_is_reported()
     {
         var manifest = await ImportAsync();
         var report = new Report();

@@ -12,7 +12,7 @@ public sealed class FashionMnistTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task All_70000_images_come_in_with_the_published_counts_and_moments()
+    public async Task All_70000_images_are_imported_with_the_published_counts_and_moments()
     {
         Assert.SkipUnless(
             Directory.Exists(Folder),

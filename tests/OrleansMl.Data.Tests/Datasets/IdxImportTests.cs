@@ -12,7 +12,7 @@ public sealed class IdxImportTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_pair_of_any_names_comes_back_row_by_row(bool gzip)
+    public async Task A_file_pair_with_any_names_is_read_back_row_by_row(bool gzip)
     {
         byte[] Pack(byte[] bytes) => gzip ? Import.Gzip(bytes) : bytes;
         var images = Idx.Images(25);
@@ -36,7 +36,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Colour_images_keep_their_channels()
+    public async Task Color_images_keep_their_channels()
     {
         var pixels = Enumerable.Range(0, 2 * 2 * 2 * 3).Select(i => (byte)i).ToArray();
         var result = await _import.RunAsync(
@@ -48,7 +48,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Files_of_t10k_test_and_the_rest_trains_and_validates()
+    public async Task The_t10k_files_become_the_test_split_and_the_rest_training_and_validation()
     {
         var result = await _import.RunAsync(
             _import.File("t10k-images-idx3-ubyte", Idx.Images(40)),
@@ -67,7 +67,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Given_splits_take_every_row_of_a_training_file_to_train()
+    public async Task With_given_splits_every_row_of_a_training_file_is_a_training_row()
     {
         var result = await _import.RunAsync(
             new DatasetImportRequest
@@ -201,7 +201,7 @@ public sealed class IdxImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Images_alone_are_a_dataset_that_says_so()
+    public async Task Images_without_labels_are_imported_with_a_note()
     {
         var result = await _import.RunAsync(_import.File("train-images", Idx.Images(25)));
         Assert.Equal(["image"], result.Schema.Select(column => column.Name));

@@ -23,7 +23,7 @@ public sealed class ImportLifecycleTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task Progress_is_told_and_ends_at_all_rows_and_bytes()
+    public async Task Progress_is_reported_and_ends_at_all_rows_and_bytes()
     {
         var told = new Told();
         var file = Numbers(95);
@@ -93,7 +93,7 @@ public sealed class ImportLifecycleTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_killed_import_left_is_swept_and_what_a_living_one_has_is_not()
+    public async Task Leftovers_of_a_killed_import_are_swept_and_those_of_a_running_one_are_kept()
     {
         var parent = _import.Options.TemporaryDirectory!;
         var left = Directory.CreateDirectory(Path.Combine(parent, "oml-import-killed"));
@@ -179,7 +179,7 @@ public sealed class ImportLifecycleTests : IDisposable
     }
 
     [Fact]
-    public async Task Columns_are_read_in_the_asked_order_and_unknown_ones_rejected()
+    public async Task Columns_are_read_in_the_requested_order_and_unknown_ones_are_rejected()
     {
         var result = await _import.RunAsync(_import.File("t.csv", "a,b\n1,x\n"));
         var batch = Assert.Single(_import.Read(result, "b", "a"));

@@ -6,7 +6,7 @@ namespace OrleansMl.Data.Tests.Datasets;
 public sealed class JsonTextTests
 {
     [Fact]
-    public void Objects_of_a_list_are_rows_on_their_lines_whatever_the_order_of_their_names() =>
+    public void Objects_of_an_array_become_rows_with_their_line_numbers_in_any_key_order() =>
         Assert.Equal(
             "\n4.1250,\"a \"\"b\"\"\",true\n\n,,false\n5e3,\"00123\",\n",
             Text(
@@ -21,18 +21,18 @@ public sealed class JsonTextTests
         );
 
     [Fact]
-    public void An_object_a_line_is_a_row() =>
+    public void One_object_per_line_is_one_row() =>
         Assert.Equal("1\n\n2\n", Text("{\"a\":1}\r\n\r\n{\"a\":2}\r\n"));
 
     [Fact]
-    public void The_NaN_that_Python_writes_is_no_value_and_in_a_text_a_word() =>
+    public void Pythons_NaN_literal_is_a_missing_value_except_inside_a_string() =>
         Assert.Equal(
             ",\"NaN \"\"N\"\"\"\n1,\"x\"\n",
             Text("[{\"a\": NaN, \"b\": \"NaN \\\"N\\\"\"}, {\"a\": 1, \"b\": \" x \"},]")
         );
 
     [Fact]
-    public void Objects_longer_than_a_buffer_come_whole()
+    public void Objects_longer_than_a_buffer_are_read_intact()
     {
         var word = new string('ü', 300_000);
         Assert.Equal(
@@ -52,8 +52,10 @@ public sealed class JsonTextTests
         "{\"a\":{\"0\":1}}",
         "t.json: every field of the JSON records is a nested array or object"
     )]
-    public void What_is_no_list_of_objects_is_rejected_with_its_line(string json, string message) =>
-        Assert.StartsWith(message, Assert.Throws<InvalidInputException>(() => Text(json)).Message);
+    public void Input_that_is_not_an_array_of_objects_is_rejected_with_its_line(
+        string json,
+        string message
+    ) => Assert.StartsWith(message, Assert.Throws<InvalidInputException>(() => Text(json)).Message);
 
     private static string Text(string json)
     {

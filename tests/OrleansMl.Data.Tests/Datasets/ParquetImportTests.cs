@@ -11,7 +11,7 @@ public sealed class ParquetImportTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task Flat_columns_of_every_type_come_back()
+    public async Task Flat_columns_of_every_type_round_trip()
     {
         var file = Write(
             ("i8", (sbyte[])[1, -2, 3]),
@@ -92,7 +92,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Many_rows_and_row_groups_come_back_in_order()
+    public async Task Many_rows_and_row_groups_are_read_in_order()
     {
         _import.Options.MaxRowsPerBatch = 100;
         var path = _import.PathOf("big.parquet");
@@ -127,7 +127,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Integers_may_be_asked_for_as_numbers()
+    public async Task Integers_can_be_imported_as_numbers()
     {
         var request = new DatasetImportRequest
         {
@@ -149,7 +149,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Numbers_that_are_none_are_missing_and_infinite_ones_are_told()
+    public async Task NaN_is_missing_and_infinite_values_are_reported()
     {
         var result = await _import.RunAsync(
             Write(("a", (double[])[1, double.NaN, double.PositiveInfinity]))
@@ -159,7 +159,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Columns_that_no_kind_takes_are_left_out_by_name_and_the_rest_goes_in()
+    public async Task Unsupported_columns_are_left_out_by_name_and_the_rest_is_imported()
     {
         var result = await _import.RunAsync(
             Write(
@@ -287,7 +287,7 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Names_may_differ_by_the_case_of_their_letters_alone()
+    public async Task Column_names_may_differ_only_in_case()
     {
         var result = await _import.RunAsync(Write(("a", (int[])[1]), ("A", (string[])["x"])));
         Assert.Equal([1L, "x"], _import.Rows(result)[0][..^1]);

@@ -129,7 +129,7 @@ public sealed class ParquetTypesTests : IDisposable
         );
 
     [Fact]
-    public Task Texts_marked_or_not_UUIDs_and_times_of_day_are_texts() =>
+    public Task Annotated_and_plain_strings_UUIDs_and_times_of_day_are_text() =>
         CheckAsync(
             ColumnKind.Text,
             [

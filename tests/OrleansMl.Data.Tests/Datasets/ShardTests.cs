@@ -22,7 +22,7 @@ public sealed class ShardTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public void Dates_come_back_and_other_programs_see_timestamps_without_a_time_zone()
+    public void Dates_round_trip_and_other_programs_see_timestamps_without_a_time_zone()
     {
         var path = Write(withLines: false);
         var batch = Assert.Single(ShardReader.Read(path, Schema, 0, long.MaxValue));
@@ -37,7 +37,7 @@ public sealed class ShardTests : IDisposable
     }
 
     [Fact]
-    public void Lines_and_their_file_come_back_where_they_are_asked_for_and_kept()
+    public void Source_lines_and_files_are_returned_on_request_if_they_were_stored()
     {
         var path = Write(withLines: true);
         var asked = Assert.Single(ShardReader.Read(path, Schema, 1, 2, withLines: true));
@@ -50,7 +50,7 @@ public sealed class ShardTests : IDisposable
     }
 
     [Fact]
-    public void Integers_of_an_older_shard_are_read_as_the_numbers_that_their_column_holds_by_now()
+    public void Integers_of_an_older_shard_are_read_as_numbers_after_their_column_was_widened()
     {
         var path = Write(withLines: false);
         var batch = Assert.Single(

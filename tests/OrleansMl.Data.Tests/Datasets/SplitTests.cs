@@ -10,7 +10,7 @@ public sealed class SplitTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task A_hashed_row_is_in_the_same_split_whatever_stands_around_it()
+    public async Task A_hashed_row_is_in_the_same_split_regardless_of_other_rows()
     {
         var lines = Enumerable.Range(0, 400).Select(i => $"{i},v{i % 50},{i / 8.0}").ToArray();
         var forwards = await SplitsAsync(lines, new SplitPolicy());
@@ -35,7 +35,7 @@ public sealed class SplitTests : IDisposable
     }
 
     [Fact]
-    public async Task A_given_split_that_is_none_is_rejected_naming_the_row()
+    public async Task An_invalid_split_name_is_rejected_with_its_row()
     {
         Assert.Equal(
             "Row 2, column 's': expected train, validation or test, got 'holdout'.",

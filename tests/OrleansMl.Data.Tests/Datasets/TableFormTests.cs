@@ -75,7 +75,7 @@ public sealed class TableFormTests : IDisposable
     [InlineData("sep=,\n{0}")]
     [InlineData("{0},,,,,\n,,,,,\n   \n\n")]
     [InlineData("\n{0}")]
-    public async Task What_stands_around_a_table_is_no_part_of_it(string around) =>
+    public async Task Lines_around_a_table_are_not_part_of_it(string around) =>
         Assert.Equal(
             Expected,
             await RowsAsync(
@@ -109,7 +109,7 @@ public sealed class TableFormTests : IDisposable
     [InlineData("12,34,567.5", 1234567.5)]
     [InlineData("$1,250.50", 1250.5)]
     [InlineData("12.50 €", 12.5)]
-    public async Task Numbers_are_read_as_people_write_them(string text, double expected)
+    public async Task Numbers_in_common_human_formats_are_parsed(string text, double expected)
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", $"a;b\nx;{text}\ny;{text}\nz;0.25\n")
@@ -131,7 +131,7 @@ public sealed class TableFormTests : IDisposable
     [InlineData("15-ene-24", "2024-01-15")]
     [InlineData("Mon, 15 Jan 2024 09:07:00 GMT", "2024-01-15 09:07:00")]
     [InlineData("2024-01-15T09:07:00.5+05:30", "2024-01-15 03:37:00.5")]
-    public async Task Dates_are_read_as_people_write_them(string text, string expected)
+    public async Task Dates_in_common_human_formats_are_parsed(string text, string expected)
     {
         var result = await _import.RunAsync(_import.File("t.csv", $"a;b\nx;{text}\ny;\n"));
         Assert.Equal(ColumnKind.Date, result.Schema[1].Kind);
@@ -145,7 +145,7 @@ public sealed class TableFormTests : IDisposable
     [InlineData("12:30", "13:45", "9:00")]
     [InlineData("00123", "04109", "99999")]
     [InlineData("98765432109876543210", "98765432109876543211", "1")]
-    public async Task What_only_looks_like_numbers_or_dates_stays_text(params string[] values)
+    public async Task Values_that_only_resemble_numbers_or_dates_stay_text(params string[] values)
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", $"a,b\n{string.Concat(values.Select((v, i) => $"x{i},{v}\n"))}")
@@ -154,7 +154,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unclear_mark_or_order_is_a_question_with_both_readings_and_the_option_that_settles_it()
+    public async Task An_ambiguous_decimal_mark_or_date_order_is_rejected_with_both_readings_and_the_option_to_set()
     {
         const string numbers = "tank;litres\nA;1.250\nB;3.400\n";
         var question = await _import.RefusalAsync(_import.File("t.csv", numbers));
@@ -179,7 +179,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task A_word_among_numbers_is_a_question_and_a_code_is_text()
+    public async Task A_word_among_numbers_needs_a_decision_and_a_code_is_text()
     {
         const string text = "a,b\nx,1.5\ny,about 4\nz,2.5\nu,3.5\nv,4\n";
         Assert.StartsWith(
@@ -207,7 +207,7 @@ public sealed class TableFormTests : IDisposable
     [InlineData("a,b\nx,0.8\ny,１．５\nz,１２\n", "'b' is a number")]
     [InlineData("a,b\nx,(0.8)\ny,1.5\nz,12\n", "'b' is a number", -0.8)]
     [InlineData("a,b\nx,0.8-\ny,1.5\nz,12\n", "'b' is a number", -0.8)]
-    public async Task Units_sums_fences_and_other_digits_leave_the_numbers_as_they_are(
+    public async Task Units_totals_separators_and_non_ASCII_digits_do_not_change_the_numbers(
         string text,
         string said,
         double first = 0.8
@@ -219,7 +219,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Numbers_with_units_among_others_without_are_a_question()
+    public async Task A_mix_of_numbers_with_and_without_units_needs_a_decision()
     {
         Assert.Contains(
             "4 numbers have the unit 'kg' and 1 values do not",
@@ -232,7 +232,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Numbers_of_several_sizes_are_a_text_and_days_of_a_spreadsheet_are_numbers_and_both_are_told()
+    public async Task Numbers_with_mixed_suffixes_stay_text_and_spreadsheet_serial_dates_stay_numbers_each_with_a_note()
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", "a,b,c\n10k,44941,900\n1.5M,45012,44941\n2k,43831,45012\n")
@@ -271,7 +271,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Values_that_differ_in_spelling_alone_are_told_and_accents_stored_apart_are_one_letter()
+    public async Task Values_that_differ_only_in_spelling_are_reported_and_combining_accents_are_normalized()
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", "a,b\nKite,Ko\u0308ln\nKite,K\u00F6ln\nkite,K\u00F6ln\n")
@@ -284,7 +284,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Values_that_a_word_processor_wrote_otherwise_are_told()
+    public async Task Values_altered_by_a_word_processor_are_reported()
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", "a\nNear - North\nNear - North\nNear \u2013 North\n")
@@ -297,7 +297,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Ranges_among_numbers_make_a_column_of_texts()
+    public async Task Ranges_among_numbers_make_a_text_column()
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", "share\n0%\n0%\n0%\n0%\n100%\n1 - 10%\n11 - 23%\n")
@@ -306,7 +306,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task A_line_of_units_is_told_with_its_words()
+    public async Task A_row_of_units_is_reported_with_its_words()
     {
         var result = await _import.RunAsync(
             _import.File("t.csv", "length,mass\ncm,kg\n1,2\n3,4\n")
@@ -324,7 +324,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_wide_table_each_column_is_told_that_became_text_for_a_reason()
+    public async Task Each_column_of_a_wide_table_that_became_text_is_reported_with_the_reason()
     {
         var names = string.Join(',', Enumerable.Range(0, 30).Select(c => $"c{c}"));
         var zeros = string.Concat(Enumerable.Repeat("1,", 29));
@@ -338,7 +338,7 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
-    public async Task It_is_said_how_a_table_was_read()
+    public async Task The_import_reports_how_a_table_was_read()
     {
         var result = await _import.RunAsync(
             _import.File(

@@ -28,7 +28,7 @@ public sealed class FeatureFileTests
 
     /// <summary>Compares with a full scan, bit for bit. Covers late rows, equal timestamps, missing values, TTL expiry and events known in advance.</summary>
     [Fact]
-    public void Each_ask_finds_what_a_look_at_every_row_finds()
+    public void Each_lookup_matches_a_full_scan()
     {
         var seed = int.Parse(Environment.GetEnvironmentVariable("OML_TEST_SEED") ?? "20260101");
         var random = new Random(seed);
@@ -67,7 +67,7 @@ public sealed class FeatureFileTests
     }
 
     [Fact]
-    public void The_same_events_in_another_order_and_put_together_later_give_the_same_answers()
+    public void Events_that_are_reordered_and_merged_later_give_the_same_values()
     {
         var random = new Random(7);
         var layout = new FeatureLayout([ColumnKind.Number, ColumnKind.Text], hasKnown: true);
@@ -125,7 +125,7 @@ public sealed class FeatureFileTests
     }
 
     [Fact]
-    public void What_is_no_feature_file_is_rejected()
+    public void A_file_that_is_not_a_feature_file_is_rejected()
     {
         var path = Path.GetTempFileName();
         File.WriteAllText(path, new string('x', 200));

@@ -22,7 +22,7 @@ public sealed class DataValidationTests : IDisposable
     public void Dispose() => _import.Dispose();
 
     [Fact]
-    public async Task Rows_like_those_before_raise_no_alarm()
+    public async Task Rows_like_the_earlier_ones_raise_no_alarm()
     {
         for (var seed = 0; seed < 20; seed++)
         {
@@ -34,7 +34,7 @@ public sealed class DataValidationTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public async Task What_went_wrong_is_named(string fault)
+    public async Task Each_anomaly_is_named(string fault)
     {
         var faults = new PlantedFaults(Orders(400, 1).Split('\n'));
         for (var seed = 0; seed < 5; seed++)
@@ -53,7 +53,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task Shares_of_categories_have_the_distances_that_are_published()
+    public async Task Category_frequencies_have_the_published_distances()
     {
         var report = await CheckAsync(
             Letters(("a", 5), ("b", 3), ("c", 2)),
@@ -106,7 +106,7 @@ public sealed class DataValidationTests : IDisposable
     [Theory]
     [InlineData(null, true)]
     [InlineData(-1_000.0, false)]
-    public async Task One_placeholder_among_numbers_that_never_were_negative_is_named_unless_it_is_allowed(
+    public async Task One_negative_placeholder_in_a_non_negative_column_is_reported_unless_it_is_allowed(
         double? least,
         bool isNamed
     )
@@ -136,7 +136,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task Columns_that_are_gone_new_or_of_another_kind_are_told()
+    public async Task Missing_new_and_retyped_columns_are_reported()
     {
         var report = await CheckAsync(
             "size,shape,old\n"
@@ -156,7 +156,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task A_document_written_from_rows_lets_them_through_and_names_an_unknown_column()
+    public async Task Expectations_inferred_from_rows_accept_those_rows_and_report_an_unknown_column()
     {
         var result = await _import.RunAsync(_import.File("rows.csv", Orders(800, 2)));
         var text = await Validation().DescribeAsync(Import.Commit(result), Cancel);
@@ -182,7 +182,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_table_that_grows_only_what_moves_by_nature_may_move()
+    public async Task In_a_growing_table_only_naturally_trending_columns_may_drift()
     {
         // A later month, whose dates and order numbers continue the sequence.
         string Rows(int first, double price) =>
@@ -209,7 +209,7 @@ public sealed class DataValidationTests : IDisposable
     [InlineData(3_000, 9_000)]
     [InlineData(int.MaxValue, 800)]
     [InlineData(int.MaxValue, 30_000)]
-    public async Task Names_that_never_came_before_are_usual_where_many_came_once(
+    public async Task Unseen_categories_are_normal_in_a_column_with_many_singletons(
         int names,
         int rows
     )
@@ -225,7 +225,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task A_column_that_goes_with_all_others_together_is_found_where_it_was_moved()
+    public async Task A_column_shifted_by_one_row_is_detected_from_its_relation_to_the_other_columns()
     {
         var random = new Random(1);
         var above = 0;
@@ -267,7 +267,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_that_are_there_already_are_not_appended_but_may_replace_them()
+    public async Task Duplicate_rows_are_not_appended_but_may_replace_the_existing_ones()
     {
         var before = Orders(800, 2);
         var overlapping = $"{Orders(270, 3)}\n{string.Join('\n', before.Split('\n')[^30..])}";
@@ -283,7 +283,7 @@ public sealed class DataValidationTests : IDisposable
     [Theory]
     [InlineData("0", "is 0")]
     [InlineData("", "is missing")]
-    public async Task Lost_values_stand_out_among_many_gaps_by_where_they_are(
+    public async Task Lost_values_are_detected_among_many_missing_ones_by_their_position(
         string gap,
         string told
     )
@@ -310,7 +310,7 @@ public sealed class DataValidationTests : IDisposable
     [Theory]
     [InlineData(PlantedFaults.Twice, AnomalyKind.RepeatedRows)]
     [InlineData("missing in every eighth row", AnomalyKind.MissingValues)]
-    public async Task Forty_rows_of_many_columns_show_what_never_happened_before(
+    public async Task Forty_rows_of_many_columns_suffice_to_detect_unprecedented_values(
         string fault,
         AnomalyKind kind
     )
@@ -329,7 +329,7 @@ public sealed class DataValidationTests : IDisposable
     }
 
     [Fact]
-    public async Task Numbers_that_all_differ_by_chance_are_not_expected_to()
+    public async Task Numbers_that_are_unique_by_chance_are_not_expected_to_stay_unique()
     {
         var (random, row) = (new Random(5), 0);
         var result = await _import.RunAsync(

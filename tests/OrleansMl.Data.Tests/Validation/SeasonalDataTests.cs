@@ -90,7 +90,7 @@ public sealed class SeasonalDataTests : IDisposable
     }
 
     [Fact]
-    public async Task Drift_blocks_when_the_document_asks_for_it()
+    public async Task Drift_blocks_if_the_document_requires_it()
     {
         var dataset = Import.Commit(await ImportAsync(Month(1), null));
 

@@ -16,7 +16,7 @@ public sealed class BatchingTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void Rows_that_see_each_other_never_run_together_and_others_may()
+    public void Dependent_rows_are_never_batched_and_independent_ones_may_be()
     {
         using var doubling = Load(TestModels.Doubling());
         using var texts = Load(TestModels.TextsAndFlags());
@@ -32,7 +32,7 @@ public sealed class BatchingTests : IDisposable
     }
 
     [Fact]
-    public void Calls_run_together_get_what_they_get_alone()
+    public void Batched_calls_get_the_same_results_as_single_calls()
     {
         using var session = Load(TestModels.Doubling());
         var input = session.Signature.Inputs[0];
@@ -84,7 +84,7 @@ public sealed class BatchingTests : IDisposable
     }
 
     [Fact]
-    public void Neither_the_parts_of_a_batch_nor_the_threads_of_a_run_change_a_bit_of_the_answers()
+    public void Batch_partitioning_and_thread_count_do_not_change_a_bit_of_the_outputs()
     {
         const int Width = 300;
         const int Rows = 32;

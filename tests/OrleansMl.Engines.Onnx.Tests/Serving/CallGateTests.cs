@@ -5,7 +5,7 @@ namespace OrleansMl.Engines.Onnx.Tests.Serving;
 public sealed class CallGateTests
 {
     [Fact]
-    public async Task Closing_waits_until_the_last_one_inside_has_left_and_lets_no_one_in()
+    public async Task Closing_waits_for_running_calls_and_admits_no_new_ones()
     {
         using var gate = new CallGate();
         Assert.True(gate.TryEnter());

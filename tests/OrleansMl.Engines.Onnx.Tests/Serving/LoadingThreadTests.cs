@@ -11,7 +11,7 @@ public sealed class LoadingThreadTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void Whoever_asks_the_thread_that_loaded_last_loads_next()
+    public void The_most_recently_used_thread_handles_the_next_load_from_any_caller()
     {
         var last = LoadingThread.Run(() => Environment.CurrentManagedThreadId);
         var threads = new List<int>();
@@ -55,7 +55,7 @@ public sealed class LoadingThreadTests
     }
 
     [Fact]
-    public void A_failure_reaches_who_asked_and_the_thread_continues()
+    public void A_failure_reaches_the_caller_and_the_thread_continues()
     {
         var thread = LoadingThread.Run(() => Environment.CurrentManagedThreadId);
 

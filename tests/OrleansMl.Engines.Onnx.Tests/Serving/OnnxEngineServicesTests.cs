@@ -54,14 +54,14 @@ public sealed class OnnxEngineServicesTests
     }
 
     [Fact]
-    public void Gpus_answer_in_full_precision() =>
+    public void GPUs_compute_in_full_precision() =>
         Assert.Equal(
             new Dictionary<string, string> { ["device_id"] = "2", ["use_tf32"] = "0" },
             CudaDevice.CreateOptions(2, memoryLimit: 0)
         );
 
     [Fact]
-    public void Cuda_without_the_gpu_build_is_rejected_when_the_engine_is_made()
+    public void CUDA_without_the_GPU_build_is_rejected_when_the_engine_is_created()
     {
         using var services = Services(o => o.ExecutionProvider = "cuda");
 

@@ -10,7 +10,7 @@ namespace OrleansMl.Engines.Onnx.Tests.Serving;
 public sealed partial class OnnxInferenceEngineTests
 {
     [Fact]
-    public void A_file_that_is_no_model_is_rejected_by_name()
+    public void A_file_that_is_not_a_model_is_rejected_by_name()
     {
         foreach (
             var content in new[]
@@ -49,7 +49,7 @@ public sealed partial class OnnxInferenceEngineTests
     }
 
     [Fact]
-    public void A_model_that_would_read_files_beside_it_is_rejected()
+    public void A_model_that_would_read_external_files_is_rejected()
     {
         Save(OnnxBytes.Raw(1f, 2f, 3f), "other");
         var path = Save(TestModels.Reading());

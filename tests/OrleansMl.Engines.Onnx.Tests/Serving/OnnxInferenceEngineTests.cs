@@ -86,7 +86,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Texts_and_flags_go_through_unchanged()
+    public void Strings_and_booleans_pass_through_unchanged()
     {
         using var session = Load(TestModels.TextsAndFlags());
 
@@ -112,7 +112,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void A_model_that_reads_numbers_from_texts_is_loaded_and_batched()
+    public void A_model_that_parses_numbers_from_strings_is_loaded_and_batched()
     {
         using var session = Load(TestModels.NumbersInTexts());
 
@@ -134,7 +134,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void What_does_not_fit_the_model_is_rejected_before_native_code_reads_it()
+    public void Input_that_does_not_fit_the_model_is_rejected_before_native_code_reads_it()
     {
         using var session = Load(TestModels.Doubling());
         var short1 = Floats("x", [2, 3], 1, 2, 3);
@@ -166,7 +166,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Malformed_texts_and_flags_are_rejected()
+    public void Malformed_strings_and_booleans_are_rejected()
     {
         using var session = Load(TestModels.TextsAndFlags());
         var flag = Flags("b", 1);
@@ -241,7 +241,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Outputs_that_are_no_tensors_and_types_that_the_protocol_lacks_are_rejected()
+    public void Non_tensor_outputs_and_types_that_the_protocol_lacks_are_rejected()
     {
         var sequence = Assert.Throws<InvalidInputException>(() =>
             Engine().ReadSignature(Save(TestModels.Sequence()))
@@ -258,7 +258,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Brain_floats_go_in_and_out()
+    public void BFloat16_tensors_round_trip()
     {
         using var session = Load(TestModels.Brain());
         // 1.5, the upper half of its float.
@@ -307,7 +307,7 @@ public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
     }
 
     [Fact]
-    public void Elements_at_any_address_give_the_same()
+    public void Unaligned_elements_give_the_same_result()
     {
         using var session = Load(TestModels.Doubling());
         var values = OnnxBytes.Raw([.. Enumerable.Range(0, 96).Select(i => i / 7f)]);

@@ -25,7 +25,7 @@ public sealed class OnnxOwnModelsTests
     );
 
     [Fact]
-    public void Every_model_that_the_runtime_runs_is_read_and_gives_the_same()
+    public void Every_model_that_ONNX_Runtime_runs_is_loaded_and_gives_the_same_outputs()
     {
         Assert.SkipUnless(Directory.Exists(Folder), "The package libonnx-testdata is missing.");
         var verdicts = Directory

@@ -29,7 +29,7 @@ public sealed class CpuNetworkTests
     [InlineData(5, 2, 3, ActivationKind.Silu)]
     [InlineData(4, 1, 2, ActivationKind.Tanh)]
     [InlineData(1, 3, 2, ActivationKind.Relu)]
-    public void Convolutions_of_a_color_image_beside_other_inputs_match_autograd(
+    public void Convolutions_of_a_color_image_with_other_inputs_match_autograd(
         int kernel,
         int stride,
         int pool,

@@ -36,7 +36,7 @@ public sealed class BatchTests
             );
 
     [Fact]
-    public void Without_augmentation_switched_on_images_stay_as_they_are() =>
+    public void Images_are_unchanged_without_augmentation() =>
         Gen
             .Byte.Array[60]
             .Seeded()
@@ -70,7 +70,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Moved_images_are_the_image_at_another_place_with_zeros_around()
+    public void Shifted_images_are_translated_and_padded_with_zeros()
     {
         var pixels = Enumerable.Range(1, 42).Select(i => (byte)i).ToArray();
         var augmenter = new ImageAugmenter(new() { CropPadding = 3 }, Gray, 1);
@@ -98,7 +98,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Erased_images_have_one_black_rectangle_as_often_as_asked()
+    public void Erased_images_have_one_black_rectangle_at_the_configured_rate()
     {
         var pixels = Enumerable.Repeat((byte)200, 42).ToArray();
         var augmenter = new ImageAugmenter(new() { Erase = 0.25 }, Gray, 1);
@@ -119,7 +119,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Brightness_stays_within_what_was_asked()
+    public void Brightness_stays_within_the_configured_range()
     {
         var augmenter = new ImageAugmenter(new() { Brightness = 0.2 }, Gray, 1);
         augmenter.Begin(0, 0);
@@ -134,7 +134,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_steps_changes_depend_on_seed_step_and_input_alone()
+    public void The_augmentation_of_a_step_depends_only_on_seed_step_and_input()
     {
         AugmentationConfig all = new()
         {
@@ -168,7 +168,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Batches_hold_the_asked_rows_in_order()
+    public void Batches_hold_the_requested_rows_in_order()
     {
         var plan = Plans.All["mlp with embeddings"];
         var tables = PlanTables.Of(plan, 30, seed: 2);
@@ -198,7 +198,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Rows_are_kept_apart_in_pieces()
+    public void Rows_stay_separate_across_storage_chunks()
     {
         var store = new RowStore<byte>(5, 1 << 25);
         for (var row = 0; row < 5; row++)
@@ -209,7 +209,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Missing_and_unknown_values_become_what_the_plan_says()
+    public void Missing_and_unknown_values_are_encoded_as_planned()
     {
         var plan = Plans.All["mlp with embeddings"];
         var dataset = new MemoryDataset(2)

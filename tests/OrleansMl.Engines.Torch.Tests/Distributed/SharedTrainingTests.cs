@@ -21,7 +21,7 @@ public sealed class SharedTrainingTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void The_order_in_which_changes_come_has_no_effect()
+    public void The_arrival_order_of_weight_changes_has_no_effect()
     {
         var dataset = Examples.Corners(480, 60, 60);
         var (first, sums) = Lead(dataset, changes => changes);

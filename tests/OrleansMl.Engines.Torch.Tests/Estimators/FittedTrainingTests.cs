@@ -80,7 +80,7 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Each_row_is_judged_by_a_model_that_had_not_learned_it()
+    public void Each_row_is_evaluated_by_a_model_that_was_not_trained_on_it()
     {
         // Random labels: without folds, the trees would memorize every row.
         var random = new Random(3);
@@ -119,15 +119,19 @@ public sealed class FittedTrainingTests : IDisposable
     [InlineData("log_loss", 0, 2)]
     [InlineData("log_loss", 9, 5)]
     [InlineData("accuracy", 0, 5)]
-    public void A_trial_stops_once_its_rival_clearly_leads(string metric, double score, int folds)
+    public void A_trial_is_pruned_once_its_baseline_clearly_leads(
+        string metric,
+        double score,
+        int folds
+    )
     {
         var data = Examples.Customers(300);
         var config =
             Yaml + "\nmodel_type: trees\ntrees: { num_iterations: 3 }\ncross_validation: 5";
         var job = _bench.Job(data, config) with
         {
-            JudgesOnly = true,
-            Rival = new FoldRival(metric, [.. Enumerable.Repeat(score, 5)]),
+            CrossValidationOnly = true,
+            Rival = new PruningBaseline(metric, [.. Enumerable.Repeat(score, 5)]),
         };
 
         var outcome = new TorchTrainingEngine(data, TimeProvider.System).Train(job, _observer);
@@ -139,7 +143,7 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Paused_and_resumed_it_ends_in_the_same_bytes()
+    public void A_paused_and_resumed_run_ends_in_the_same_bytes()
     {
         var config = Yaml + Ensemble + "\ncross_validation: { folds: 4 }";
         var data = Examples.Customers(160);
@@ -268,7 +272,7 @@ public sealed class FittedTrainingTests : IDisposable
             var job = _bench.Job(data, $"{Yaml}\n{config}") with
             {
                 IsTrial = true,
-                JudgesOnly = true,
+                CrossValidationOnly = true,
             };
             return File.ReadAllBytes(engine.Train(job, _observer).HeldOutPath);
         }
@@ -277,7 +281,7 @@ public sealed class FittedTrainingTests : IDisposable
     [Theory]
     [InlineData("group: customer", 300, 0, 0.85)]
     [InlineData("time: age", 250, 0.9, 1)]
-    public void Parts_keep_groups_together_and_the_future_out(
+    public void Folds_keep_groups_together_and_exclude_future_rows(
         string by,
         int answered,
         double least,

@@ -17,7 +17,7 @@ public sealed class QuantileTests : IDisposable
     [Theory]
     [InlineData("model_type: trees\ntrees: { num_leaves: 4 }")]
     [InlineData("trainer: { epochs: 60, batch_size: 64 }")]
-    public void A_range_covers_the_share_of_the_values_that_it_was_asked_to(string more)
+    public void A_prediction_interval_has_the_requested_coverage(string more)
     {
         var random = new Random(3);
         double[] noise = [.. Enumerable.Range(0, 2_000).Select(_ => random.NextDouble())];

@@ -20,7 +20,7 @@ public sealed class TagsTests : IDisposable
     [InlineData("")]
     [InlineData("combiner: { hidden: [16] }\ntrainer: { epochs: 60 }")]
     [InlineData("model_type: trees")]
-    public void Lists_of_tags_are_learned_from_and_served_as_they_are_written(string more)
+    public void Tag_lists_are_trained_on_and_served_as_written(string more)
     {
         var outcome = Train("{ name: liked, type: category }", "{ name: kinds, type: tags }", more);
         Assert.InRange(Test(outcome).Metrics["accuracy"], 0.8, 1);
@@ -30,7 +30,7 @@ public sealed class TagsTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("model_type: trees")]
-    public void An_output_of_tags_is_a_yes_or_no_for_each(string more)
+    public void A_tags_output_is_a_boolean_for_each_tag(string more)
     {
         var outcome = Train(
             "{ name: is, column: kinds, type: tags }",
@@ -50,7 +50,7 @@ public sealed class TagsTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("model_type: trees")]
-    public void Classes_that_have_an_order_are_answered_by_the_middle_one(string more)
+    public void Ordinal_classes_are_predicted_by_the_median_class(string more)
     {
         const string Inputs = "{ name: length, type: number }";
         var ordered = Train(

@@ -17,7 +17,7 @@ public sealed class ReplacedWeightsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(PlanNames))]
-    public void A_file_with_replaced_weights_is_the_one_that_an_export_of_them_gives(string name)
+    public void A_file_with_replaced_weights_equals_an_export_of_those_weights(string name)
     {
         var plan = Plans.All[name];
         var (before, after) = (Export(plan, 1), Export(plan, 2));

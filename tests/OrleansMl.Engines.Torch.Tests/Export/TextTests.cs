@@ -18,7 +18,7 @@ public sealed class TextTests : IDisposable
     [InlineData("")]
     [InlineData("model_type: trees\ntrees: { min_data_in_leaf: 5 }")]
     [InlineData("trainer: { epochs: 4 }")]
-    public void Remarks_are_learned_from_by_their_words_and_served_as_they_are(string more)
+    public void Free_text_is_learned_from_its_words_and_served_as_raw_strings(string more)
     {
         string[] places = ["am Bahnhof", "vor der TÜR,", "im Büro (2. Stock)", "日本 へ", ""];
         var data = new MemoryDataset(400)
@@ -51,7 +51,7 @@ public sealed class TextTests : IDisposable
     }
 
     [Fact]
-    public void What_only_the_order_of_words_tells_is_learned_from_words_in_a_row()
+    public void Word_order_is_learned_from_word_ngrams()
     {
         var data = new MemoryDataset(300)
             .Text(

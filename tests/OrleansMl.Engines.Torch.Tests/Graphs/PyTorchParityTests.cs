@@ -86,7 +86,7 @@ public sealed class PyTorchParityTests(ExportedCases cases)
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void No_tensor_strays_to_the_CPU(string name)
+    public void No_tensor_is_left_on_the_CPU(string name)
     {
         using var network = new ExportedCase(cases.FolderOf(name), StrictDevice.Open());
 

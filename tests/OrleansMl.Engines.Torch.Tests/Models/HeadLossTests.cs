@@ -17,7 +17,7 @@ public sealed class HeadLossTests
     [InlineData(LossKind.MeanSquared)]
     [InlineData(LossKind.MeanAbsolute)]
     [InlineData(LossKind.Huber)]
-    public void Losses_of_numbers(LossKind kind)
+    public void Regression_losses_match_their_formulas(LossKind kind)
     {
         var expected = Outputs
             .Zip(Values, (o, v) => Math.Abs((double)o - v))

@@ -20,7 +20,7 @@ public sealed class NetworkTests
 
     [Theory]
     [MemberData(nameof(PlanNames))]
-    public void Every_architecture_gives_the_same_in_onnx_runtime(string name)
+    public void Every_architecture_gives_the_same_outputs_in_ONNX_Runtime(string name)
     {
         var plan = Plans.All[name];
         var folder = Directory.CreateTempSubdirectory("oml-parity-");
@@ -62,7 +62,7 @@ public sealed class NetworkTests
 
     [Theory]
     [MemberData(nameof(PlanNames))]
-    public void Every_architecture_learns_random_rows_by_heart(string name)
+    public void Every_architecture_can_memorize_random_rows(string name)
     {
         var plan = Plans.All[name];
         var tables = PlanTables.Of(plan, 12, seed: 3);
@@ -112,7 +112,7 @@ public sealed class NetworkTests
     }
 
     [Fact]
-    public void First_weights_are_torchs_own_for_a_linear_layer_and_a_convolution()
+    public void Initial_weights_match_torchs_for_a_linear_layer_and_a_convolution()
     {
         using var scope = torch.NewDisposeScope();
         var plan = Plans.All["cnn"];

@@ -21,7 +21,7 @@ public sealed class NativeLibraryTests : IDisposable
     }
 
     [Fact]
-    public void The_library_in_the_output_needs_the_version_weakly_and_all_others_as_before()
+    public void The_output_library_has_a_weak_version_requirement_and_all_others_are_unchanged()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "ELF is Linux's.");
         var packaged = VersionNeeds(File.ReadAllBytes(PackagedLibrary()));
@@ -60,7 +60,7 @@ public sealed class NativeLibraryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_library_without_the_need_is_rejected_so_that_the_step_gets_reviewed()
+    public async Task A_library_without_the_requirement_is_rejected_so_that_the_step_gets_reviewed()
     {
         var run = await WeakenAsync(PackagedLibrary(), "GLIBCXX_9.9.9");
         Assert.NotEqual(0, run.ExitCode);
@@ -70,7 +70,7 @@ public sealed class NativeLibraryTests : IDisposable
     [Theory]
     [InlineData("no library at all", "it is not an ELF file")]
     [InlineData(null, "it is truncated or not an ELF library")]
-    public async Task A_file_that_is_no_whole_library_is_rejected(string? text, string expected)
+    public async Task A_truncated_library_is_rejected(string? text, string expected)
     {
         var path = Path.Combine(folder.FullName, "broken.so");
         var cancellation = TestContext.Current.CancellationToken;

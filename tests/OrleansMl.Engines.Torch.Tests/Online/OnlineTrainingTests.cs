@@ -25,7 +25,7 @@ public sealed class OnlineTrainingTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void Each_event_is_judged_and_learned_from_once_whatever_interrupts()
+    public void Each_event_is_evaluated_and_trained_on_once_despite_interruptions()
     {
         using var observer = new RecordingObserver();
         var whole = Train(new Events(Person), observer);
@@ -60,7 +60,7 @@ public sealed class OnlineTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Versions_come_at_intervals_with_their_scores()
+    public void Versions_are_registered_at_intervals_with_their_scores()
     {
         // A hand-over that is asked for after the last event comes too late.
         using var observer = new RecordingObserver { HandOverAfter = 3000 };
@@ -75,7 +75,7 @@ public sealed class OnlineTrainingTests : IDisposable
     }
 
     [Fact]
-    public void What_wrong_labels_taught_is_taken_back_once_the_right_ones_return()
+    public void The_model_recovers_from_wrong_labels_once_correct_ones_return()
     {
         using var observer = new RecordingObserver();
         Train(new Events(i => Person(i, isWrong: i is >= 1500 and < 2100)), observer);
@@ -90,7 +90,7 @@ public sealed class OnlineTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Who_sends_what_cant_be_read_or_known_is_told()
+    public void Unreadable_events_and_unknown_values_are_reported()
     {
         using var observer = new RecordingObserver();
         var notes = Train(
@@ -139,7 +139,7 @@ public sealed class OnlineTrainingTests : IDisposable
     }
 
     [Fact]
-    public void A_topic_that_teaches_nothing_gives_no_version()
+    public void A_topic_without_usable_events_gives_no_version()
     {
         using var observer = new RecordingObserver();
         var events = new Events(i => $$"""{"Age":{{i}},"City":"Bern","Old":true}""");

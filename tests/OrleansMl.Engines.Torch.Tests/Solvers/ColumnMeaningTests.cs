@@ -139,7 +139,7 @@ public sealed class ColumnMeaningTests : IDisposable
     }
 
     [Fact]
-    public void A_date_tells_its_month_weekday_and_hour()
+    public void A_date_encodes_its_month_weekday_and_hour()
     {
         static DateTime When(int row) => new DateTime(1967, 1, 1).AddHours((row * 37) + (row / 7));
         static long Moment(DateTime time) =>

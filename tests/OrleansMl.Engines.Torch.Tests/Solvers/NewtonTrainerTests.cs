@@ -31,11 +31,11 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void A_number_gets_the_weights_of_ridge_regression() =>
+    public void A_numeric_target_gets_the_weights_of_ridge_regression() =>
         AssertWeights("number", "number", [0.92834, -0.16539, 0, -0.28849, -0.2918, 0.58029], [0]);
 
     [Fact]
-    public void A_truth_gets_the_weights_of_logistic_regression() =>
+    public void A_boolean_target_gets_the_weights_of_logistic_regression() =>
         AssertWeights(
             "flag",
             "binary",
@@ -91,7 +91,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Columns_that_are_sums_of_others_and_classes_that_lie_apart_do_no_harm()
+    public void Collinear_columns_and_separable_classes_do_no_harm()
     {
         var data = new MemoryDataset(40, 0, 10)
             .Number("a", row => row)
@@ -106,7 +106,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Pixels_are_weighed_where_the_network_reads_them()
+    public void Pixel_weights_follow_the_layout_that_the_network_reads()
     {
         // The classes differ only in one pixel's blue channel.
         var data = new MemoryDataset(300, 0, 100)
@@ -140,7 +140,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Resumed_it_ends_in_the_same_bytes()
+    public void A_resumed_run_ends_in_the_same_bytes()
     {
         var config = Of("kind", "category") + "\ncheckpoints: { every_steps: 2 }";
         var expected = _bench.Train(Rows(), config, _observer);
@@ -158,7 +158,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Validation_rows_judge_the_solution_before_the_model_learns_from_them()
+    public void Validation_rows_evaluate_the_solution_before_the_model_trains_on_them()
     {
         static MemoryDataset Line(int validation, int test) =>
             new MemoryDataset(30, validation, test)
@@ -186,7 +186,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Rows_without_a_value_to_predict_leave_no_trace_in_the_rows_behind_them()
+    public void Rows_without_a_target_do_not_affect_the_following_rows()
     {
         static MemoryDataset Line(int gaps, int train) =>
             new MemoryDataset(train + gaps, 20)
@@ -209,7 +209,7 @@ public sealed class NewtonTrainerTests : IDisposable
     }
 
     [Fact]
-    public void Asked_to_stop_it_stops() =>
+    public void Training_stops_on_request() =>
         Assert.Throws<OperationCanceledException>(() =>
         {
             using var observer = new RecordingObserver { StopAfter = 1 };

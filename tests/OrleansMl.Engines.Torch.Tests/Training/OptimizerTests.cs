@@ -124,7 +124,7 @@ public sealed class OptimizerTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void State_that_is_read_and_written_continues_the_same(string name, bool inPlainMemory)
+    public void Saved_and_restored_state_continues_identically(string name, bool inPlainMemory)
     {
         var trainer = Configs[name];
         var weights = new List<float[]>();

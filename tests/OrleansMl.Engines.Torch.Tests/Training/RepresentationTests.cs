@@ -19,7 +19,7 @@ public sealed class RepresentationTests : IDisposable
     }
 
     [Fact]
-    public void It_learns_to_tell_rows_apart_and_is_exported_without_what_only_training_needs()
+    public void A_representation_learns_to_distinguish_rows_and_is_exported_without_its_training_head()
     {
         var outcome = _bench.Train(
             new MemoryDataset(400, 60, 60).Image("image", 12, 12, 1, Quilt),
@@ -57,7 +57,7 @@ public sealed class RepresentationTests : IDisposable
     }
 
     [Fact]
-    public void Labels_are_fine_tuned_from_it_and_so_are_new_rows()
+    public void A_representation_can_be_fine_tuned_on_labels_and_on_new_rows()
     {
         var dataset = MemoryDataset.OfVersions(200, 100).Image("image", 12, 12, 1, Shape);
         var before = _bench.Train(dataset, Configurations.Images, _observer);

@@ -18,7 +18,7 @@ public sealed class ResumeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Resumed_from_every_checkpoint_it_ends_in_the_same_bytes(string name)
+    public void A_run_resumed_from_any_checkpoint_ends_in_the_same_bytes(string name)
     {
         var (dataset, config) = Case(name);
         using var undisturbed = new RecordingObserver();
@@ -50,7 +50,7 @@ public sealed class ResumeTests : IDisposable
     }
 
     [Fact]
-    public async Task Resumed_in_another_process_it_ends_in_the_same_bytes()
+    public async Task A_run_resumed_in_another_process_ends_in_the_same_bytes()
     {
         var (dataset, config) = Case("corners");
         using var undisturbed = new RecordingObserver();

@@ -71,7 +71,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
     [Theory]
     [InlineData("corners")]
     [InlineData("customers")]
-    public void The_exported_model_gives_what_the_trained_one_gave(string name)
+    public void The_exported_model_matches_the_trained_one(string name)
     {
         var (dataset, config) =
             name == "corners"
@@ -173,7 +173,7 @@ public sealed class TorchTrainingEngineTests : IDisposable
     }
 
     [Fact]
-    public void Images_past_the_share_of_memory_are_streamed()
+    public void Images_beyond_the_memory_fraction_are_streamed()
     {
         var dataset = Examples.Corners(60, 20);
         var engine = new TorchTrainingEngine(

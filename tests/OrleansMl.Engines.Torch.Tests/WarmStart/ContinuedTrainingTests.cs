@@ -29,7 +29,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void New_columns_values_and_classes_change_nothing_that_the_version_answered()
+    public void New_columns_values_and_classes_do_not_change_the_versions_predictions()
     {
         var start = Train(People(300), First);
         var grown = People(300, 100);
@@ -67,7 +67,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Earlier_rows_are_learned_again_in_the_shares_of_the_whole_dataset()
+    public void Earlier_rows_are_replayed_in_the_proportions_of_the_whole_dataset()
     {
         var start = Train(People(300), First);
         const string Learn = """
@@ -160,7 +160,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void Frozen_parts_stay_as_they_are_until_they_thaw()
+    public void Frozen_parts_stay_unchanged_until_they_are_unfrozen()
     {
         var start = Train(People(300), First);
         var before = SafetensorsFile.Read(start.Start.WeightsPath);
@@ -192,7 +192,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void An_optimizers_state_continues_where_it_is_wanted()
+    public void The_optimizer_state_is_carried_over_on_request()
     {
         const string Keep = "optimizer: { type: adam, keep: true, learning_rate: 0.01 }";
         var start = Train(
@@ -229,7 +229,7 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
-    public void An_interrupted_training_that_holds_on_to_the_old_ends_in_the_same_bits()
+    public void An_interrupted_run_with_consolidation_ends_in_the_same_bits()
     {
         var start = Train(People(300), First);
         const string Config = """

@@ -46,7 +46,7 @@ public sealed class DatasetTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Deleting_what_something_needs_is_rejected_naming_it()
+    public async Task Deleting_a_dataset_in_use_is_rejected_with_the_name_of_its_user()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("ds-held");
@@ -84,7 +84,7 @@ public sealed class DatasetTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Paths_of_the_server_are_taken_only_under_the_import_roots()
+    public async Task Server_paths_are_accepted_only_under_the_import_roots()
     {
         var root = Directory.CreateTempSubdirectory("oml-test-root");
         var outside = Directory.CreateTempSubdirectory("oml-test-outside");
@@ -160,7 +160,7 @@ public sealed class DatasetTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public void Leftovers_of_a_killed_process_are_swept_and_those_of_a_living_one_stay()
+    public void Leftovers_of_a_killed_process_are_swept_and_those_of_a_running_one_are_kept()
     {
         var root = Directory.CreateTempSubdirectory("oml-test-sweep");
         try

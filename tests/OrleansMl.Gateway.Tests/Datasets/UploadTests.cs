@@ -93,7 +93,7 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_importer_rejects_is_a_400_and_leaves_nothing()
+    public async Task An_upload_that_the_importer_rejects_gets_400_and_leaves_nothing()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Importer.Scripts["up-bad"] = (_, _, _) =>
@@ -280,7 +280,7 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_caller_that_goes_away_stops_the_import()
+    public async Task A_caller_that_disconnects_stops_the_import()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -316,7 +316,7 @@ public sealed class UploadTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Progress_comes_as_events_and_then_the_manifest()
+    public async Task Progress_is_streamed_as_events_followed_by_the_manifest()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var reported = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -22,7 +22,7 @@ public sealed class InferenceEventHandlerTests(GatewayCluster cluster)
         """{"instances":[{"age":7},{"age":9}]}""",
         """{"instances":[{"age":7},{"age":9}]}"""
     )]
-    public async Task Events_get_the_answers_that_are_given_on_demand(
+    public async Task Events_get_the_same_predictions_as_online_requests(
         EventInputFormat format,
         string data,
         string body
@@ -56,7 +56,7 @@ public sealed class InferenceEventHandlerTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_request_of_the_protocol_gets_the_protocols_answer()
+    public async Task A_protocol_request_gets_a_protocol_response()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("ev-protocol");
@@ -83,7 +83,7 @@ public sealed class InferenceEventHandlerTests(GatewayCluster cluster)
     [InlineData(EventInputFormat.Instances, """{"examples":[]}""")]
     [InlineData(EventInputFormat.V2, """{"inputs":[{"name":"age"}]}""")]
     [InlineData(EventInputFormat.V2, """{"inputs":5}""")]
-    public async Task What_a_model_can_never_take_is_invalid_input(
+    public async Task An_event_that_a_model_can_never_accept_is_invalid_input(
         EventInputFormat format,
         string data
     )

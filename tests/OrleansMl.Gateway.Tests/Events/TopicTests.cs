@@ -9,7 +9,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_is_published_is_read_and_a_repetition_is_a_duplicate()
+    public async Task Published_events_are_read_and_a_repeated_one_is_a_duplicate()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-read", """{"partitions":2}""");
@@ -39,7 +39,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     [InlineData("""{"events":[{"id":"a"}]}""", "data is missing")]
     [InlineData("""{"events":[{"id":"a","data":1,"dataBase64":"AA=="}]}""", "either")]
     [InlineData("""{"events":[{"id":"","data":1}]}""", "events[0].id")]
-    public async Task A_wrong_publish_is_rejected_by_its_place(string body, string named)
+    public async Task An_invalid_publish_is_rejected_with_the_location(string body, string named)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-wrong", "{}");
@@ -59,7 +59,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Too_far_behind_is_429_with_a_time_to_come_back()
+    public async Task Too_much_consumer_lag_gives_429_with_Retry_After()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-full", """{"maxBacklog":1}""");
@@ -81,7 +81,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_reader_that_waits_gets_what_comes()
+    public async Task A_waiting_reader_receives_new_events()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-wait", "{}");
@@ -114,7 +114,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_outside_consumer_gets_again_what_it_does_not_acknowledge()
+    public async Task An_external_consumer_gets_unacknowledged_events_again()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         const string Group = "/api/v1/topics/gt-group/groups/g";
@@ -185,7 +185,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task No_partition_of_an_outside_consumer_waits_until_those_before_it_are_empty()
+    public async Task No_partition_of_an_external_consumer_is_starved_by_earlier_ones()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         const string Group = "/api/v1/topics/gt-share/groups/g";
@@ -251,7 +251,7 @@ public sealed class TopicTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_cluster_consumes_no_one_else_does()
+    public async Task Other_callers_cannot_consume_a_group_that_the_cluster_consumes()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await PutAsync(gateway, "gt-own", "{}");

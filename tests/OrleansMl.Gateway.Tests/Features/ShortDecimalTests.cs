@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway.Tests.Features;
 public sealed class ShortDecimalTests
 {
     [Fact]
-    public void The_text_is_the_one_that_the_general_way_gives()
+    public void The_fast_path_gives_the_same_text_as_the_general_formatter()
     {
         var random = new Random(1);
         var written = 0;
@@ -32,7 +32,7 @@ public sealed class ShortDecimalTests
     [InlineData(double.PositiveInfinity)]
     [InlineData(1.0 / 3)]
     [InlineData(0.0004)]
-    public void Others_are_left_to_the_general_way(double value) =>
+    public void Other_values_are_left_to_the_general_formatter(double value) =>
         Assert.False(ShortDecimal.TryWrite(value, new byte[ShortDecimal.MaxLength], out _));
 
     private static double Draw(Random random, int way) =>

@@ -51,7 +51,7 @@ public sealed class DeviceGrpcTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Refusals_have_their_code_and_reason()
+    public async Task Rejections_have_their_code_and_reason()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         using var channel = GrpcChannel.ForAddress(world.Gateway.GrpcUrl);

@@ -8,7 +8,7 @@ namespace OrleansMl.Gateway.Tests.Federated;
 public sealed class DeviceMetricsTests(GatewayCluster cluster)
 {
     [Fact]
-    public async Task Devices_count_once_at_each_step_of_a_round_and_check_ins_by_their_answer()
+    public async Task Devices_count_once_at_each_step_of_a_round_and_check_ins_by_their_outcome()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var counts = new Dictionary<string, long>();

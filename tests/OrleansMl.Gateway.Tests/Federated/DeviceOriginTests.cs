@@ -9,7 +9,7 @@ public sealed class DeviceOriginTests(GatewayCluster cluster)
     private const string Allowed = "Access-Control-Allow-Origin";
 
     [Fact]
-    public async Task A_browser_is_told_that_a_named_page_may_speak_the_protocol()
+    public async Task A_preflight_allows_a_configured_origin_to_use_the_protocol()
     {
         await using var world = await StartAsync(App);
         using var ask = Ask(HttpMethod.Options, CheckIn, App);
@@ -34,7 +34,7 @@ public sealed class DeviceOriginTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_page_may_read_refusals_and_when_to_ask_again()
+    public async Task The_page_can_read_rejections_and_Retry_After()
     {
         await using var world = await StartAsync(App);
         using var ask = Ask(HttpMethod.Post, CheckIn, App);

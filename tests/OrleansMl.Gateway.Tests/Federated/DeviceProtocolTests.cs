@@ -58,7 +58,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_same_secret_is_the_same_device()
+    public async Task The_same_secret_gives_the_same_device_identity()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var registration = new DeviceRegistration
@@ -121,7 +121,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Weights_come_by_ranges_and_not_at_all_when_they_are_there()
+    public async Task Weights_support_range_requests_and_conditional_requests()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var device = await world.RegisterAsync();
@@ -156,7 +156,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_update_that_broke_off_continues_where_it_was()
+    public async Task An_interrupted_upload_resumes_where_it_stopped()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await WorkAsync(world, "parts");
@@ -180,7 +180,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_cluster_could_not_take_is_not_sent_twice()
+    public async Task An_update_is_not_uploaded_again_after_the_cluster_was_unavailable()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await WorkAsync(world, "away");
@@ -200,7 +200,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_full_disk_is_named_with_a_time_to_come_back()
+    public async Task A_full_disk_is_reported_with_a_retry_time()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await WorkAsync(world, "full");
@@ -229,7 +229,7 @@ public sealed class DeviceProtocolTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_repeated_update_gets_the_first_answer()
+    public async Task A_repeated_update_gets_the_first_response()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await WorkAsync(world, "repeated");

@@ -30,7 +30,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
         );
 
     [Fact]
-    public async Task Every_route_but_the_devices_own_rejects_its_token()
+    public async Task Only_device_routes_accept_a_device_token()
     {
         await using var world = await StartAsync();
         var device = await world.RegisterAsync();
@@ -84,7 +84,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Every_route_of_devices_rejects_who_is_none()
+    public async Task Every_device_route_rejects_other_callers()
     {
         await using var world = await StartAsync();
 
@@ -99,7 +99,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Beyond_loopback_a_device_enrols_once_and_renews_by_its_secret()
+    public async Task Beyond_loopback_a_device_enrolls_once_and_renews_with_its_secret()
     {
         await using var world = await DeviceGateway.StartAsync(
             cluster,

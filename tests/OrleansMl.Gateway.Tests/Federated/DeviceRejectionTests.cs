@@ -156,7 +156,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     [InlineData(UpdateRefusals.Duplicate, 422, "update_rejected", "duplicate")]
     [InlineData(UpdateRefusals.NotFinite, 422, "update_rejected", "not_finite")]
     [InlineData(UpdateRefusals.Shape, 422, "update_rejected", "shape")]
-    public async Task What_the_round_rejects_comes_with_its_reason_and_when_to_come_back(
+    public async Task A_rejection_by_the_round_has_its_reason_and_a_retry_time(
         string rejection,
         int status,
         string code,
@@ -203,7 +203,7 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_device_that_asks_too_often_is_slowed_down_but_never_kept_from_work()
+    public async Task A_device_that_checks_in_too_often_is_throttled_but_never_kept_from_work()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
         await using var world = new DeviceGateway(

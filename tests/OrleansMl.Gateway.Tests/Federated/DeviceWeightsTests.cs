@@ -24,7 +24,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     private static readonly byte[] After = File(static i => MathF.Sin(i) * 1.0001f);
 
     [Fact]
-    public async Task The_difference_makes_the_new_file_byte_for_byte_and_is_made_once()
+    public async Task The_delta_reconstructs_the_new_file_byte_for_byte_and_is_computed_once()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (first, second) = (await OpenAsync(world), await world.RegisterAsync());
@@ -46,7 +46,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_difference_that_broke_off_continues_by_its_range()
+    public async Task An_interrupted_delta_download_resumes_by_range()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await OpenAsync(world);
@@ -60,7 +60,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Whoever_has_none_of_the_job_s_former_weights_gets_the_whole()
+    public async Task A_device_without_earlier_weights_of_the_job_gets_the_full_file()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         // Stored, but owned by another job: a delta would leak these weights.
@@ -87,7 +87,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_difference_that_saves_little_or_can_t_be_made_is_not_sent()
+    public async Task A_delta_that_saves_little_or_cannot_be_computed_is_not_sent()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var random = new Random(1);
@@ -104,7 +104,7 @@ public sealed class DeviceWeightsTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Over_grpc_too_a_difference_is_sent_and_a_download_continues_where_it_broke_off()
+    public async Task Over_gRPC_a_delta_is_sent_and_an_interrupted_download_resumes()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);
         var (token, task) = await OpenAsync(world);

@@ -180,7 +180,7 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Jobs_are_listed_from_the_catalogue()
+    public async Task Jobs_are_listed_from_the_catalog()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await gateway.Catalog.UpsertAsync(

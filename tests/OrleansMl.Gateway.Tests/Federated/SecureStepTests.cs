@@ -30,7 +30,7 @@ public sealed class SecureStepTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Refusals_of_a_step_have_their_status_and_code()
+    public async Task Rejections_of_a_step_have_their_status_and_code()
     {
         var steps = new ScriptedSteps();
         await using var world = await DeviceGateway.StartAsync(cluster, steps: steps);

@@ -66,7 +66,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     ) => await gateway.Http.PostAsync($"/v2/models/{model}/infer", Body(rows), Token);
 
     [Fact]
-    public async Task A_key_over_its_rate_is_told_when_to_come_back_and_what_is_left()
+    public async Task A_key_over_its_rate_gets_Retry_After_and_its_remaining_limit()
     {
         await using var gateway = await StartAsync();
         GrpcWorld.AddEcho(cluster, "lim-rate", "FP32");
@@ -106,7 +106,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_limit_is_set_while_running_audited_and_shown_with_what_was_used()
+    public async Task A_limit_is_set_at_run_time_audited_and_shown_with_its_usage()
     {
         await using var gateway = await StartAsync();
         GrpcWorld.AddEcho(cluster, "lim-set", "FP32");
@@ -168,7 +168,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Rows_and_bytes_are_limited_and_a_request_that_never_fits_is_told_so()
+    public async Task Rows_and_bytes_are_limited_and_a_request_that_can_never_fit_gets_an_explanation()
     {
         await using var gateway = await StartAsync();
         GrpcWorld.AddEcho(cluster, "lim-rows", "FP32");
@@ -282,7 +282,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Addresses_that_show_no_good_key_are_limited_and_good_keys_are_not()
+    public async Task Addresses_without_a_valid_key_are_limited_and_valid_keys_are_not()
     {
         await using var gateway = await StartAsync(limit: limits =>
         {
@@ -306,7 +306,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Requests_beyond_the_room_are_shed_before_their_body_is_read_and_probes_are_not()
+    public async Task Requests_beyond_capacity_are_shed_before_their_body_is_read_and_probes_are_not()
     {
         await using var gateway = await StartAsync(options => options.MaxConcurrentRequests = 1);
         var load = gateway.Services.GetRequiredService<GatewayLoad>();
@@ -348,7 +348,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Bytes_in_flight_are_counted_and_given_back_also_of_bodies_of_unknown_length()
+    public async Task Bytes_in_flight_are_counted_and_released_also_for_bodies_of_unknown_length()
     {
         await using var gateway = await StartAsync(options =>
         {
@@ -391,7 +391,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_key_has_its_requests_at_a_time()
+    public async Task A_key_has_a_limit_on_concurrent_requests()
     {
         await using var gateway = await StartAsync();
         var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -55,7 +55,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     [InlineData("3")]
     [InlineData("0")]
     [InlineData("challenger")]
-    public async Task A_version_that_is_not_there_is_a_404(string reference)
+    public async Task A_missing_version_is_a_404(string reference)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-none");
@@ -86,7 +86,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_alias_moves_with_reason_and_caller_and_only_from_where_expected()
+    public async Task An_alias_moves_with_reason_and_caller_and_only_from_the_expected_version()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-alias");
@@ -160,7 +160,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     [InlineData("", "no model at all", 400, "invalid_input", "ONNX")]
     [InlineData("", "", 400, "invalid_request", "empty")]
     [InlineData("?task=cats", "x", 400, "invalid_request", "cats")]
-    public async Task A_file_or_parameter_that_is_wrong_registers_nothing(
+    public async Task An_invalid_file_or_parameter_registers_nothing(
         string query,
         string body,
         int status,
@@ -223,7 +223,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Files_come_whole_in_parts_or_not_at_all_by_their_hash()
+    public async Task Files_support_full_range_and_conditional_downloads_by_hash()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-file");
@@ -269,7 +269,7 @@ public sealed class ModelTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Weights_and_artifacts_that_are_not_there_are_a_404()
+    public async Task Missing_weights_and_artifacts_are_a_404()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await AddAsync(gateway, "md-noweights");

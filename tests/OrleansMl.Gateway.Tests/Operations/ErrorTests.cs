@@ -89,7 +89,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_unknown_route_is_an_error_in_the_one_shape()
+    public async Task An_unknown_route_gets_the_standard_error_body()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
@@ -98,7 +98,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_wrong_method_is_rejected_naming_those_taken()
+    public async Task A_wrong_method_is_rejected_with_the_allowed_ones()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
@@ -115,7 +115,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_grains_throw_reaches_the_caller_as_its_status()
+    public async Task A_grain_exception_reaches_the_caller_as_its_status()
     {
         var log = new WarningLog<ErrorMiddleware>();
         await using var gateway = await TestGateway.StartAsync(
@@ -153,7 +153,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_database_that_is_unavailable_is_a_503_to_try_again()
+    public async Task An_unavailable_database_is_a_retryable_503()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Catalog.Patience = () => throw new DatabaseAway();
@@ -201,7 +201,7 @@ public sealed class ErrorTests(GatewayCluster cluster)
     [InlineData("/api/v1/runs/absent/events")]
     [InlineData("/v2/models/absent")]
     [InlineData("/v2/models/absent/ready")]
-    public async Task What_is_not_there_is_a_404_that_names_it(string path)
+    public async Task A_missing_resource_is_a_404_that_names_it(string path)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

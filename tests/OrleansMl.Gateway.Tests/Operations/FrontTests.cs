@@ -8,7 +8,7 @@ namespace OrleansMl.Gateway.Tests.Operations;
 public sealed class FrontTests(GatewayCluster cluster)
 {
     [Fact]
-    public async Task A_json_body_sent_by_curl_without_a_type_is_taken_and_a_pages_is_not()
+    public async Task A_JSON_body_without_a_content_type_is_accepted_from_curl_but_not_from_a_page()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
@@ -43,7 +43,7 @@ public sealed class FrontTests(GatewayCluster cluster)
     [InlineData("", "/team/ml", "")]
     [InlineData("/team/ml", null, "")]
     [InlineData("/team/ml", null, "/team/ml")]
-    public async Task Below_a_proxys_path_addresses_begin_with_it(
+    public async Task Behind_a_proxy_URLs_begin_with_its_path_prefix(
         string option,
         string? header,
         string sent
@@ -66,7 +66,7 @@ public sealed class FrontTests(GatewayCluster cluster)
     [InlineData("https://elsewhere.example")]
     [InlineData("/a/../b")]
     [InlineData("/\"><script>")]
-    public async Task A_header_that_is_no_path_leads_nowhere(string header)
+    public async Task A_prefix_header_that_is_not_a_path_is_ignored(string header)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

@@ -80,7 +80,7 @@ public sealed partial class OpenApiDocumentTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_bodies_of_predictions_are_described_to_their_members()
+    public async Task The_request_bodies_of_predictions_are_described_with_their_members()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var paths = (await gateway.GetAsync<JsonNode>("/openapi/v1.json"))["paths"]!;

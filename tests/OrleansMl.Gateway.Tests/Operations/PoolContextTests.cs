@@ -27,7 +27,7 @@ public sealed class PoolContextTests
     }
 
     [Fact]
-    public async Task Whoever_awaits_the_work_continues_without_the_context()
+    public async Task The_awaiting_caller_continues_without_the_context()
     {
         SynchronizationContext? after = null;
         async Task ServeAsync()
@@ -42,7 +42,7 @@ public sealed class PoolContextTests
     }
 
     [Fact]
-    public async Task Errors_and_cancellations_come_out_as_they_are()
+    public async Task Errors_and_cancellations_propagate_unchanged()
     {
         await Assert.ThrowsAsync<InvalidDataException>(() =>
             PoolContext.RunAsync(_ => throw new InvalidDataException("x"), 0)
@@ -56,7 +56,7 @@ public sealed class PoolContextTests
     }
 
     [Fact]
-    public async Task What_flows_with_a_request_flows_to_the_pool()
+    public async Task The_execution_context_of_a_request_flows_to_the_pool()
     {
         var flowing = new AsyncLocal<string> { Value = "here" };
         string? seen = null;

@@ -14,7 +14,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
     private const string End = "<!-- /routes -->\n";
 
     [Fact]
-    public async Task Every_mapped_route_stands_in_the_page()
+    public async Task Every_mapped_route_is_listed_on_the_page()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var file = PathOf("docs", "reference/http-api.md");

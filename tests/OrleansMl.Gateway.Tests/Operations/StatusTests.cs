@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway.Tests.Operations;
 public sealed class StatusTests(GatewayCluster cluster)
 {
     [Fact]
-    public async Task Status_counts_without_waking_a_grain_for_each_thing()
+    public async Task Status_counts_resources_without_activating_their_grains()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         for (var i = 0; i < 10_000; i++)
@@ -69,7 +69,7 @@ public sealed class StatusTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Clients_are_told_the_gateways_that_take_calls()
+    public async Task Clients_get_the_list_of_gateways_that_accept_calls()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

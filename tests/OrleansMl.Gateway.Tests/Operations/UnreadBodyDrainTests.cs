@@ -14,7 +14,7 @@ public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
     [InlineData("/v2/models/any/infer", "Gateway:MaxInferenceBytes", true)]
     [InlineData("/api/v1/keys", "Gateway:MaxBodyBytes", false)]
     [InlineData("/api/v1/keys", "Gateway:MaxBodyBytes", true)]
-    public async Task Who_sends_too_much_in_one_go_gets_the_answer_with_the_limit(
+    public async Task An_oversized_request_gets_an_error_that_states_the_limit(
         string path,
         string option,
         bool isChunked

@@ -106,7 +106,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     [InlineData("operator", "GET", "/api/v1/keys", 403)]
     [InlineData("operator", "GET", "/api/v1/audit", 403)]
     [InlineData("admin", "GET", "/api/v1/keys", 200)]
-    public async Task A_role_may_what_the_table_says(
+    public async Task Each_role_has_the_permissions_in_the_table(
         string role,
         string method,
         string path,
@@ -129,7 +129,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_key_for_some_models_may_touch_those_alone()
+    public async Task A_key_limited_to_some_models_can_access_only_those()
     {
         cluster.World.AddModel("team-a-one");
         cluster.World.AddModel("other");
@@ -155,7 +155,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_administrator_for_some_models_gets_no_key_for_others()
+    public async Task An_administrator_limited_to_some_models_gets_no_key_for_others()
     {
         await using var gateway = await StartAsync();
         var other = (await CreateAsync(gateway, "admin")).Key.Id;
@@ -186,7 +186,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_key_for_some_models_is_not_told_the_runs_of_others()
+    public async Task A_key_limited_to_some_models_does_not_see_the_runs_of_others()
     {
         await using var gateway = await StartAsync();
         var all = await gateway.GetAsync<ClusterStatus>("/api/v1/status");
@@ -263,7 +263,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_change_is_recorded_before_it_is_made_and_with_its_end()
+    public async Task A_change_is_audited_before_it_is_made_and_with_its_outcome()
     {
         cluster.World.AddModel("audited");
         await using var gateway = await StartAsync();
@@ -314,7 +314,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task On_loopback_without_configured_keys_a_shown_key_counts_and_none_is_needed()
+    public async Task On_loopback_without_configured_keys_a_presented_key_is_used_and_none_is_required()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var made = await CreateAsync(gateway, "predictor");
@@ -328,7 +328,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Requests_reach_no_file_and_no_address_by_name()
+    public async Task Requests_cannot_name_a_file_or_an_address_to_access()
     {
         await using var gateway = await StartAsync();
 
@@ -353,7 +353,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_cluster_token_ends_with_the_key_that_asked_for_it()
+    public async Task A_cluster_token_expires_with_the_key_that_requested_it()
     {
         await using var gateway = await StartAsync();
         var end = TimeProvider.System.GetUtcNow().AddSeconds(300);

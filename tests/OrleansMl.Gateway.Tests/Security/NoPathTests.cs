@@ -38,7 +38,7 @@ public sealed class NoPathTests(GatewayCluster cluster)
     ];
 
     [Fact]
-    public async Task Every_route_passes_over_places_that_its_caller_names()
+    public async Task Every_route_ignores_paths_and_addresses_supplied_by_its_caller()
     {
         var folder = Directory.CreateTempSubdirectory("oml-secret-").FullName;
         var secret = $"secret-{Guid.NewGuid():N}";

@@ -32,7 +32,7 @@ public sealed class TrustTests(GatewayCluster cluster)
     [Theory]
     [InlineData("Authorization", "Bearer " + Key)]
     [InlineData("X-Api-Key", Key)]
-    public async Task A_known_key_is_taken_in_either_header_and_its_name_kept(
+    public async Task A_known_key_is_accepted_in_either_header_and_its_name_is_kept(
         string header,
         string value
     )
@@ -115,7 +115,7 @@ public sealed class TrustTests(GatewayCluster cluster)
         GatewaySecurity.RequireKeysBeyondLoopback([urls], new SecurityOptions());
 
     [Fact]
-    public void An_entry_that_is_no_digest_is_rejected_without_showing_it()
+    public void An_entry_that_is_not_a_digest_is_rejected_without_showing_it()
     {
         var result = new OptionsCheck<SecurityOptions>($"{SecurityOptions.Section}:").Validate(
             null,
@@ -128,7 +128,7 @@ public sealed class TrustTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public void Limits_that_make_no_sense_are_rejected_by_key()
+    public void Invalid_limits_are_rejected_by_key()
     {
         var validator = new OptionsCheck<GatewayOptions>($"{GatewayOptions.Section}:");
 

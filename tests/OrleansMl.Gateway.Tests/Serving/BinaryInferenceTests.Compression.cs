@@ -11,7 +11,7 @@ public sealed partial class BinaryInferenceTests
     [InlineData("gzip")]
     [InlineData("deflate")]
     [InlineData("identity")]
-    public async Task Compressed_bodies_are_taken_and_given(string coding)
+    public async Task Compressed_bodies_are_accepted_and_returned(string coding)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-packed", "FP32", -1, 500);
@@ -42,7 +42,7 @@ public sealed partial class BinaryInferenceTests
     [InlineData("gzip", -1, 400)]
     [InlineData("deflate", -1, 400)]
     [InlineData("br", 10, 415)]
-    public async Task A_body_that_inflates_past_the_limit_or_cannot_be_is_rejected(
+    public async Task A_body_that_inflates_past_the_limit_or_is_corrupt_is_rejected(
         string coding,
         int zeros,
         int expected

@@ -127,7 +127,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
         $$$"""{"inputs":[{"name":"x","shape":{{{shape}}},"datatype":"{{{datatype}}}","parameters":{"binary_data_size":{{{size}}}}}]{{{more}}}}""";
 
     [Fact]
-    public async Task Binary_in_gives_json_out_unless_binary_is_asked_for()
+    public async Task A_binary_request_gets_a_JSON_response_unless_binary_is_requested()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-out");
@@ -210,7 +210,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_raw_text_is_one_element()
+    public async Task A_raw_string_is_one_element()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-text", "BYTES", -1, 1);
@@ -225,7 +225,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Classes_come_as_binary_texts_when_asked_for()
+    public async Task Classes_are_returned_as_binary_strings_on_request()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-classes");
@@ -276,7 +276,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Claims_that_overlap_and_data_given_twice_or_not_at_all_are_rejected()
+    public async Task Inconsistent_sizes_and_duplicate_or_missing_data_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-claims");
@@ -350,7 +350,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Parameters_with_a_meaning_reach_the_model_and_wrong_ones_are_rejected()
+    public async Task Known_parameters_reach_the_model_and_invalid_ones_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("bin-parameters");
@@ -416,7 +416,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     [InlineData("DELETE", "/v2/health/live", 405)]
     [InlineData("GET", "/v2/models/bin-none/versions/3", 404)]
     [InlineData("GET", "/v2/models/bin-none/ready", 404)]
-    public async Task Every_path_answers_errors_in_the_protocols_shape(
+    public async Task Every_path_returns_errors_in_the_protocols_format(
         string method,
         string path,
         int expected
@@ -438,7 +438,7 @@ public sealed partial class BinaryInferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_server_says_that_it_takes_binary_tensors()
+    public async Task The_server_advertises_binary_tensors()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

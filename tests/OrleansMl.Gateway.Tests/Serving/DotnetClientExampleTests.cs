@@ -11,7 +11,7 @@ public sealed class DotnetClientExampleTests(GatewayCluster cluster)
     [InlineData("FP32", "x=1.5,2,-3", "y = 1.5, 2, -3")]
     [InlineData("INT64", "x=7,8", "y = 7, 8")]
     [InlineData("BYTES", "x=Oslo,Rome", "y = Oslo, Rome")]
-    public async Task It_writes_what_the_model_answers(string datatype, string input, string line)
+    public async Task The_example_prints_the_prediction(string datatype, string input, string line)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var model = $"example-{datatype.ToLowerInvariant()}";
@@ -31,7 +31,12 @@ public sealed class DotnetClientExampleTests(GatewayCluster cluster)
     [InlineData("example", "z=1", 1, "'z'")]
     [InlineData("example", "x=Oslo", 1, "does not accept strings")]
     [InlineData("example", "x", 2, "usage")]
-    public async Task It_says_what_was_wrong(string model, string input, int expected, string says)
+    public async Task The_example_prints_the_error(
+        string model,
+        string input,
+        int expected,
+        string says
+    )
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "example", "FP32");
@@ -43,7 +48,7 @@ public sealed class DotnetClientExampleTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task It_gives_up_where_nobody_listens()
+    public async Task The_example_gives_up_if_no_server_listens()
     {
         var error = new StringWriter();
 

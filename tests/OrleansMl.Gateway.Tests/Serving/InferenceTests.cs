@@ -83,7 +83,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_request_is_answered_in_the_protocol_locally_or_by_the_grain(bool isLocal)
+    public async Task A_protocol_request_is_served_locally_or_by_the_grain(bool isLocal)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Predictor.Available = isLocal;
@@ -107,7 +107,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     [InlineData("in-route/versions/champion", "1")]
     [InlineData("in-route/versions/latest", "3")]
     [InlineData("in-route/versions/2", "2")]
-    public async Task The_champion_answers_unless_a_version_is_named(string path, string version)
+    public async Task The_champion_serves_unless_a_version_is_named(string path, string version)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-route", versions: 3, champion: 1);
@@ -118,7 +118,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_moved_alias_answers_the_next_request_of_this_gateway()
+    public async Task A_moved_alias_serves_the_next_request_of_this_gateway()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-moved", champion: 1);
@@ -181,7 +181,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_predictor_rejects_or_cannot_do_has_its_status()
+    public async Task Predictor_rejections_and_failures_have_their_status()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Predictor.Available = false;
@@ -351,7 +351,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Requests_at_a_time_never_see_each_others_tensors()
+    public async Task Concurrent_requests_never_see_each_others_tensors()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("in-many");
@@ -382,7 +382,7 @@ public sealed class InferenceTests(GatewayCluster cluster)
     [Theory]
     [InlineData("v2/models/in-time/infer", Body)]
     [InlineData("api/v1/models/in-time/predict", """{"instances":[{"x":[1,2]}]}""")]
-    public async Task A_calls_time_is_what_its_caller_waits_from_the_body_to_the_answer(
+    public async Task The_duration_of_a_call_spans_from_reading_the_body_to_the_response(
         string path,
         string body
     )

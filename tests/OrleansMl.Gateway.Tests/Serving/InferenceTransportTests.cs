@@ -17,7 +17,7 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
 
     [Theory]
     [MemberData(nameof(Datatypes))]
-    public async Task The_same_call_has_the_same_answer_over_each(string datatype)
+    public async Task The_same_call_has_the_same_response_over_each_transport(string datatype)
     {
         await using var gateway = await StartAsync();
         var model = $"same-{datatype.ToLowerInvariant()}";
@@ -74,7 +74,11 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     [InlineData("full", 429, "overloaded")]
     [InlineData("away", 503, "unavailable")]
     [InlineData("key", 400, "invalid_input")]
-    public async Task The_same_call_fails_alike_over_each(string fault, int status, string code)
+    public async Task The_same_call_fails_the_same_way_over_each_transport(
+        string fault,
+        int status,
+        string code
+    )
     {
         await using var gateway = await StartAsync();
         var model = $"fails-{fault}";
@@ -119,7 +123,7 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_is_asked_beside_the_tensors_arrives_over_each()
+    public async Task Request_parameters_arrive_over_each_transport()
     {
         await using var gateway = await StartAsync();
         InferenceParameters? seen = null;
@@ -165,7 +169,7 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_busy_model_is_asked_again_over_each()
+    public async Task A_busy_model_is_retried_over_each_transport()
     {
         await using var gateway = await StartAsync();
         var calls = 0;
@@ -188,7 +192,7 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_stream_answers_in_order_and_a_wrong_request_alone()
+    public async Task A_stream_responds_in_order_and_an_invalid_request_fails_alone()
     {
         await using var gateway = await StartAsync();
         GrpcWorld.AddEcho(cluster, "streamed", "FP32");

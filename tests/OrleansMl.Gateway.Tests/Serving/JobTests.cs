@@ -61,7 +61,7 @@ public sealed class JobTests(GatewayCluster cluster)
     [InlineData("{model: jr, dataset: jr-rows, split: validation}", 400)]
     [InlineData("{model: jr, dataset: jr-rows, keep: [y]}", 400)]
     [InlineData("{model: jr}", 400)]
-    public async Task What_can_not_be_run_is_not_accepted(string yaml, int status)
+    public async Task A_job_that_cannot_run_is_not_accepted(string yaml, int status)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("jr");
@@ -77,7 +77,7 @@ public sealed class JobTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_request_is_stored_as_checked_and_its_answer_comes_as_the_protocol_has_it()
+    public async Task A_request_is_stored_after_validation_and_its_response_follows_the_protocol()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("jq");
@@ -121,7 +121,7 @@ public sealed class JobTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Parts_are_downloaded_by_number_past_those_without_rows()
+    public async Task Parts_are_downloaded_by_number_skipping_empty_ones()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("jp");

@@ -15,7 +15,7 @@ public sealed class PipelineTests(GatewayCluster cluster)
         """;
 
     [Fact]
-    public async Task A_pipeline_is_checked_saved_and_shown_with_what_it_takes_and_gives()
+    public async Task A_pipeline_is_checked_saved_and_shown_with_its_inputs_and_outputs()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("pl-net");
@@ -42,7 +42,7 @@ public sealed class PipelineTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task JSON_is_taken_too_and_every_error_has_its_place()
+    public async Task JSON_is_accepted_too_and_every_error_has_its_location()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddModel("pl-json");
@@ -71,7 +71,11 @@ public sealed class PipelineTests(GatewayCluster cluster)
     [InlineData("GET", "/api/v1/pipelines/pl-absent", 404)]
     [InlineData("GET", "/api/v1/pipelines/Not%20A%20Name", 400)]
     [InlineData("PUT", "/api/v1/pipelines/Not%20A%20Name", 400)]
-    public async Task What_is_no_pipeline_is_rejected(string method, string path, int status)
+    public async Task A_document_that_is_not_a_pipeline_is_rejected(
+        string method,
+        string path,
+        int status
+    )
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

@@ -109,7 +109,7 @@ public sealed class PredictTests(GatewayCluster cluster)
     };
 
     [Fact]
-    public async Task Rows_of_named_features_become_one_tensor_a_feature()
+    public async Task Rows_of_named_features_become_one_tensor_per_feature()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var got = Add(
@@ -186,7 +186,7 @@ public sealed class PredictTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Scores_of_a_foreign_model_name_a_label_but_no_probability()
+    public async Task Scores_of_an_imported_model_give_a_label_but_no_probability()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add(
@@ -386,7 +386,7 @@ public sealed class PredictTests(GatewayCluster cluster)
     [InlineData("""{"instances":[{"age":[1,2],"city":"a","member":true}]}""", "got 2")]
     [InlineData("""{"instances":[{"age":1,"city":{},"member":true}]}""", "instances[0].city")]
     [InlineData("""{"instances":[{"age":1,"city":"a","member":2}]}""", "instances[0].member")]
-    public async Task A_wrong_example_is_rejected_by_its_place(string body, string named)
+    public async Task An_invalid_example_is_rejected_with_its_location(string body, string named)
     {
         await using var gateway = await TestGateway.StartAsync(
             cluster,

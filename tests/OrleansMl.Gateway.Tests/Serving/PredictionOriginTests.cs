@@ -16,7 +16,7 @@ public sealed class PredictionOriginTests(GatewayCluster cluster)
     [InlineData("/api/v1/models/paged/predict")]
     [InlineData("/api/v1/models/paged/versions/1/predict")]
     [InlineData("/api/v1/models/paged/feedback")]
-    public async Task A_browser_is_told_before_it_sends_a_key(string path)
+    public async Task A_preflight_succeeds_before_the_browser_sends_a_key(string path)
     {
         await using var gateway = await StartAsync(App);
         using var ask = Ask(HttpMethod.Options, path, App);
@@ -31,7 +31,7 @@ public sealed class PredictionOriginTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_page_reads_answers_refusals_and_when_to_ask_again()
+    public async Task A_page_can_read_responses_rejections_and_Retry_After()
     {
         await using var gateway = await StartAsync(App);
         GrpcWorld.AddEcho(cluster, "paged", "FP32");
@@ -56,7 +56,7 @@ public sealed class PredictionOriginTests(GatewayCluster cluster)
     [InlineData("*", App, "/api/v1/models/predict")]
     [InlineData("*", App, "/api/v1/keys")]
     [InlineData("*", App, "/console")]
-    public async Task Other_pages_and_all_that_is_no_prediction_stay_closed(
+    public async Task Other_origins_and_non_prediction_routes_stay_closed(
         string? named,
         string origin,
         string path
@@ -75,7 +75,7 @@ public sealed class PredictionOriginTests(GatewayCluster cluster)
     [InlineData("app.example.org")]
     [InlineData("https://app.example.org/")]
     [InlineData("https://*.example.org/page")]
-    public void What_is_no_origin_ends_the_start(string origin)
+    public void An_invalid_origin_fails_at_startup(string origin)
     {
         var result = new OptionsCheck<GatewayOptions>($"{GatewayOptions.Section}:").Validate(
             null,

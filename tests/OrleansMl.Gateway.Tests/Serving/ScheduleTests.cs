@@ -62,7 +62,10 @@ public sealed class ScheduleTests(GatewayCluster cluster)
     [InlineData("{cron: '@daily', batch: {model: sb, dataset: sb-rows, keep: [y]}}", 400)]
     [InlineData("{cron: '@daily', batch: {model: sb}}", 400)]
     [InlineData("{cron: 'x', batch: {model: sb, dataset: sb-rows}}", 400)]
-    public async Task What_can_not_be_run_or_read_is_neither_valid_nor_set(string body, int status)
+    public async Task An_unrunnable_or_unparsable_schedule_is_neither_valid_nor_saved(
+        string body,
+        int status
+    )
     {
         await using var gateway = await TestGateway.StartAsync(cluster, time: Time);
         Add("sb");
@@ -78,7 +81,7 @@ public sealed class ScheduleTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_valid_schedule_tells_when_it_would_fire_and_is_not_set()
+    public async Task Validating_a_schedule_returns_its_firing_times_and_does_not_save_it()
     {
         await using var gateway = await TestGateway.StartAsync(cluster, time: Time);
         Add("sc");

@@ -50,7 +50,7 @@ public sealed class SequenceTests(GatewayCluster cluster)
     [Theory]
     [InlineData("""{"sequence_id":1,"sequence_step":-1}""")]
     [InlineData("""{"sequence_id":1,"sequence_step":"2"}""")]
-    public async Task A_step_that_is_no_number_is_a_bad_request(string parameters)
+    public async Task A_non_numeric_step_is_a_bad_request(string parameters)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("seq-bad", new ServingPolicy { Sequences = Sequences });
@@ -78,7 +78,7 @@ public sealed class SequenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_call_of_a_sequence_names_no_prediction()
+    public async Task A_sequence_call_has_no_prediction_id()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         var traffic = new TrafficPolicy
@@ -109,7 +109,7 @@ public sealed class SequenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_cached_answer_says_so_over_HTTP_and_gRPC()
+    public async Task A_cached_response_is_marked_over_HTTP_and_gRPC()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         Add("cache-m", new ServingPolicy { Cache = new CachePolicy() });
@@ -143,7 +143,7 @@ public sealed class SequenceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_configuration_tells_of_sequences_and_cache()
+    public async Task The_configuration_describes_sequences_and_the_cache()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         Add("seq-config", new ServingPolicy { Sequences = Sequences, Cache = new CachePolicy() });

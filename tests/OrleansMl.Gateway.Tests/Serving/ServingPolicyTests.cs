@@ -54,7 +54,7 @@ public sealed class ServingPolicyTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_model_that_is_not_there_has_no_policy()
+    public async Task A_missing_model_has_no_policy()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

@@ -81,7 +81,7 @@ public sealed partial class TensorJsonTests
     }
 
     [Fact]
-    public void An_error_behind_numbers_is_placed_where_it_is()
+    public void An_error_after_numbers_has_the_correct_position()
     {
         const string Json =
             """{"inputs":[{"name":"x","shape":[3],"datatype":"FP32","data":[1,2,3]}],!}""";

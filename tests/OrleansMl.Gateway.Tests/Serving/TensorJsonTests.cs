@@ -126,7 +126,7 @@ public sealed partial class TensorJsonTests
     }
 
     [Fact]
-    public void Every_tensor_comes_back_from_its_json_flat_or_nested_whatever_the_order_of_members()
+    public void Every_tensor_round_trips_through_flat_or_nested_JSON_in_any_member_order()
     {
         (
             from tensor in Tensors
@@ -160,7 +160,7 @@ public sealed partial class TensorJsonTests
     }
 
     [Fact]
-    public void Binary_tensors_equal_those_of_json_and_come_back_whatever_stands_before_them()
+    public void Binary_tensors_equal_their_JSON_form_and_round_trip_at_any_offset()
     {
         (
             from tensor in Tensors
@@ -256,7 +256,7 @@ public sealed partial class TensorJsonTests
     [InlineData("fp32", "[1]", "[1]", "datatype", "fp32")]
     [InlineData("FP32", "[-1]", "[1]", "0 or more", "[-1]")]
     [InlineData("FP32", "[1000000000,1000000000,1000000000]", "[1]", "more elements", "body")]
-    public void A_wrong_tensor_is_rejected_naming_it_what_was_expected_and_what_came(
+    public void An_invalid_tensor_is_rejected_with_its_name_and_the_expected_and_actual_values(
         string datatype,
         string shape,
         string data,
@@ -297,7 +297,7 @@ public sealed partial class TensorJsonTests
         """{"inputs":[],"outputs":[{"name":"y","parameters":{"classification":0}}]}""",
         "classification"
     )]
-    public void A_wrong_request_is_rejected_naming_the_place(string json, string named)
+    public void An_invalid_request_is_rejected_with_the_location(string json, string named)
     {
         var error = Assert.Throws<InvalidInputException>(() => Parse(json));
 
@@ -305,7 +305,7 @@ public sealed partial class TensorJsonTests
     }
 
     [Fact]
-    public void Any_cut_or_changed_byte_is_rejected_or_read_and_never_fails_otherwise()
+    public void Any_truncated_or_mutated_request_is_rejected_or_parsed_and_never_fails_otherwise()
     {
         var valid = Encoding.UTF8.GetBytes(
             """{"id":"q","inputs":[{"name":"x","shape":[2,2],"datatype":"FP32","data":[[1,2.5],[3e1,-4]]},{"data":["a","é"],"name":"t","shape":[2],"datatype":"BYTES"}],"outputs":[{"name":"y","parameters":{"classification":2}}]}"""

@@ -10,7 +10,7 @@ namespace OrleansMl.Gateway.Tests.Serving;
 public sealed class TrafficTests(GatewayCluster cluster)
 {
     [Fact]
-    public async Task Traffic_is_shown_compared_and_commanded()
+    public async Task Traffic_is_shown_compared_and_controlled()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("traffic-m");
@@ -60,7 +60,7 @@ public sealed class TrafficTests(GatewayCluster cluster)
     [InlineData("POST", "traffic/canary", """{"action":"explode"}""")]
     [InlineData("GET", "traffic/comparison?confidence=much", null)]
     [InlineData("GET", "traffic/comparison?baseline=0", null)]
-    public async Task Nonsense_is_a_bad_request(string method, string path, string? body)
+    public async Task Invalid_input_is_a_bad_request(string method, string path, string? body)
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("traffic-n");
@@ -74,7 +74,7 @@ public sealed class TrafficTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_model_that_is_not_there_has_no_traffic()
+    public async Task A_missing_model_has_no_traffic()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 

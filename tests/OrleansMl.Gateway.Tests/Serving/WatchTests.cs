@@ -11,7 +11,7 @@ namespace OrleansMl.Gateway.Tests.Serving;
 public sealed class WatchTests(GatewayCluster cluster)
 {
     [Fact]
-    public async Task A_watched_models_statistics_and_alerts_are_read()
+    public async Task A_monitored_models_statistics_and_alerts_are_read()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("watch-m");
@@ -79,7 +79,7 @@ public sealed class WatchTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_model_that_is_not_there_or_not_watched_has_no_statistics()
+    public async Task A_missing_or_unmonitored_model_has_no_statistics()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("watch-not");
@@ -105,7 +105,7 @@ public sealed class WatchTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_answer_is_explained_beside_its_outputs()
+    public async Task An_explanation_is_returned_with_the_outputs()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         Add("watch-explained");

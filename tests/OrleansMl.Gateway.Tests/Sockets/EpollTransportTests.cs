@@ -17,7 +17,7 @@ public sealed class EpollTransportTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Large_bodies_come_back_as_they_were_sent_from_many_at_once()
+    public async Task Large_bodies_are_echoed_intact_to_many_concurrent_clients()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         await using var server = await EpollServer.StartAsync(EchoAsync);
@@ -57,7 +57,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task What_another_thread_did_for_a_request_continues_on_the_thread_that_read_it()
+    public async Task Work_finished_by_another_thread_continues_on_the_thread_that_read_the_request()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         await using var server = await EpollServer.StartAsync(async context =>
@@ -86,7 +86,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task What_comes_after_a_thread_has_ended_continues_on_the_pool()
+    public async Task Work_posted_after_a_thread_has_ended_continues_on_the_pool()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var loop = new EpollLoop(0, NullLogger.Instance);
@@ -100,7 +100,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task A_reader_that_does_not_read_holds_up_the_writer_and_not_memory()
+    public async Task A_stalled_reader_blocks_the_writer_and_does_not_grow_memory()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         const int Piece = 64 * 1024;
@@ -170,7 +170,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task A_client_that_resets_amid_its_body_is_an_abort_for_its_handler_alone()
+    public async Task A_client_reset_during_the_body_aborts_only_its_own_handler()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var error = new TaskCompletionSource<Exception>(
@@ -207,7 +207,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task A_client_that_ends_its_side_amid_a_request_is_told_or_closed()
+    public async Task A_client_that_half_closes_during_a_request_gets_an_error_or_is_closed()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         await using var server = await EpollServer.StartAsync(EchoAsync);
@@ -219,7 +219,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task Requests_sent_in_a_row_are_answered_in_their_order()
+    public async Task Pipelined_requests_are_answered_in_order()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         await using var server = await EpollServer.StartAsync(context =>
@@ -303,7 +303,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task A_stop_lets_what_began_end_and_takes_nothing_new()
+    public async Task Stopping_finishes_running_requests_and_accepts_no_new_ones()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -329,7 +329,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task It_listens_on_both_stacks_and_in_files_and_tells_callers_addresses()
+    public async Task The_transport_listens_on_IPv4_IPv6_and_Unix_sockets_and_reports_remote_addresses()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var folder = Directory.CreateTempSubdirectory("oml-epoll").FullName;
@@ -361,7 +361,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task An_address_in_use_is_rejected_and_one_left_is_free_again()
+    public async Task An_address_in_use_is_rejected_and_a_released_one_is_free_again()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var first = await EpollServer.StartAsync(EchoAsync);
@@ -377,7 +377,7 @@ public sealed class EpollTransportTests
     }
 
     [Fact]
-    public async Task Http2_works_on_it_too()
+    public async Task HTTP2_works_on_the_transport()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         // The client sends all of a body before it reads an answer.

@@ -5,7 +5,7 @@ namespace OrleansMl.Gateway.Tests.Sockets;
 public sealed class LoopSpinTimeTests
 {
     [Fact]
-    public void It_looks_each_time_while_that_pays()
+    public void The_loop_spins_every_time_while_spinning_succeeds()
     {
         var patience = new LoopSpinTime();
         for (var now = 0L; now < 100; now++)
@@ -16,7 +16,7 @@ public sealed class LoopSpinTimeTests
     }
 
     [Fact]
-    public void It_looks_for_as_long_as_it_says()
+    public void The_loop_spins_for_at_most_the_maximum_time()
     {
         var patience = new LoopSpinTime();
 
@@ -27,7 +27,7 @@ public sealed class LoopSpinTimeTests
     }
 
     [Fact]
-    public void In_vain_it_looks_ever_more_rarely_down_to_one_time_in_64()
+    public void Unsuccessful_spinning_backs_off_to_once_in_64_times()
     {
         var patience = new LoopSpinTime();
 
@@ -39,7 +39,7 @@ public sealed class LoopSpinTimeTests
     }
 
     [Fact]
-    public void One_event_in_time_makes_it_look_each_time_again()
+    public void One_event_during_a_spin_resets_the_backoff()
     {
         var patience = new LoopSpinTime();
         for (var i = 0; i < 9; i++)

@@ -6,7 +6,7 @@ namespace OrleansMl.Gateway.Tests.Sockets;
 public sealed class SendTurnTests
 {
     [Fact]
-    public void What_a_thread_writes_while_it_holds_is_sent_in_a_row_after_it()
+    public void Writes_during_a_turn_are_sent_together_after_it()
     {
         var sent = new List<int>();
         var before = 0;
@@ -31,7 +31,7 @@ public sealed class SendTurnTests
     }
 
     [Fact]
-    public void What_another_thread_writes_is_sent_at_once()
+    public void Writes_from_another_thread_are_sent_immediately()
     {
         var reader = new Reader();
         var turn = new SendTurn(reader);

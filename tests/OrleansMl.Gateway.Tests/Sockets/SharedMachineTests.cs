@@ -9,7 +9,7 @@ public sealed class SharedMachineTests
     [InlineData(1, 4)]
     [InlineData(2, 2)]
     [InlineData(9, 1)]
-    public async Task New_connections_go_to_the_part_of_the_threads_that_is_this_processs_share(
+    public async Task New_connections_go_only_to_this_processs_fraction_of_the_threads(
         int sharers,
         int threads
     )

@@ -14,7 +14,7 @@ public sealed class SocketTimesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_request_knows_when_it_came_however_late_it_is_read()
+    public async Task A_request_has_its_arrival_time_however_late_it_is_read()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var arrivals = new ConcurrentQueue<long>();
@@ -40,7 +40,7 @@ public sealed class SocketTimesTests
     }
 
     [Fact]
-    public async Task What_is_to_come_after_an_answer_finds_it_sent_also_among_others()
+    public async Task A_callback_after_a_response_runs_once_it_is_sent_even_among_other_responses()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The transport is Linux's.");
         var isSent = new BlockingCollection<bool>();

@@ -120,7 +120,7 @@ public sealed class RunEventTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_watch_that_breaks_with_its_silo_is_taken_up_where_it_was()
+    public async Task A_watch_that_breaks_with_its_silo_resumes_where_it_stopped()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddRun(

@@ -110,7 +110,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Json_with_the_configuration_is_taken_too()
+    public async Task A_JSON_body_with_the_configuration_is_accepted_too()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-json");
@@ -126,7 +126,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Every_error_of_a_configuration_has_its_place()
+    public async Task Every_configuration_error_has_its_location()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-errors");
@@ -155,7 +155,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_configuration_that_does_not_fit_its_data_is_rejected_with_its_place()
+    public async Task A_configuration_that_does_not_fit_its_data_is_rejected_with_its_location()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-misfit");
@@ -175,7 +175,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_dataset_that_is_not_there_and_a_body_that_is_no_yaml_are_rejected()
+    public async Task A_missing_dataset_and_a_body_that_is_not_YAML_are_rejected()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
@@ -208,7 +208,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_topic_that_is_not_there_is_rejected_before_anything_waits_for_its_events()
+    public async Task A_missing_topic_is_rejected_before_anything_waits_for_its_events()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         cluster.World.AddDataset("rn-events", versions: 1);
@@ -275,7 +275,7 @@ public sealed class RunTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Runs_on_the_same_rows_are_compared_in_the_asked_order()
+    public async Task Runs_on_the_same_rows_are_compared_in_the_requested_order()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         AddRun("rn-a", scores: [("test", 50, 0.8), ("validation", 10, 0.7)]);

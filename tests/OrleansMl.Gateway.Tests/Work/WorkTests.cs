@@ -13,7 +13,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Work_of_a_registered_kind_is_submitted_waited_for_and_its_file_fetched()
+    public async Task A_task_of_a_registered_type_is_submitted_and_awaited_and_its_file_is_fetched()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
 
@@ -55,7 +55,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Work_is_cancelled_and_resumed()
+    public async Task A_task_is_cancelled_and_resumed()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         await SubmitAsync(gateway, "sum?workId=w-stop", "numbers: []");
@@ -76,7 +76,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     [InlineData("absent", "{}", "invalid_input", "kind: expected sum, got 'absent'.")]
     [InlineData("sum?slots=0", "{}", "invalid_request", "slots")]
     [InlineData("sum?workId=No!", "{}", "invalid_request", "'No!' is not a work name")]
-    public async Task What_people_may_not_ask_for_is_rejected_in_a_sentence(
+    public async Task A_task_that_users_may_not_submit_is_rejected_with_an_explanation(
         string path,
         string document,
         string code,
@@ -97,7 +97,7 @@ public sealed class WorkTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Work_is_listed_by_phase_from_the_catalogue_alone()
+    public async Task Tasks_are_listed_by_phase_from_the_catalog_alone()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         foreach (var phase in new[] { WorkPhase.Running, WorkPhase.Failed })

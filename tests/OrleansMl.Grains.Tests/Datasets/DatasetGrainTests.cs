@@ -78,7 +78,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     }
 
     [Fact]
-    public async Task A_version_that_something_needs_is_not_deleted_and_the_error_names_who()
+    public async Task A_version_in_use_is_not_deleted_and_the_error_names_its_user()
     {
         var cluster = shared.Cluster;
         var dataset = cluster.Dataset(_dataset);
@@ -119,7 +119,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     }
 
     [Fact]
-    public async Task A_blocked_version_is_kept_but_neither_the_newest_nor_appended_to()
+    public async Task A_blocked_version_is_kept_but_is_neither_the_newest_nor_appended_to()
     {
         var cluster = shared.Cluster;
         var dataset = cluster.Dataset(_dataset);
@@ -174,7 +174,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     }
 
     [Fact]
-    public async Task Expectations_that_can_not_be_read_are_rejected_with_their_place()
+    public async Task Unparsable_expectations_are_rejected_with_their_location()
     {
         var dataset = shared.Cluster.Dataset(_dataset);
         await Assert.ThrowsAsync<NotFoundException>(() =>
@@ -195,7 +195,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Whatever_write_fails_repeated_commands_commit_once_and_delete_whole(
+    public async Task Repeated_commands_commit_once_and_delete_completely_whichever_write_fails(
         bool afterTheWrite
     )
     {

@@ -66,7 +66,7 @@ public sealed class DeletionRuleTests
     }
 
     [Fact]
-    public void Every_catalogue_kind_and_grain_state_belongs_to_a_rule_or_is_exempt()
+    public void Every_catalog_kind_and_grain_state_belongs_to_a_rule_or_is_exempt()
     {
         var states = typeof(DeletionGrain)
             .Assembly.GetTypes()

@@ -44,7 +44,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_event_is_answered_once_in_order()
+    public async Task Each_event_is_scored_once_in_order()
     {
         await PublishAsync("1", "2", "3", "4", "5");
 
@@ -54,7 +54,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_poison_event_is_a_dead_letter_and_its_neighbours_are_answered()
+    public async Task A_poison_event_becomes_a_dead_letter_and_its_neighbors_are_scored()
     {
         await PublishAsync("1", "2", "3");
 
@@ -69,7 +69,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_event_whose_answer_is_too_large_is_a_dead_letter_and_its_neighbours_are_answered()
+    public async Task An_event_with_an_oversized_prediction_becomes_a_dead_letter_and_its_neighbors_are_scored()
     {
         await Log.PutTopicAsync("out", new TopicSpec { Partitions = 1, MaxEventBytes = 1 }, Token);
         await PublishAsync("1", "2", "3");
@@ -89,7 +89,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failing_event_before_one_that_can_never_be_taken_is_not_tried_for_ever()
+    public async Task A_failing_event_before_an_invalid_one_is_not_retried_forever()
     {
         await PublishAsync("1", "2", "3");
 
@@ -117,7 +117,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failing_event_is_tried_as_often_as_it_may_and_then_dead()
+    public async Task A_failing_event_becomes_a_dead_letter_after_its_last_attempt()
     {
         await PublishAsync("1", "2");
         var handler = new Handler
@@ -135,7 +135,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failure_that_passes_is_no_dead_letter()
+    public async Task A_transient_failure_does_not_create_a_dead_letter()
     {
         await PublishAsync("1");
         var left = 2;
@@ -154,7 +154,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_model_that_is_unavailable_is_waited_for_beyond_the_tries()
+    public async Task An_unavailable_model_is_awaited_beyond_the_attempt_limit()
     {
         await PublishAsync("1");
         var left = 6;
@@ -188,7 +188,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Answers_wait_while_their_own_consumers_are_behind()
+    public async Task Predictions_wait_while_the_consumers_of_the_output_topic_lag()
     {
         await PublishAsync("1", "2", "3", "4", "5");
         var behind = new GroupId("out", "behind");
@@ -219,7 +219,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_dead_letter_tried_again_is_answered_once()
+    public async Task A_retried_dead_letter_is_scored_once()
     {
         await PublishAsync("1");
         var handler = new Handler { Fault = _ => new InvalidInputException("not yet") };

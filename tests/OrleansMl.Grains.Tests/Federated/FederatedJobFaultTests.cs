@@ -17,9 +17,7 @@ public sealed class FederatedJobFaultTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Each_write_of_the_job_may_fail_and_its_weights_and_counts_are_the_same(
-        bool after
-    )
+    public async Task Weights_and_counts_are_the_same_whichever_write_of_the_job_fails(bool after)
     {
         await using var world = await JobWorld.StartAsync();
         // States, rows and references of two rounds and a version.
@@ -29,7 +27,7 @@ public sealed class FederatedJobFaultTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Each_write_about_updates_and_rounds_may_fail_and_its_weights_and_counts_are_the_same(
+    public async Task Weights_and_counts_are_the_same_whichever_write_of_an_update_or_round_fails(
         bool after
     )
     {
@@ -70,7 +68,7 @@ public sealed class FederatedJobFaultTests
     }
 
     [Fact]
-    public async Task A_directory_that_begins_again_learns_of_the_open_rounds_again()
+    public async Task A_restarted_directory_relearns_the_open_rounds()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -85,7 +83,7 @@ public sealed class FederatedJobFaultTests
     }
 
     [Fact]
-    public async Task A_job_cancelled_while_its_start_trains_failed_when_its_silo_died_after_the_run_was_cancelled()
+    public async Task A_job_cancelled_during_its_initial_training_stays_cancelled_if_its_silo_dies_after_cancelling_the_run()
     {
         await using var world = await JobWorld.StartAsync();
         await TestRuns.ImportAsync(world.Cluster);

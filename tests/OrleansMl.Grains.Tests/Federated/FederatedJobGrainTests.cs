@@ -43,7 +43,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task The_same_definition_is_one_job_and_another_of_its_name_is_rejected()
+    public async Task The_same_definition_is_the_same_job_and_a_different_one_with_its_name_is_rejected()
     {
         await using var world = await JobWorld.StartAsync();
         var first = await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -142,7 +142,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task A_cancelled_job_drops_its_round_and_takes_no_update_any_more()
+    public async Task A_cancelled_job_drops_its_round_and_accepts_no_more_updates()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -162,7 +162,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task Versions_are_registered_every_so_many_rounds_and_after_the_last()
+    public async Task Versions_are_registered_every_N_rounds_and_after_the_last()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
@@ -188,7 +188,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task Work_that_fails_permanently_fails_its_round_and_work_that_may_be_repeated_is()
+    public async Task A_permanent_aggregation_failure_fails_the_round_and_a_transient_one_is_retried()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));
@@ -210,7 +210,7 @@ public sealed class FederatedJobGrainTests
     }
 
     [Fact]
-    public async Task A_database_that_was_unavailable_moves_the_end_of_the_round()
+    public async Task A_database_outage_extends_the_deadline_of_the_round()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(

@@ -42,7 +42,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_job_without_a_start_begins_with_what_its_configuration_trains()
+    public async Task A_job_without_a_start_version_begins_with_the_model_that_its_configuration_trains()
     {
         await using var world = await JobWorld.StartAsync();
         await TestRuns.ImportAsync(world.Cluster);
@@ -60,7 +60,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_change_holds_from_the_next_round_on_and_what_must_stay_is_rejected()
+    public async Task A_change_applies_from_the_next_round_and_immutable_settings_are_rejected()
     {
         await using var world = await JobWorld.StartAsync();
         var spec = JobWorld.Spec("phones");
@@ -98,7 +98,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task Drawn_devices_have_the_labels_sit_out_and_are_the_same_for_the_same_seed()
+    public async Task Sampled_devices_match_the_labels_sit_out_afterward_and_are_the_same_for_the_same_seed()
     {
         await using var world = await JobWorld.StartAsync();
         foreach (var platform in (string[])["android", "web"])
@@ -154,7 +154,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_round_for_which_too_few_devices_are_there_waits_for_more()
+    public async Task A_round_with_too_few_available_devices_waits_for_more()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
@@ -182,7 +182,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_buffered_job_counts_what_was_made_from_older_weights_in_the_open_round()
+    public async Task A_buffered_job_counts_updates_from_older_weights_in_the_open_round()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
@@ -297,7 +297,7 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
-    public async Task A_round_names_the_former_weights_that_are_still_there()
+    public async Task A_round_lists_the_earlier_weights_that_are_still_stored()
     {
         await using var world = await JobWorld.StartAsync(configure: services =>
             services.Configure<FederatedOptions>(options => options.KeepBases = 3)

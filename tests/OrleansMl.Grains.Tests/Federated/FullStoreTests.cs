@@ -11,7 +11,7 @@ public sealed class FullStoreTests
     [Theory]
     [InlineData("mean")]
     [InlineData("median")]
-    public async Task However_long_a_store_is_full_the_round_waits_for_it(string rule)
+    public async Task A_round_waits_for_as_long_as_the_store_is_full(string rule)
     {
         await using var world = await JobWorld.StartAsync(realWork: true);
         var expected = await RunAsync(world, "undisturbed", rule);

@@ -17,7 +17,7 @@ public sealed class JobClustersTests
     private const string Bias = "heads.y.0.bias";
 
     [Fact]
-    public async Task Each_model_follows_its_own_devices_and_is_registered_by_itself()
+    public async Task Each_model_follows_its_own_devices_and_is_registered_separately()
     {
         var evaluator = new BiasEvaluator(right: 10);
         await using var world = await StartAsync(evaluator);
@@ -127,7 +127,7 @@ public sealed class JobClustersTests
     }
 
     [Fact]
-    public async Task Where_masks_hide_the_choice_the_mean_is_over_all_devices_of_the_round()
+    public async Task With_secure_aggregation_each_model_averages_over_all_devices_of_the_round()
     {
         await using var world = await StartAsync();
         await world.SubmitAsync(SecureJobTests.Spec("phones") with { Model = Spec().Model });
@@ -151,7 +151,7 @@ public sealed class JobClustersTests
     }
 
     [Fact]
-    public async Task A_job_whose_updates_no_gateway_takes_fails_before_its_first_round()
+    public async Task A_job_whose_updates_exceed_the_gateway_limit_fails_before_its_first_round()
     {
         await using var world = await JobWorld.StartAsync(
             realWork: true,
@@ -169,7 +169,7 @@ public sealed class JobClustersTests
     }
 
     [Fact]
-    public async Task The_number_of_models_stays()
+    public async Task The_number_of_models_cannot_change()
     {
         await using var world = await StartAsync();
         var job = await world.SubmitAsync(Spec());

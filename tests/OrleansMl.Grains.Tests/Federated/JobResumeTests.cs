@@ -14,7 +14,7 @@ public sealed class JobResumeTests
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public async Task A_job_whose_devices_are_offline_waits_and_continues_when_they_come()
+    public async Task A_job_whose_devices_are_offline_waits_and_continues_when_they_return()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(Spec(static stop => stop));
@@ -35,7 +35,7 @@ public sealed class JobResumeTests
     }
 
     [Fact]
-    public async Task A_job_whose_drawn_devices_are_offline_draws_others_however_often()
+    public async Task A_job_whose_sampled_devices_are_offline_keeps_sampling_others()
     {
         await using var world = await JobWorld.StartAsync();
         await world.Devices.RegisterManyAsync(

@@ -47,7 +47,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task A_job_continues_from_another_ones_version_with_devices_that_train_by_themselves()
+    public async Task A_job_continues_from_another_jobs_version_with_devices_that_use_their_own_trainer()
     {
         await using var world = await JobWorld.StartAsync(
             realWork: true,
@@ -75,7 +75,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task Weights_that_stay_on_the_devices_stay_as_they_were_here()
+    public async Task Weights_that_stay_on_the_devices_are_unchanged_on_the_server()
     {
         await using var world = await JobWorld.StartAsync(
             realWork: true,
@@ -102,7 +102,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task A_buffer_counts_an_update_the_less_the_older_the_weights_are_that_it_began_with()
+    public async Task A_buffered_job_gives_less_weight_to_updates_from_older_weights()
     {
         await using var world = await JobWorld.StartAsync(realWork: true);
         await world.SubmitAsync(
@@ -139,7 +139,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task With_durability_memory_updates_are_written_when_their_leaf_is_sealed()
+    public async Task With_memory_durability_updates_are_written_when_their_leaf_is_sealed()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(InMemory("phones"));
@@ -164,7 +164,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task With_durability_memory_a_leaf_that_dies_takes_its_updates_and_the_round_continues()
+    public async Task With_memory_durability_a_dead_leaf_loses_its_updates_and_the_round_continues()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(InMemory("phones"));
@@ -183,7 +183,7 @@ public sealed class JobStrategiesTests
     }
 
     [Fact]
-    public async Task Devices_that_come_by_themselves_sit_out_after_a_round_in_which_they_counted()
+    public async Task Self_selected_devices_sit_out_after_a_round_in_which_they_counted()
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(

@@ -14,7 +14,7 @@ public sealed class LostLedgerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_round_gets_the_time_back_for_which_no_update_could_count(bool fails)
+    public async Task A_round_is_extended_by_the_time_in_which_no_update_could_be_stored(bool fails)
     {
         await using var world = await JobWorld.StartAsync();
         var round = await OpenAsync(world);
@@ -25,7 +25,7 @@ public sealed class LostLedgerTests
     }
 
     [Fact]
-    public async Task A_round_failed_whose_job_s_row_had_waited_for_the_database()
+    public async Task A_round_is_extended_while_the_jobs_catalog_write_waits_for_the_database()
     {
         await using var world = await JobWorld.StartAsync();
         var round = await OpenAsync(world);
@@ -49,7 +49,7 @@ public sealed class LostLedgerTests
     }
 
     [Fact]
-    public async Task A_round_failed_whose_moved_end_died_with_its_grain()
+    public async Task A_round_is_extended_after_an_outage_even_if_its_grain_was_deactivated()
     {
         await using var world = await JobWorld.StartAsync();
         var round = await OpenAsync(world);

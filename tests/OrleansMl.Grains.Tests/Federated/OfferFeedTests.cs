@@ -10,7 +10,7 @@ namespace OrleansMl.Grains.Tests.Federated;
 public sealed class OfferFeedTests
 {
     [Fact]
-    public async Task Only_silos_to_which_devices_come_get_shares_of_open_rounds()
+    public async Task Only_silos_with_device_check_ins_get_quotas_for_open_rounds()
     {
         await using var cluster = await GrainCluster.StartAsync(
             static services => services.AddSingleton<IOfferSink, Sink>(),

@@ -123,7 +123,7 @@ public sealed class PrivacyBudgetTests
     }
 
     [Fact]
-    public async Task Whoever_submitted_a_job_cannot_approve_its_proposal()
+    public async Task The_submitter_of_a_job_cannot_approve_its_proposal()
     {
         await using var world = await JobWorld.StartAsync();
         await Training.TestRuns.ImportAsync(world.Cluster);

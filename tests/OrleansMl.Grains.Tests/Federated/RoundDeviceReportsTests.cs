@@ -10,7 +10,7 @@ namespace OrleansMl.Grains.Tests.Federated;
 public sealed class RoundDeviceReportsTests
 {
     [Fact]
-    public async Task A_round_s_record_says_at_which_step_devices_were_lost()
+    public async Task A_rounds_record_says_at_which_step_devices_were_lost()
     {
         await using var world = await JobWorld.StartAsync(silos: 2);
         await world.Devices.RegisterAsync(
@@ -64,7 +64,7 @@ public sealed class RoundDeviceReportsTests
     }
 
     [Fact]
-    public void Counts_that_come_late_or_again_change_nothing()
+    public void Late_or_repeated_counts_change_nothing()
     {
         var told = new RoundDeviceReports();
         told.Take("a", Told(5, rejected: 2));

@@ -20,7 +20,7 @@ public sealed class RoundRulesTests
     ]);
 
     [Fact]
-    public async Task With_the_median_a_device_that_lies_cannot_move_the_weights()
+    public async Task With_the_median_a_malicious_device_cannot_move_the_weights()
     {
         await using var world = await RoundsWorld.StartAsync(
             2,
@@ -42,7 +42,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task With_central_privacy_updates_are_clipped_and_the_weights_have_the_noise_that_was_asked_for()
+    public async Task With_central_privacy_updates_are_clipped_and_the_weights_have_the_requested_noise()
     {
         const double Clip = 2;
         const double Noise = 0.5;
@@ -114,7 +114,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task A_round_that_would_pass_the_privacy_budget_tells_nothing()
+    public async Task A_round_that_would_exceed_the_privacy_budget_reveals_nothing()
     {
         await using var world = await RoundsWorld.StartAsync(
             1,
@@ -138,7 +138,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task An_update_that_is_far_longer_or_points_elsewhere_than_the_last_round_is_rejected()
+    public async Task An_update_with_a_far_larger_norm_or_another_direction_than_the_last_round_is_rejected()
     {
         await using var world = await RoundsWorld.StartAsync(
             1,
@@ -164,7 +164,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task A_job_whose_weights_nothing_can_score_is_rejected_before_its_first_round()
+    public async Task A_job_whose_weights_cannot_be_evaluated_is_rejected_before_its_first_round()
     {
         await using var world = await RoundsWorld.StartAsync(1, Start);
         var spec = world.Spec with
@@ -244,7 +244,7 @@ public sealed class RoundRulesTests
     }
 
     [Fact]
-    public async Task With_local_privacy_updates_count_as_long_as_the_devices_noise_made_them()
+    public async Task With_local_privacy_noisy_updates_are_not_clipped()
     {
         await using var world = await RoundsWorld.StartAsync(
             1,

@@ -83,7 +83,7 @@ public sealed class RoundsOverSilosTests
     }
 
     [Fact]
-    public async Task An_update_whose_answer_was_lost_counts_once_and_so_does_its_repeat()
+    public async Task An_update_whose_response_was_lost_counts_once_despite_its_retry()
     {
         var start = Weights(7);
         await using var world = await RoundsWorld.StartAsync(1, start);
@@ -105,7 +105,7 @@ public sealed class RoundsOverSilosTests
     }
 
     [Fact]
-    public async Task A_leaf_that_fails_while_it_is_sealed_gives_the_same_sum_when_asked_again()
+    public async Task A_leaf_that_fails_during_sealing_gives_the_same_sum_on_retry()
     {
         var start = Weights(7);
         await using var world = await RoundsWorld.StartAsync(1, start);

@@ -17,7 +17,7 @@ public sealed class SecrecyTests
     private const int Values = 4;
 
     [Fact]
-    public async Task Nothing_that_grains_get_or_anybody_stores_holds_a_device_s_update()
+    public async Task No_grain_call_or_stored_data_contains_a_devices_update()
     {
         var (calls, stored) = (new ConcurrentQueue<byte[]>(), new ConcurrentQueue<byte[]>());
         await using var world = await JobWorld.StartAsync(

@@ -48,7 +48,7 @@ public sealed class SecureJobTests
     [InlineData(SecureStep.Shares)]
     [InlineData(SecureStep.Update)]
     [InlineData(SecureStep.Unmask)]
-    public async Task A_device_that_vanishes_before_any_step_leaves_the_mean_of_those_whose_updates_came(
+    public async Task A_device_dropping_out_at_any_step_leaves_the_mean_of_the_received_updates(
         SecureStep gone
     )
     {
@@ -130,7 +130,9 @@ public sealed class SecureJobTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_end_of_each_step_may_fail_and_the_leaf_die_after_it(bool after)
+    public async Task The_weights_are_unchanged_if_the_end_of_each_step_fails_and_the_leaf_dies_after_it(
+        bool after
+    )
     {
         await using var world = await JobWorld.StartAsync(realWork: true);
         var expected = await RunAsync("undisturbed", _ => Task.CompletedTask);
@@ -200,7 +202,7 @@ public sealed class SecureJobTests
     }
 
     [Fact]
-    public async Task With_central_privacy_the_devices_make_the_noise_together()
+    public async Task With_central_privacy_the_devices_add_the_noise_together()
     {
         const int Elements = 20_000;
         const double Clip = 2;

@@ -10,7 +10,7 @@ public sealed class SiloDeviceQuotasTests
     [InlineData(130, 3)]
     [InlineData(5, 8)]
     [InlineData(100_000, 16)]
-    public void Devices_that_all_come_to_one_silo_are_all_accepted(int target, int silos)
+    public void Devices_that_all_check_in_at_one_silo_are_all_accepted(int target, int silos)
     {
         var shares = new SiloDeviceQuotas(target);
         for (var silo = 0; silo < silos; silo++)
@@ -28,7 +28,7 @@ public sealed class SiloDeviceQuotasTests
     }
 
     [Fact]
-    public void Shares_never_add_up_to_more_than_the_round_wants()
+    public void Quotas_never_add_up_to_more_than_the_round_needs()
     {
         var shares = new SiloDeviceQuotas(100);
         var random = new Random(5);
@@ -44,7 +44,7 @@ public sealed class SiloDeviceQuotasTests
     }
 
     [Fact]
-    public void A_directory_that_begins_again_continues_from_what_silos_did()
+    public void A_restarted_directory_continues_from_the_reports_of_the_silos()
     {
         var shares = new SiloDeviceQuotas(100);
 

@@ -33,7 +33,7 @@ public sealed class FlowGrainTests
     private static readonly TimeSpan Ten = TimeSpan.FromMinutes(10);
 
     [Fact]
-    public async Task A_run_does_its_steps_and_the_same_again_is_only_looked_at()
+    public async Task A_run_executes_its_steps_and_an_identical_run_reuses_their_results()
     {
         await using var world = await StartAsync(slots: 1);
         var flow = Flow(world);
@@ -101,7 +101,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task Whatever_dies_between_two_writes_each_time_and_version_makes_just_one_run()
+    public async Task Each_time_and_version_starts_exactly_one_run_despite_a_crash_between_any_two_writes()
     {
         await using var world = await StartAsync(slots: 0);
         var faults = world.Cluster.Faults;
@@ -156,7 +156,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task Each_event_has_its_run_in_turn_and_what_cant_be_taken_yet_comes_again()
+    public async Task Each_event_gets_its_run_in_order_and_one_that_cannot_be_accepted_yet_is_redelivered()
     {
         var groups = DispatchProxy.Create<IConsumerGroups, SeenGroups>();
         var seen = ((SeenGroups)(object)groups).Groups;
@@ -245,7 +245,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task A_run_from_a_step_on_has_the_results_before_it_and_backfills_run_once_for_each_version()
+    public async Task A_run_from_a_step_reuses_earlier_results_and_backfills_run_once_for_each_version()
     {
         await using var world = await StartAsync(slots: 2);
         var people = world.Cluster.Dataset("people");
@@ -292,7 +292,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task Data_that_comes_while_its_flow_looks_for_it_keeps_neither_waiting()
+    public async Task Data_that_arrives_while_its_flow_polls_for_it_causes_no_deadlock()
     {
         await using var world = await StartAsync(slots: 0);
         var people = world.Cluster.Dataset("people");
@@ -315,7 +315,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task Blocked_rows_are_no_cause_until_they_are_let_through()
+    public async Task Blocked_rows_do_not_trigger_a_run_until_they_are_unblocked()
     {
         await using var world = await StartAsync(slots: 0);
         var people = world.Cluster.Dataset("people");
@@ -349,7 +349,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task A_backfill_that_failed_continues_when_it_is_asked_for_again_and_a_new_flow_of_the_name_has_runs_of_its_own()
+    public async Task A_failed_backfill_continues_when_resubmitted_and_a_recreated_flow_has_its_own_runs()
     {
         await using var world = await StartAsync(slots: 1);
         var people = world.Cluster.Dataset("people");
@@ -412,7 +412,7 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
-    public async Task What_became_due_while_the_machine_slept_runs_when_it_wakes()
+    public async Task Runs_that_became_due_while_the_machine_slept_start_when_it_wakes()
     {
         await using var world = await StartAsync(slots: 0);
         await SetAsync(world, Clock);

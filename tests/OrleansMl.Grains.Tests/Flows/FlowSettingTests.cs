@@ -10,7 +10,7 @@ public sealed class FlowSettingTests
     private const string Count = "a: { do: count, with: { to: 1 } }";
 
     [Fact]
-    public async Task What_is_wrong_with_a_step_is_told_also_beside_values_that_a_run_brings()
+    public async Task A_step_error_is_reported_even_if_the_step_uses_run_time_values()
     {
         await using var world = await StartAsync(slots: 0);
 
@@ -47,7 +47,7 @@ public sealed class FlowSettingTests
     }
 
     [Fact]
-    public async Task Flows_that_would_begin_each_other_for_ever_are_rejected_with_their_circle()
+    public async Task Flows_that_would_trigger_each_other_forever_are_rejected_with_the_cycle()
     {
         await using var world = await StartAsync(slots: 0);
         await AfterAsync("b", "a");

@@ -51,7 +51,7 @@ public sealed class LimitGrainTests
     }
 
     [Fact]
-    public async Task Two_silos_together_let_through_what_one_alone_would()
+    public async Task Two_silos_together_admit_as_much_as_one_alone()
     {
         await using var cluster = await GrainCluster.StartAsync(null, TwoSilos);
         using var a = Gateway(cluster, 0);
@@ -77,7 +77,7 @@ public sealed class LimitGrainTests
     }
 
     [Fact]
-    public async Task A_quota_survives_the_activation_and_a_killed_silo_and_is_never_passed()
+    public async Task A_quota_survives_reactivation_and_a_killed_silo_and_is_never_exceeded()
     {
         await using var cluster = await GrainCluster.StartAsync(null, TwoSilos);
         var a = Gateway(cluster, 0);
@@ -108,7 +108,7 @@ public sealed class LimitGrainTests
     }
 
     [Fact]
-    public async Task What_is_used_without_a_quota_is_counted_in_the_flush_time()
+    public async Task Usage_without_a_quota_is_counted_within_the_flush_period()
     {
         await using var cluster = await GrainCluster.StartAsync();
         using var silo = Gateway(cluster, 0);

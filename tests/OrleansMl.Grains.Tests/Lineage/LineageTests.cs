@@ -20,7 +20,7 @@ public sealed class LineageTests
     private static CancellationToken Cancel => GrainCluster.Cancel;
 
     [Fact]
-    public async Task Versions_are_followed_back_to_their_files_and_on_to_what_was_made_of_them()
+    public async Task Lineage_leads_back_to_the_files_of_a_version_and_forward_to_what_was_derived_from_it()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var file = TestModels.Artifact("upload");
@@ -65,7 +65,7 @@ public sealed class LineageTests
     }
 
     [Fact]
-    public async Task The_same_work_again_finds_the_result_unless_it_is_to_be_done_again()
+    public async Task An_identical_task_reuses_the_result_unless_a_rerun_is_requested()
     {
         await using var cluster = await GrainCluster.StartAsync(services =>
         {

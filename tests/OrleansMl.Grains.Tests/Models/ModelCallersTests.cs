@@ -7,7 +7,7 @@ namespace OrleansMl.Grains.Tests.Models;
 public sealed class ModelCallersTests
 {
     [Fact]
-    public async Task A_version_that_callers_cannot_take_gets_no_calls_until_the_alias_is_moved()
+    public async Task An_incompatible_version_gets_no_calls_until_the_alias_is_moved()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var model = cluster.Model("churn");

@@ -14,7 +14,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     private readonly string _model = shared.NewName();
 
     [Fact]
-    public async Task Versions_count_from_one_and_the_same_command_gives_the_first_answer()
+    public async Task Versions_count_from_one_and_a_repeated_command_returns_the_first_response()
     {
         var cluster = shared.Cluster;
         var model = cluster.Model(_model);
@@ -79,7 +79,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task The_champion_moves_only_to_a_version_that_keeps_the_rules()
+    public async Task The_champion_moves_only_to_a_version_that_passes_the_rules()
     {
         var cluster = shared.Cluster;
         var model = cluster.Model(_model);
@@ -139,7 +139,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task A_signature_that_allows_missing_values_where_none_can_be_told_is_rejected()
+    public async Task A_signature_that_allows_missing_values_in_a_type_that_cannot_represent_them_is_rejected()
     {
         var cluster = shared.Cluster;
         var registration = TestModels.Registration("c1");
@@ -170,7 +170,7 @@ public sealed class ModelGrainTests(SharedCluster shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task An_alias_moves_with_history_and_only_from_where_it_is_expected()
+    public async Task An_alias_moves_with_history_and_only_from_the_expected_version()
     {
         var cluster = shared.Cluster;
         var model = cluster.Model(_model);

@@ -12,7 +12,7 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
     private IModelGrain Model => shared.Cluster.Model(_model);
 
     [Fact]
-    public async Task Callers_get_only_what_somebody_else_has_approved()
+    public async Task Callers_get_only_versions_that_someone_else_has_approved()
     {
         await RegisterAsync("c1");
         var pinned = await Model.SetReviewAsync(
@@ -44,7 +44,7 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
     }
 
     [Fact]
-    public async Task A_promotion_rule_proposes_where_people_decide_and_the_owner_alone_does()
+    public async Task A_promotion_rule_only_proposes_when_approval_is_required_and_only_the_owner_decides()
     {
         await RegisterAsync("c1");
         await Model.SetReviewAsync(

@@ -17,7 +17,7 @@ public sealed class ModelWatchGrainTests
     private static readonly float[] Digits = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 
     [Fact]
-    public async Task Calls_by_all_silos_are_counted_once_beside_the_training_data()
+    public async Task Calls_on_all_silos_are_counted_once_and_compared_with_the_training_data()
     {
         await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy, silos: 2);
         await watched.CallAsync(Digits, silo: 0);
@@ -164,7 +164,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task Versions_that_nobody_calls_any_more_make_room_for_further_ones()
+    public async Task Versions_without_calls_are_evicted_for_new_ones()
     {
         await using var watched = await WatchedCluster.StartAsync(
             WatchedCluster.Policy,
@@ -190,7 +190,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task A_window_whose_write_fails_is_closed_by_the_next_try_with_the_same_counts()
+    public async Task A_window_whose_write_fails_is_closed_by_the_next_attempt_with_the_same_counts()
     {
         foreach (var afterTheWrite in new[] { false, true })
         {
@@ -222,7 +222,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task Other_bins_begin_counting_again_and_without_the_section_nothing_is_counted()
+    public async Task Changed_bins_restart_counting_and_without_the_section_nothing_is_counted()
     {
         await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy);
         await watched.CallAsync(Digits);
@@ -246,7 +246,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task Sampled_calls_become_versions_of_a_dataset_and_wait_while_they_cannot()
+    public async Task Sampled_calls_become_dataset_versions_and_wait_while_they_cannot_be_stored()
     {
         await using var watched = await WatchedCluster.StartAsync(
             WatchedCluster.Policy with
@@ -277,7 +277,7 @@ public sealed class ModelWatchGrainTests
     }
 
     [Fact]
-    public async Task A_payload_dataset_that_is_full_is_begun_again_and_its_oldest_versions_go()
+    public async Task A_full_payload_dataset_starts_over_and_its_oldest_versions_are_deleted()
     {
         await using var watched = await WatchedCluster.StartAsync(
             WatchedCluster.Policy with

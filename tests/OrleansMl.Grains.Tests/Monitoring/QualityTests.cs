@@ -60,7 +60,7 @@ public sealed class QualityTests
     }
 
     [Fact]
-    public async Task An_outcome_that_comes_before_its_prediction_is_written_is_joined_when_it_is()
+    public async Task An_outcome_that_arrives_before_its_prediction_is_stored_is_joined_later()
     {
         await using var watched = await StartAsync(Policy);
         var ids = await CallAsync(watched, "", 0.8f);
@@ -80,7 +80,7 @@ public sealed class QualityTests
     }
 
     [Fact]
-    public async Task Outcomes_of_what_is_not_kept_or_of_another_kind_or_late_are_told_apart()
+    public async Task Unknown_mismatched_and_late_outcomes_are_distinguished()
     {
         await using var watched = await StartAsync(Policy);
         var ids = await CallAsync(watched, "", 0.8f);

@@ -6,7 +6,7 @@ namespace OrleansMl.Grains.Tests.Operations;
 public sealed class LongPollTests
 {
     [Fact]
-    public async Task A_silo_that_stops_does_not_wait_for_calls_that_wait_for_a_change()
+    public async Task A_stopping_silo_does_not_wait_for_long_polls()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var directory = cluster.Grains.GetGrain<IFederatedDirectoryGrain>(

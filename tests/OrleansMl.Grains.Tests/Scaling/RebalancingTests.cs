@@ -49,7 +49,7 @@ public sealed class RebalancingTests
     }
 
     [Fact]
-    public async Task Round_leaves_never_move_and_other_grains_than_ours_keep_their_placement()
+    public async Task Round_leaves_never_move_and_foreign_grains_keep_their_placement()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var silo = cluster.Inner.Silos[0];

@@ -40,7 +40,7 @@ public sealed class ApiKeyRingGrainTests
     }
 
     [Fact]
-    public async Task Every_silo_acts_by_a_change_when_it_is_answered()
+    public async Task Every_silo_applies_a_change_before_it_is_acknowledged()
     {
         await using var cluster = await GrainCluster.StartAsync(null, TwoSilos);
 
@@ -74,7 +74,7 @@ public sealed class ApiKeyRingGrainTests
     }
 
     [Fact]
-    public async Task A_revocation_with_the_id_of_another_command_is_rejected_not_called_done()
+    public async Task A_revocation_with_the_id_of_another_command_is_rejected_and_not_reported_as_done()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await Ring(cluster).CreateAsync(New("a", "s1"), Cancel);

@@ -62,7 +62,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task A_token_opens_what_its_role_may_and_nothing_that_declares_nothing()
+    public async Task A_token_allows_what_its_role_permits_and_no_method_without_declared_access()
     {
         var cluster = shared.Cluster;
         await RegisterAsync(cluster, "m");
@@ -103,7 +103,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task A_clients_change_is_recorded_before_and_after_under_the_tokens_name()
+    public async Task A_clients_change_is_audited_before_and_after_under_the_tokens_name()
     {
         var cluster = shared.Cluster;
         await RegisterAsync(cluster, "moved");
@@ -187,7 +187,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task A_token_for_some_models_opens_those_alone()
+    public async Task A_token_limited_to_some_models_allows_only_those()
     {
         var cluster = shared.Cluster;
         await RegisterAsync(cluster, "shop-a");
@@ -265,7 +265,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task What_a_client_writes_into_the_context_proves_nothing()
+    public async Task Context_values_written_by_a_client_prove_nothing()
     {
         var cluster = shared.Cluster;
         var proof = Of<ClusterKeyRing>(cluster).Proof!;
@@ -278,7 +278,7 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
     }
 
     [Fact]
-    public async Task A_rotated_key_s_tokens_live_until_they_expire_and_the_key_then_goes()
+    public async Task Tokens_of_a_rotated_key_stay_valid_until_they_expire_and_then_the_key_is_removed()
     {
         await using var cluster = await StartAsync();
         await RegisterAsync(cluster, "m");

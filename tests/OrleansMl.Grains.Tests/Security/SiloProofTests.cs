@@ -51,7 +51,7 @@ public sealed class SiloProofTests
         );
 
     [Fact]
-    public async Task A_call_gets_the_proof_and_the_caller_s_context_stays_without_it()
+    public async Task A_call_gets_the_proof_without_changing_the_callers_context()
     {
         var call = new GrainCallContext(FakeRequest.Of(nameof(IModelGrain.GetAsync)), null, Grain);
 
@@ -62,7 +62,7 @@ public sealed class SiloProofTests
     }
 
     [Fact]
-    public async Task A_call_of_a_client_s_object_goes_without_the_proof_whatever_the_caller_holds()
+    public async Task A_call_to_a_client_object_never_carries_the_proof()
     {
         RequestContext.Set(GrainCallHeaders.Proof, _keys.Proof!);
         RequestContext.Set("other", "stays");
@@ -79,7 +79,7 @@ public sealed class SiloProofTests
     }
 
     [Fact]
-    public async Task A_forged_proof_is_replaced_on_the_way_on()
+    public async Task A_forged_proof_is_replaced_in_onward_calls()
     {
         RequestContext.Set(GrainCallHeaders.Proof, "forged");
         var call = new GrainCallContext(FakeRequest.Of(nameof(IModelGrain.GetAsync)), null, Grain);
@@ -109,7 +109,7 @@ public sealed class SiloProofTests
     }
 
     [Fact]
-    public async Task A_proof_that_came_over_the_wire_and_a_grain_s_own_timer_pass()
+    public async Task A_proof_received_over_the_wire_and_a_grains_own_timer_pass()
     {
         var guard = Guard();
         RequestContext.Set(GrainCallHeaders.Proof, new string(_keys.Proof!.AsSpan()));

@@ -25,7 +25,7 @@ namespace OrleansMl.Grains.Tests.Serving;
 public sealed class InferenceJobGrainTests
 {
     [Fact]
-    public async Task A_submitted_request_is_answered_bit_by_bit_as_on_demand_and_its_result_is_kept_and_then_released()
+    public async Task A_submitted_request_matches_online_inference_bit_for_bit_and_its_result_is_kept_and_then_released()
     {
         using var files = new FolderArtifacts();
         await using var cluster = await StartAsync(files, slots: 1);
@@ -155,7 +155,7 @@ public sealed class InferenceJobGrainTests
     }
 
     [Fact]
-    public async Task The_same_ask_again_is_the_same_job_and_another_under_its_id_is_rejected()
+    public async Task An_identical_request_is_the_same_job_and_a_different_one_with_its_id_is_rejected()
     {
         using var files = new FolderArtifacts();
         await using var cluster = await StartAsync(files);
@@ -214,7 +214,7 @@ public sealed class InferenceJobGrainTests
     }
 
     [Fact]
-    public async Task What_a_silo_of_release_0_1_0_began_continues_here_from_its_last_chunk()
+    public async Task A_job_that_release_0_1_0_began_continues_from_its_last_chunk()
     {
         using var files = new FolderArtifacts();
         await using var cluster = await StartAsync(files, slots: 1);

@@ -11,7 +11,7 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
     private string _model = "";
 
     [Fact]
-    public async Task A_policy_counts_its_changes_and_the_same_command_gives_the_first_answer()
+    public async Task A_policy_counts_its_revisions_and_a_repeated_command_returns_the_first_response()
     {
         var cluster = shared.Cluster;
         var serving = await ServedAsync(cluster);
@@ -43,7 +43,7 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task A_model_that_is_not_there_gets_no_policy()
+    public async Task A_missing_model_gets_no_policy()
     {
         var cluster = shared.Cluster;
 

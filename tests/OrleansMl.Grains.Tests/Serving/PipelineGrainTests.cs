@@ -43,7 +43,7 @@ public sealed class PipelineGrainTests
     }
 
     [Fact]
-    public async Task A_name_is_of_pipelines_or_of_models_and_an_outdated_save_changes_nothing()
+    public async Task A_name_belongs_to_either_a_pipeline_or_a_model_and_a_stale_save_changes_nothing()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await cluster

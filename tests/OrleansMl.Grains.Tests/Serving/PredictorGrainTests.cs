@@ -14,7 +14,7 @@ namespace OrleansMl.Grains.Tests.Serving;
 public sealed class PredictorGrainTests
 {
     [Fact]
-    public async Task A_version_answers_by_its_signature()
+    public async Task A_version_predicts_according_to_its_signature()
     {
         await using var cluster = await ServingAsync();
         var predictor = Predictor(cluster, "churn@1");
@@ -30,7 +30,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task What_does_not_fit_the_signature_or_does_not_exist_is_rejected()
+    public async Task Input_that_does_not_fit_the_signature_and_a_missing_version_are_rejected()
     {
         await using var cluster = await ServingAsync();
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
@@ -52,7 +52,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task Calls_that_meet_share_one_load_off_the_pool()
+    public async Task Concurrent_calls_share_one_load_off_the_thread_pool()
     {
         await using var cluster = await ServingAsync();
         cluster.Engine.LoadGate.Reset();
@@ -82,7 +82,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task A_batch_larger_than_may_run_inline_runs_off_the_pool()
+    public async Task A_batch_above_the_inline_limit_runs_off_the_thread_pool()
     {
         await using var cluster = await ServingAsync();
         cluster.Engine.InlineVolume = 1;
@@ -94,7 +94,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task More_calls_than_may_wait_are_rejected()
+    public async Task Calls_beyond_the_queue_limit_are_rejected()
     {
         await using var cluster = await ServingAsync(options => options.Threads = 1);
         await PolicyAsync(cluster, new BatchingPolicy { QueueLimit = 1 });
@@ -134,7 +134,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task A_version_that_fails_to_load_rests_and_is_tried_again()
+    public async Task A_version_that_fails_to_load_is_retried_after_a_backoff()
     {
         await using var cluster = await ServingAsync();
         cluster.Engine.LoadError = new InvalidInputException("this is no model");
@@ -181,7 +181,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task The_version_used_longest_ago_is_released_and_comes_back_when_asked_for()
+    public async Task The_least_recently_used_version_is_evicted_and_reloaded_on_demand()
     {
         await using var cluster = await ServingAsync(options => options.SessionLimit = 2);
         await RegisterAsync(cluster, "c2");
@@ -200,7 +200,7 @@ public sealed class PredictorGrainTests
     }
 
     [Fact]
-    public async Task A_call_under_way_keeps_its_model_until_it_has_ended()
+    public async Task A_running_call_keeps_its_model_loaded_until_it_ends()
     {
         await using var cluster = await ServingAsync(options => options.SessionLimit = 1);
         await RegisterAsync(cluster, "c2");

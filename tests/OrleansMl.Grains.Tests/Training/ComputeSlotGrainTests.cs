@@ -38,7 +38,7 @@ public sealed class ComputeSlotGrainTests
     }
 
     [Fact]
-    public async Task A_slot_that_no_silo_lends_has_no_place()
+    public async Task A_slot_that_no_silo_offers_cannot_be_placed()
     {
         // Silo 0 has a device but not the role; silo 1 has the role but not every device.
         await using var cluster = await GrainCluster.StartAsync(
@@ -67,7 +67,7 @@ public sealed class ComputeSlotGrainTests
     }
 
     [Fact]
-    public async Task A_slot_at_work_rejects_another_attempt_and_takes_the_same_again()
+    public async Task A_busy_slot_rejects_another_attempt_and_accepts_the_same_one_again()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);

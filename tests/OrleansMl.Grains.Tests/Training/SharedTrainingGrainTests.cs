@@ -6,7 +6,7 @@ namespace OrleansMl.Grains.Tests.Training;
 public sealed class SharedTrainingGrainTests
 {
     [Fact]
-    public async Task Who_gathers_is_answered_in_time_though_a_slot_is_lacking_and_others_ask_again()
+    public async Task A_gather_call_returns_in_time_although_a_slot_is_missing_and_others_retry()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var meeting = cluster.Grains.GetGrain<ISharedTraining>("run/1");

@@ -23,7 +23,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task Runs_wait_in_their_order_and_say_their_place()
+    public async Task Runs_wait_in_order_and_report_their_queue_position()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -47,7 +47,7 @@ public sealed class TrainingPoolGrainTests
     }
 
     [Fact]
-    public async Task A_silo_that_started_again_has_lost_its_attempts_and_gets_them_again()
+    public async Task A_restarted_silo_loses_its_attempts_and_gets_them_again()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);

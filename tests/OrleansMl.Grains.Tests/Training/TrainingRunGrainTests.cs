@@ -67,7 +67,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task The_same_spec_is_one_run_and_another_is_rejected()
+    public async Task The_same_spec_is_the_same_run_and_a_different_one_is_rejected()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -83,7 +83,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task A_run_on_a_dataset_that_is_not_there_is_rejected_and_leaves_nothing()
+    public async Task A_run_on_a_missing_dataset_is_rejected_and_leaves_nothing()
     {
         await using var cluster = await GrainCluster.StartAsync();
         var error = await Assert.ThrowsAsync<NotFoundException>(() =>
@@ -142,7 +142,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task What_an_older_attempt_sends_is_rejected()
+    public async Task Reports_of_an_older_attempt_are_rejected()
     {
         await using var cluster = await GrainCluster.StartAsync(
             null,
@@ -220,7 +220,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task Input_that_can_never_be_trained_on_fails_at_once()
+    public async Task Invalid_training_input_fails_immediately()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);
@@ -328,7 +328,7 @@ public sealed class TrainingRunGrainTests
     }
 
     [Fact]
-    public async Task An_activation_that_is_out_of_date_writes_nothing_and_makes_way()
+    public async Task A_stale_activation_writes_nothing_and_deactivates()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await TestRuns.ImportAsync(cluster);

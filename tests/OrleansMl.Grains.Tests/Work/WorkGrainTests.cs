@@ -20,7 +20,7 @@ public sealed class WorkGrainTests
     ];
 
     [Fact]
-    public async Task Work_is_done_and_its_result_and_file_are_kept_and_then_released()
+    public async Task A_task_completes_and_its_result_and_file_are_kept_and_then_released()
     {
         await using var world = await WorkWorld.StartAsync();
 
@@ -54,7 +54,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task What_waits_has_its_place_by_priority_and_what_waits_or_runs_can_be_cancelled()
+    public async Task Waiting_tasks_are_ordered_by_priority_and_waiting_or_running_ones_can_be_cancelled()
     {
         await using var world = await WorkWorld.StartAsync();
         foreach (var id in (string[])["a", "b"])
@@ -116,7 +116,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_that_needs_several_slots_has_them_at_once()
+    public async Task A_task_that_needs_several_slots_gets_them_at_once()
     {
         await using var world = await WorkWorld.StartAsync();
         await world.SubmitAsync("small", to: 5);
@@ -137,7 +137,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_whose_activation_went_away_continues_in_the_same_attempt()
+    public async Task A_task_whose_grain_was_deactivated_continues_in_the_same_attempt()
     {
         await using var world = await WorkWorld.StartAsync();
         await world.SubmitAsync("w", to: 20);
@@ -151,7 +151,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_whose_silo_was_killed_continues_elsewhere_from_its_checkpoint()
+    public async Task A_task_whose_silo_was_killed_resumes_elsewhere_from_its_checkpoint()
     {
         await using var world = await WorkWorld.StartAsync(null, Two);
         await world.SubmitAsync("w", to: 1_000);
@@ -176,7 +176,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task A_silo_goes_even_if_an_attempt_can_not_tell_of_its_end()
+    public async Task A_silo_stops_even_if_an_attempt_cannot_report_its_end()
     {
         await using var world = await WorkWorld.StartAsync();
         await world.SubmitAsync("w", to: 1_000);
@@ -189,7 +189,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task An_older_attempt_is_rejected_and_the_same_end_twice_is_one()
+    public async Task An_older_attempt_is_rejected_and_a_repeated_completion_counts_once()
     {
         await using var world = await WorkWorld.StartAsync();
         // No silo has this many slots, so the test controls all attempts.
@@ -210,7 +210,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Work_that_fails_is_tried_three_times_and_continues_where_it_was_when_it_is_resumed()
+    public async Task A_failing_task_gets_three_attempts_and_resumes_from_its_checkpoint()
     {
         await using var world = await WorkWorld.StartAsync();
         world.Files.IsFull = true;
@@ -231,10 +231,10 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Attempts_that_call_a_dead_silo_are_not_held_against_the_work()
+    public async Task Attempts_that_call_a_dead_silo_do_not_count_as_failures()
     {
         await using var world = await WorkWorld.StartAsync(services =>
-            services.AddWork<CallsTheDead>("calls")
+            services.AddWork<DeadSiloCallWork>("calls")
         );
         await world
             .Work("w")
@@ -249,7 +249,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task A_wrong_ask_is_rejected_with_its_place_and_leaves_nothing()
+    public async Task An_invalid_request_is_rejected_with_its_location_and_leaves_nothing()
     {
         await using var world = await WorkWorld.StartAsync();
         var right = new WorkSpec { Kind = "count", Document = "to: 3" };
@@ -306,7 +306,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task The_same_ask_again_is_the_same_work_and_another_under_its_id_is_rejected()
+    public async Task An_identical_request_is_the_same_task_and_a_different_one_with_its_id_is_rejected()
     {
         await using var world = await WorkWorld.StartAsync();
         var first = await world.SubmitAsync("w", to: 2);
@@ -328,7 +328,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task More_than_may_wait_is_rejected_and_leaves_nothing()
+    public async Task Tasks_beyond_the_queue_limit_are_rejected_and_leave_nothing()
     {
         await using var world = await WorkWorld.StartAsync();
         for (var i = 0; i < 10; i++)
@@ -344,7 +344,7 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Whatever_write_fails_the_work_is_done_and_no_number_is_counted_twice()
+    public async Task The_task_completes_and_no_number_is_counted_twice_whichever_write_fails()
     {
         await using var world = await WorkWorld.StartAsync();
         // Submitted, begun, three numbers, a file, a result: seven writes.

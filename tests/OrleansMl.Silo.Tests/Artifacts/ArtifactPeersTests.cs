@@ -37,7 +37,7 @@ public sealed class ArtifactPeersTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_no_silo_has_is_not_found()
+    public async Task An_artifact_that_no_silo_has_is_not_found()
     {
         await Assert.ThrowsAsync<ArtifactNotFoundException>(() =>
             Store(1).OpenReadAsync(ArtifactId.Of([7]), null, Token)

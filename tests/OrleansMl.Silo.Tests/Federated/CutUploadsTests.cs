@@ -7,7 +7,7 @@ public sealed class CutUploadsTests(SharedFederatedSilo shared)
     private const string AnswerLost = "complete, its answer lost";
 
     [Fact]
-    public async Task An_update_cut_at_any_kind_of_byte_counts_once_when_it_is_resumed_or_sent_again()
+    public async Task An_upload_interrupted_at_any_byte_counts_once_when_it_is_resumed_or_sent_again()
     {
         var silo = shared.Silo;
         var cuts = DeviceUpdate.Cuts(DeviceUpdate.Of(1));

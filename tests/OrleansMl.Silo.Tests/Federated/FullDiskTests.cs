@@ -11,7 +11,7 @@ public sealed class FullDiskTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_update_for_which_there_is_no_room_is_told_so_and_counts_once_there_is()
+    public async Task An_update_is_rejected_on_a_full_disk_and_counts_once_space_is_free()
     {
         await using var disk = await SmallDisk.MountAsync(mebibytes: 8);
         await using var silo = await FederatedSilo.StartAsync(
@@ -39,7 +39,9 @@ public sealed class FullDiskTests
     [Theory]
     [InlineData("mean")]
     [InlineData("median")]
-    public async Task A_round_that_ends_without_room_says_so_waits_and_loses_no_update(string rule)
+    public async Task A_round_that_ends_on_a_full_disk_reports_it_waits_and_loses_no_update(
+        string rule
+    )
     {
         await using var disk = await SmallDisk.MountAsync(mebibytes: 8);
         await using var silo = await FederatedSilo.StartAsync(
@@ -69,7 +71,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public async Task What_a_database_without_room_accepted_counts_and_what_it_rejected_may_come_again()
+    public async Task Updates_that_a_full_database_accepted_count_and_rejected_ones_can_be_sent_again()
     {
         const int Many = 20;
         await using var disk = await SmallDisk.MountAsync(mebibytes: 48);

@@ -43,7 +43,7 @@ public sealed class JobModelTests(SharedFederatedSilo shared)
     }
 
     [Fact]
-    public async Task Only_eligible_devices_get_a_job_s_files_and_no_other_artifacts()
+    public async Task Only_eligible_devices_get_a_jobs_files_and_no_other_artifacts()
     {
         var silo = shared.Silo;
         var foreign = await silo.RunAsync("foreign", devices: 2);

@@ -5,7 +5,7 @@ namespace OrleansMl.Silo.Tests.Federated;
 public sealed class VanishingDevicesTests(SharedFederatedSilo shared)
 {
     [Fact]
-    public async Task Devices_that_vanish_at_each_step_hold_nobody_up_and_leave_no_trace()
+    public async Task Devices_that_drop_out_at_each_step_block_nobody_and_leave_no_trace()
     {
         const int Devices = 3;
         var update = DeviceUpdate.Of(99);

@@ -20,7 +20,7 @@ public sealed class NotifyStepTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_notice_is_signed_comes_again_while_nobody_takes_it_and_goes_nowhere_else()
+    public async Task A_notification_is_signed_retried_until_it_is_accepted_and_sent_nowhere_else()
     {
         List<(string Key, string Signature, string Body)> got = [];
         var builder = WebApplication.CreateSlimBuilder();

@@ -41,7 +41,7 @@ public sealed class ClusterConfigTests
     }
 
     [Fact]
-    public void The_local_file_says_what_the_defaults_are()
+    public void The_local_file_matches_the_defaults()
     {
         var read = Load(["--config", Path.Combine(Folder, "local.json")]);
         var defaults = Load([]);

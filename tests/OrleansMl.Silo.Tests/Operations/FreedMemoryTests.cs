@@ -13,7 +13,7 @@ public sealed class FreedMemoryTests
     private const int Mebibyte = 1 << 20;
 
     [Fact]
-    public async Task What_native_code_has_freed_goes_back_to_the_system()
+    public async Task Memory_freed_by_native_code_is_returned_to_the_system()
     {
         Assert.SkipUnless(NativeLibrary.TryLoad("libc.so.6", out _), "this is not glibc");
         var time = new FakeTimeProvider();

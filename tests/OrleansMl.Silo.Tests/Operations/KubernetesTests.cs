@@ -13,7 +13,7 @@ public sealed class KubernetesTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void The_pod_starts_a_silo_with_a_valid_configuration_that_fits_its_ports_labels_and_patience()
+    public void The_pod_starts_a_silo_with_a_valid_configuration_that_fits_its_ports_labels_and_grace_period()
     {
         var objects = KubernetesFiles.Read("kubernetes");
         var pod = Silos(objects).Spec.Template;
@@ -184,7 +184,7 @@ public sealed class KubernetesTests : IDisposable
     }
 
     [Fact]
-    public void Certificates_have_the_roles_and_uses_that_silos_ask_for()
+    public void Certificates_have_the_roles_and_usages_that_silos_require()
     {
         var certificates = KubernetesFiles
             .Read("kubernetes-parts/mutual-tls", "certificates.yaml")

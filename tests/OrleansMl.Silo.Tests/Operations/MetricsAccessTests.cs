@@ -14,7 +14,7 @@ public sealed class MetricsAccessTests
     [Theory]
     [InlineData("*", HttpStatusCode.OK)]
     [InlineData("shop-*", HttpStatusCode.Forbidden)]
-    public async Task Metrics_name_every_model_so_that_they_take_a_key_for_all(
+    public async Task Metrics_name_every_model_and_therefore_need_a_key_for_all_models(
         string models,
         HttpStatusCode expected
     )

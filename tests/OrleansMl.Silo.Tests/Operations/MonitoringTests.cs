@@ -50,7 +50,7 @@ public sealed partial class MonitoringTests
     [Theory]
     [InlineData("check", "config", "prometheus.yml")]
     [InlineData("test", "rules", "monitoring/alerts.test.yml")]
-    public async Task Prometheus_takes_the_files_and_the_alerts_do_what_they_say(
+    public async Task Prometheus_accepts_the_files_and_the_alerts_fire_as_described(
         string command,
         string what,
         string file

@@ -10,7 +10,7 @@ public sealed class SiloConfigurationTests : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("oml-test-").FullName;
 
     [Fact]
-    public void Without_anything_a_silo_has_every_role_on_loopback_and_an_embedded_database()
+    public void By_default_a_silo_has_every_role_on_loopback_and_an_embedded_database()
     {
         var configuration = Load([]);
 
@@ -111,7 +111,7 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData(GrainCallCheck.Check, "--Silo:AdvertisedAddress", "10.0.0.1")]
     [InlineData(GrainCallCheck.Prove, "--ClusterTokens:GrainCalls", "Prove")]
     [InlineData(GrainCallCheck.Check, "--ClusterTokens:GrainCalls", "check")]
-    public void Grain_calls_are_checked_but_on_a_machine_without_any_security(
+    public void Grain_calls_are_checked_except_on_a_machine_without_any_security(
         GrainCallCheck expected,
         params string[] arguments
     )
@@ -244,7 +244,7 @@ public sealed class SiloConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void All_errors_come_at_once()
+    public void All_errors_are_reported_at_once()
     {
         var error = Assert.Throws<ConfigurationException>(() =>
             Load(["--Silo:SiloPort", "x", "--Workers:Threads", "0", "--Telemetry:TraceRatio", "2"])
@@ -269,7 +269,7 @@ public sealed class SiloConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_no_json_is_rejected_naming_it()
+    public void A_file_that_is_not_JSON_is_rejected_by_name()
     {
         var file = Write("{ \"Silo\": ");
 

@@ -15,7 +15,7 @@ public sealed partial class SiloProcessTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_silo_starts_on_an_empty_folder_survives_a_kill_and_leaves_on_request()
+    public async Task A_silo_starts_on_an_empty_folder_survives_a_kill_and_stops_on_request()
     {
         long first;
         using (var silo = await SiloProcess.StartAsync(_directory))
@@ -50,7 +50,7 @@ public sealed partial class SiloProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_is_in_use_is_named_and_nothing_is_left_of_the_start()
+    public async Task A_port_in_use_is_named_and_the_failed_start_leaves_nothing_behind()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -72,7 +72,7 @@ public sealed partial class SiloProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silo_takes_gRPCs_HTTP_on_a_free_port_that_its_record_names()
+    public async Task A_silo_serves_gRPC_on_a_free_port_that_its_record_names()
     {
         using var silo = await SiloProcess.StartAsync(
             _directory,

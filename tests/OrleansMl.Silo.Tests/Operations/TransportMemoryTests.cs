@@ -5,7 +5,7 @@ namespace OrleansMl.Silo.Tests.Operations;
 public sealed class TransportMemoryTests
 {
     [Fact]
-    public void A_freed_block_is_given_out_again_and_only_once_however_often_it_was_freed()
+    public void A_freed_block_is_reused_only_once_however_often_it_was_freed()
     {
         using var pool = new TransportMemory();
         var first = pool.Rent();
@@ -23,7 +23,7 @@ public sealed class TransportMemoryTests
     }
 
     [Fact]
-    public void Blocks_are_kept_up_to_the_limit_and_none_larger_is_given()
+    public void Blocks_are_pooled_up_to_the_limit_and_oversized_requests_are_rejected()
     {
         using var pool = new TransportMemory();
         var blocks = Enumerable
@@ -38,7 +38,7 @@ public sealed class TransportMemoryTests
     }
 
     [Fact]
-    public void What_is_freed_after_the_pool_is_not_kept()
+    public void A_block_freed_after_the_pool_was_disposed_is_not_kept()
     {
         var pool = new TransportMemory();
         var block = pool.Rent();

@@ -137,7 +137,7 @@ public sealed class SiloTlsTests : IDisposable
     [InlineData("--Security:Tls:Certificate", "/nowhere.pem", "Silo:Url")]
     [InlineData("--Security:ClusterTls:Certificate", "/nowhere.pem", "Security:ClusterTls")]
     [InlineData("--Security:ClusterTls:Authority", "/nowhere.pem", "Security:ClusterTls")]
-    public async Task Half_a_configuration_is_rejected_by_key(
+    public async Task An_incomplete_configuration_is_rejected_by_key(
         string key,
         string value,
         string expected

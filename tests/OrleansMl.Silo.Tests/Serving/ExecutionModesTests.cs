@@ -109,7 +109,7 @@ public sealed class ExecutionModesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_way_to_an_answer_gives_the_same_bits()
+    public async Task Every_execution_mode_gives_the_same_bits()
     {
         await _client.Pipelines.SaveAsync(
             "modes-alone",

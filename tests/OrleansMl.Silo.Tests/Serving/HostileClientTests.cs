@@ -17,7 +17,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     private InProcessSilo Silo => hostile.Silo;
 
     [Fact]
-    public async Task A_right_request_is_answered_over_the_socket()
+    public async Task A_valid_request_succeeds_over_the_socket()
     {
         var answer = await ExchangeAsync(
             "echo-fp32",
@@ -31,7 +31,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task Headers_that_drip_end_the_connection()
+    public async Task Slowly_sent_headers_end_the_connection()
     {
         using var client = await RawClient.ConnectAsync(Silo.Http, Token);
         await client.SendAsync(
@@ -46,7 +46,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task A_body_that_drips_is_answered_with_408_in_the_protocols_shape()
+    public async Task A_slowly_sent_body_gets_408_in_the_protocols_format()
     {
         using var client = await RawClient.ConnectAsync(Silo.Http, Token);
         await client.SendAsync(
@@ -75,7 +75,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task A_client_that_takes_no_answer_is_cut_off()
+    public async Task A_client_that_does_not_read_the_response_is_disconnected()
     {
         var rows = HostileSilo.BodyLimit;
         using var client = await RawClient.ConnectAsync(Silo.Http, Token);
@@ -107,7 +107,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_body_over_the_limit_is_rejected_with_the_figures(bool hasLength)
+    public async Task A_body_over_the_limit_is_rejected_with_both_sizes(bool hasLength)
     {
         var body = new byte[HostileSilo.BodyLimit + 1];
         var answer = hasLength
@@ -127,7 +127,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [Theory]
     [InlineData("gzip")]
     [InlineData("deflate")]
-    public async Task A_small_body_that_becomes_a_large_one_is_rejected_with_the_figures(
+    public async Task A_small_body_that_decompresses_to_a_large_one_is_rejected_with_the_sizes(
         string coding
     )
     {
@@ -224,7 +224,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task A_connection_that_is_cut_within_the_body_leaves_nothing_and_is_no_error_of_ours()
+    public async Task A_connection_cut_during_the_body_leaves_nothing_and_is_not_a_server_error()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -241,7 +241,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task A_connection_that_is_cut_within_the_models_run_leaves_nothing_and_is_no_error_of_ours()
+    public async Task A_connection_cut_during_inference_leaves_nothing_and_is_not_a_server_error()
     {
         // Thousands of model runs leave time to disconnect.
         const string Long =
@@ -264,7 +264,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task A_connection_that_is_cut_within_the_answer_leaves_nothing_and_is_no_error_of_ours()
+    public async Task A_connection_cut_during_the_response_leaves_nothing_and_is_not_a_server_error()
     {
         var rows = 200_000;
         var json = Encoding.UTF8.GetBytes(
@@ -301,7 +301,7 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     }
 
     [Fact]
-    public async Task More_tensors_than_are_read_are_rejected_before_any_is_run()
+    public async Task Tensors_beyond_the_limit_are_rejected_before_inference()
     {
         const string Input =
             """{"name":"x","datatype":"BYTES","shape":[1],"data":["0123456789012345"]}""";
@@ -340,14 +340,14 @@ public sealed class HostileClientTests(HostileSilo hostile) : IClassFixture<Host
     [InlineData("-Infinity")]
     [InlineData("1e999")]
     [InlineData("\"NaN\"")]
-    public async Task What_is_no_finite_number_is_rejected(string number) =>
+    public async Task A_non_finite_number_is_rejected(string number) =>
         await RejectedAsync(
             $$"""{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":[{{number}}]}]}""",
             ""
         );
 
     [Fact]
-    public async Task An_error_that_quotes_what_came_is_no_longer_than_some_kilobytes()
+    public async Task An_error_that_quotes_the_input_is_limited_to_a_few_kilobytes()
     {
         var answer = await ExchangeJsonAsync(
             $$"""{"inputs":[{"name":"{{new string('n', 500_000)}}","datatype":"FP32","shape":[1],"data":[1]}]}"""

@@ -11,7 +11,7 @@ public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<Hosti
         """{"inputs":[{"name":"x","datatype":"FP32","shape":[1],"data":[1.5]}]}""";
 
     [Fact]
-    public async Task Names_that_are_no_models_do_not_stay_in_memory()
+    public async Task Unknown_model_names_do_not_stay_in_memory()
     {
         var before = 0L;
         for (var round = 0; round < 3; round++)

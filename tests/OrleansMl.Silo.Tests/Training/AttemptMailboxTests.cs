@@ -9,7 +9,7 @@ public sealed class AttemptMailboxTests
     private readonly List<string> _superseded = [];
 
     [Fact]
-    public async Task Points_come_in_order_and_before_the_checkpoint_that_followed_them()
+    public async Task Points_arrive_in_order_and_before_the_checkpoint_that_followed_them()
     {
         var mailbox = Create(10_000);
         mailbox.Add(Progress(1, 1_500));
@@ -28,7 +28,7 @@ public sealed class AttemptMailboxTests
     }
 
     [Fact]
-    public async Task A_newer_checkpoint_takes_the_place_of_one_that_nobody_took()
+    public async Task A_newer_checkpoint_replaces_an_unread_one()
     {
         var mailbox = Create(10_000);
         mailbox.Add(new WorkerCheckpoint { Path = "a", Step = 1 });
@@ -41,7 +41,7 @@ public sealed class AttemptMailboxTests
     }
 
     [Fact]
-    public async Task A_full_mailbox_has_room_again_after_it_was_read()
+    public async Task A_full_mailbox_accepts_messages_again_after_it_was_read()
     {
         var mailbox = Create(1_200);
         mailbox.Add(Progress(1, 1_199));
@@ -56,7 +56,7 @@ public sealed class AttemptMailboxTests
     }
 
     [Fact]
-    public async Task Waiting_ends_with_what_comes()
+    public async Task A_wait_ends_when_a_message_arrives()
     {
         var mailbox = Create(10_000);
         var waiting = TakeAsync(mailbox);

@@ -10,7 +10,7 @@ public sealed class TrialSlotsTests
     [InlineData(4, 2, 32, 0)]
     [InlineData(0, 8, 32, 0)]
     [InlineData(1, 8, 0, 0)]
-    public void Trials_use_cores_that_no_slot_has_as_far_as_the_memory_goes(
+    public void Trials_use_unassigned_cores_as_far_as_memory_allows(
         int slots,
         int cores,
         long gibibytes,

@@ -36,14 +36,14 @@ public sealed class WorkerSupervisorTests
     [InlineData("search/s1", true, 1)]
     public async Task A_run_takes_an_idle_worker_but_only_a_search_takes_one_of_low_priority(
         string submitter,
-        bool givesWay,
+        bool lowPriority,
         int processes
     )
     {
         await using var warm = new WarmWorkers(new FakeTimeProvider());
         using var fixture = new SupervisorFixture(warm: warm);
         var idle = LinkedWorker.Start(fixture.Services);
-        if (givesWay)
+        if (lowPriority)
             idle.Process.LowerPriority();
         Assert.True(warm.TryKeep(idle, long.MaxValue));
 
@@ -60,9 +60,9 @@ public sealed class WorkerSupervisorTests
 
         Assert.Equal("weights at 3", fixture.Artifacts.Text(result.Weights));
         Assert.Equal(processes, fixture.ProcessIds.Count);
-        await using var kept = warm.Take(givesWay);
+        await using var kept = warm.Take(lowPriority);
         Assert.Same(idle, kept);
-        await using var started = warm.Take(givesWay: false);
+        await using var started = warm.Take(lowPriority: false);
         Assert.Equal(processes == 2, started is not null);
     }
 
@@ -92,7 +92,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_check_that_breaks_is_an_error_that_another_attempt_may_not_have()
+    public async Task A_check_that_crashes_is_a_retryable_error()
     {
         using var fixture = new SupervisorFixture
         {
@@ -164,7 +164,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_worker_that_beats_but_makes_no_step_counts_as_hung()
+    public async Task A_worker_with_heartbeats_but_no_progress_counts_as_hung()
     {
         using var fixture = new SupervisorFixture(options => options.StallTimeoutSeconds = 1);
         fixture.StartAttempt("step\nfreeze");
@@ -178,7 +178,7 @@ public sealed class WorkerSupervisorTests
     [Theory]
     [InlineData("bad-input", AttemptOutcome.InvalidInput, "The column 'x' is missing.")]
     [InlineData("fail", AttemptOutcome.Error, "No luck.")]
-    public async Task What_the_engine_throws_becomes_the_outcome(
+    public async Task An_engine_exception_becomes_the_outcome(
         string command,
         AttemptOutcome outcome,
         string error
@@ -207,7 +207,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_stale_answer_kills_the_worker_and_tells_nothing_more()
+    public async Task A_stale_directive_kills_the_worker_and_ends_its_reports()
     {
         using var fixture = new SupervisorFixture();
         fixture.Run.Answer = _ => AttemptDirective.Stale;
@@ -223,7 +223,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_cancel_answer_stops_the_worker()
+    public async Task A_cancel_directive_stops_the_worker()
     {
         using var fixture = new SupervisorFixture();
         fixture.Run.Answer = what =>
@@ -317,7 +317,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task Draining_hands_over_after_the_checkpoint_was_accepted_and_takes_no_more()
+    public async Task Draining_hands_over_after_the_checkpoint_was_accepted_and_accepts_no_new_attempts()
     {
         using var fixture = new SupervisorFixture();
         fixture.StartAttempt("step\nhand-over");
@@ -406,7 +406,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_worker_whose_files_find_no_room_has_not_failed_and_its_silo_takes_no_other()
+    public async Task A_full_disk_does_not_count_as_a_worker_failure_and_the_silo_accepts_no_other_attempt()
     {
         using var fixture = new SupervisorFixture();
         fixture.StartAttempt("step\nfill-disk");
@@ -419,7 +419,7 @@ public sealed class WorkerSupervisorTests
     }
 
     [Fact]
-    public async Task A_checkpoint_for_which_the_silo_has_no_room_is_not_tried_for_minutes()
+    public async Task A_checkpoint_on_a_full_disk_hands_the_attempt_over_without_long_retries()
     {
         using var fixture = new SupervisorFixture();
         fixture.Artifacts.IsFull = true;

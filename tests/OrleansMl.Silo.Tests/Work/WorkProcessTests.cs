@@ -16,7 +16,7 @@ public sealed class WorkProcessTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Work_continues_from_its_checkpoint_when_its_silo_was_killed_and_started_again()
+    public async Task A_task_resumes_from_its_checkpoint_after_its_silo_was_killed_and_restarted()
     {
         long counted;
         using (var silo = await SiloProcess.StartCountingAsync(_directory))

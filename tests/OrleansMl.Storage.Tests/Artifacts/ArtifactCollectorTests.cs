@@ -18,7 +18,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     private readonly ArtifactCollectorOptions _options = new();
 
     [Fact]
-    public async Task Only_what_is_old_and_unreferenced_goes()
+    public async Task Only_old_unreferenced_artifacts_are_deleted()
     {
         var store = Open();
         var referenced = await PutAsync(store, 1);
@@ -41,7 +41,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task What_is_released_goes_after_the_grace_period()
+    public async Task A_released_artifact_is_deleted_after_the_grace_period()
     {
         var store = Open();
         var info = await PutAsync(store, 1);
@@ -55,7 +55,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task What_is_put_again_between_the_look_and_the_delete_stays()
+    public async Task An_artifact_stored_again_between_the_scan_and_the_delete_is_kept()
     {
         var store = Open();
         var info = await PutAsync(store, 1);
@@ -72,7 +72,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task Garbage_of_many_batches_goes_in_one_collection()
+    public async Task Garbage_of_many_batches_is_deleted_in_one_collection()
     {
         var store = Open();
         for (var i = 1; i <= 1100; i++)
@@ -83,7 +83,7 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task It_runs_by_itself_at_every_interval_and_continues_after_a_failure()
+    public async Task Collection_runs_at_every_interval_and_continues_after_a_failure()
     {
         var store = Open();
         var turns = new SignallingReferences(Db.Get<IArtifactReferences>());

@@ -45,7 +45,7 @@ public abstract class ArtifactReferencesContract(
     }
 
     [Fact]
-    public async Task What_one_of_two_owners_releases_stays_referenced()
+    public async Task An_artifact_that_one_of_two_owners_releases_stays_referenced()
     {
         await References.AddAsync("dataset/a@1", [Id(1), Id(2)], Token);
         await References.AddAsync("dataset/a@1", [Id(2), Id(3)], Token);
@@ -79,7 +79,7 @@ public abstract class ArtifactReferencesContract(
     }
 
     [Fact]
-    public async Task Nothing_asked_is_nothing_found()
+    public async Task An_empty_query_finds_nothing()
     {
         await References.AddAsync("run/r", [], Token);
 

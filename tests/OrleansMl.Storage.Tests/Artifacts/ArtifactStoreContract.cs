@@ -36,7 +36,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Sizes))]
-    public async Task What_is_put_is_found_listed_and_read_back(int bytes)
+    public async Task A_stored_artifact_is_found_listed_and_read_back(int bytes)
     {
         var content = Content(bytes);
 
@@ -52,7 +52,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_large_stream_that_gives_little_at_a_time_is_stored_whole()
+    public async Task A_large_stream_with_short_reads_is_stored_whole()
     {
         var content = Content(LargeBytes);
 
@@ -104,7 +104,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_not_there_is_not_found_naming_it()
+    public async Task A_missing_artifact_is_reported_by_id()
     {
         var id = ArtifactId.Of(Content(3));
 
@@ -121,7 +121,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Deleting_takes_one_artifact_and_says_so_once()
+    public async Task Deleting_removes_one_artifact_and_returns_true_once()
     {
         var kept = await PutAsync(Content(10));
         var gone = await PutAsync(Content(20));
@@ -153,7 +153,7 @@ public abstract class ArtifactStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Putting_again_makes_an_artifact_young()
+    public async Task Storing_an_artifact_again_resets_its_age()
     {
         var info = await PutAsync(Content(10));
         Time.Advance(TimeSpan.FromDays(2));

@@ -14,7 +14,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     private string CacheFolder => Path.Combine(Folder, "cache");
 
     [Fact]
-    public async Task What_was_put_is_read_without_asking_the_remote_store()
+    public async Task A_stored_artifact_is_read_without_calling_the_remote_store()
     {
         var info = await PutAsync(Content(5000));
 
@@ -59,7 +59,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_range_of_what_is_not_cached_goes_to_the_remote_store_alone()
+    public async Task A_range_of_an_uncached_artifact_is_read_only_from_the_remote_store()
     {
         var info = await _remote.PutAsync(new MemoryStream(Content(5000)), Token);
 
@@ -70,7 +70,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task Over_the_budget_the_longest_unused_goes_and_what_is_leased_stays()
+    public async Task Over_the_budget_the_least_recently_used_file_is_evicted_and_leased_files_stay()
     {
         var store = Open(budget: 3500);
         var a = await store.PutAsync(new MemoryStream(Content(1000)), Token);
@@ -107,7 +107,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task What_is_larger_than_the_budget_is_passed_through()
+    public async Task An_artifact_larger_than_the_budget_is_passed_through()
     {
         var store = Open(budget: 1000);
         var info = await store.PutAsync(new MemoryStream(Content(5000)), Token);
@@ -146,7 +146,7 @@ public sealed class CachedArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task Deleting_takes_the_cached_file_too()
+    public async Task Deleting_removes_the_cached_file_too()
     {
         var info = await PutAsync(Content(5000));
 

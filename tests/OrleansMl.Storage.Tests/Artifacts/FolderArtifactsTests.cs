@@ -9,7 +9,7 @@ public sealed class FolderArtifactsTests : ArtifactStoreContract
     private FolderArtifacts Fake => (FolderArtifacts)Store;
 
     [Fact]
-    public async Task A_damaged_artifact_is_no_file()
+    public async Task A_damaged_artifact_is_not_provided_as_a_file()
     {
         var info = await PutAsync(Content(5000));
         Fake.Damage(info.Id);

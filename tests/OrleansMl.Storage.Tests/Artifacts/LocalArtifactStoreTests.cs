@@ -66,7 +66,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_leased_file_is_read_only_stays_through_a_delete_and_goes_with_its_last_lease()
+    public async Task A_leased_file_is_read_only_survives_a_delete_and_is_removed_with_its_last_lease()
     {
         var content = Content(5000);
         var info = await PutAsync(content);
@@ -101,7 +101,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task Who_finds_a_file_can_open_it()
+    public async Task A_file_that_is_found_can_be_opened()
     {
         for (var i = 0; i < 50; i++)
         {
@@ -162,7 +162,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_foreign_file_in_the_folder_is_passed_over()
+    public async Task A_foreign_file_in_the_folder_is_ignored()
     {
         var info = await PutAsync(Content(10));
         await File.WriteAllTextAsync(Path.Combine(Objects, "README"), "not ours", Token);

@@ -16,7 +16,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     private PeerArtifactStore Peers => (PeerArtifactStore)Store;
 
     [Fact]
-    public async Task What_only_another_silo_has_is_fetched_once_and_kept()
+    public async Task An_artifact_that_only_another_silo_has_is_fetched_once_and_kept()
     {
         var content = Content(LargeBytes);
         var info = await _second.Store.PutAsync(new MemoryStream(content), Token);
@@ -36,7 +36,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_range_is_fetched_alone()
+    public async Task Only_the_requested_range_is_fetched()
     {
         var content = Content(LargeBytes);
         var info = await _second.Store.PutAsync(new MemoryStream(content), Token);
@@ -52,7 +52,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task A_silo_that_breaks_off_is_replaced_by_the_next()
+    public async Task A_silo_that_drops_the_connection_is_replaced_by_the_next()
     {
         var content = Content(LargeBytes);
         var info = await _first.Store.PutAsync(new MemoryStream(content), Token);
@@ -139,7 +139,7 @@ public sealed class PeerArtifactStoreTests : ArtifactStoreContract
     }
 
     [Fact]
-    public async Task Without_a_secret_nobody_is_answered()
+    public async Task Without_a_secret_no_request_is_served()
     {
         var info = await _first.Store.PutAsync(new MemoryStream(Content(10)), Token);
         var responder = new ArtifactPeerResponder(_first.Store, new PeerArtifactOptions());

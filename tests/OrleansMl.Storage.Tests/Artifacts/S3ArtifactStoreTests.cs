@@ -24,7 +24,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
     protected override bool UsesTestClock => false;
 
     [Fact]
-    public async Task A_foreign_object_under_the_prefix_is_passed_over()
+    public async Task A_foreign_object_under_the_prefix_is_ignored()
     {
         var info = await PutAsync(Content(10));
         await _s3.PutObjectAsync(Object($"{_options.Prefix}README", Content(5)), Token);
@@ -33,7 +33,7 @@ public sealed class S3ArtifactStoreTests(S3Server server) : ArtifactStoreContrac
     }
 
     [Fact]
-    public async Task A_bucket_that_is_not_there_is_named()
+    public async Task A_missing_bucket_is_named()
     {
         var missing = new S3ArtifactOptions
         {

@@ -91,7 +91,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_without_an_answer_ends_and_is_made_again()
+    public async Task A_call_without_a_response_times_out_and_is_retried()
     {
         var info = await PutAsync();
         _fake.Silent = 1;
@@ -106,7 +106,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Throttled_calls_are_made_again()
+    public async Task Throttled_calls_are_retried()
     {
         _fake.SlowDowns = 1;
 
@@ -116,7 +116,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_S3_hides_what_is_absent_the_missing_permission_is_named()
+    public async Task When_S3_hides_missing_objects_the_missing_permission_is_named()
     {
         var absent = ArtifactId.Of([1]);
         Assert.Null(await _store.FindAsync(absent, Token));
@@ -128,7 +128,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_pods_role_is_taken_by_its_token_which_changes()
+    public async Task A_pods_role_is_assumed_with_its_rotating_token()
     {
         await using var sts = await FakeSts.StartAsync();
         var token = Path.Combine(_folder, "token");

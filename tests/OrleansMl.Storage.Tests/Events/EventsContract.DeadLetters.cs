@@ -49,7 +49,7 @@ public abstract partial class EventsContract
     }
 
     [Fact]
-    public async Task An_error_with_characters_that_a_database_rejects_is_kept_with_others_for_them()
+    public async Task An_error_with_characters_that_a_database_rejects_is_stored_with_replacements()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();
@@ -75,7 +75,7 @@ public abstract partial class EventsContract
     }
 
     [Fact]
-    public async Task A_retried_letter_that_fails_again_is_dead_again()
+    public async Task A_retried_dead_letter_that_fails_again_is_a_dead_letter_again()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();
@@ -101,7 +101,7 @@ public abstract partial class EventsContract
     }
 
     [Fact]
-    public async Task Dead_letters_that_a_moved_group_consumes_again_are_no_letters_any_more()
+    public async Task Dead_letters_are_removed_when_a_moved_group_consumes_them_again()
     {
         await TopicAsync(partitions: 1);
         await GroupAsync();

@@ -48,7 +48,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_repeated_id_is_the_first_event_again_in_one_call_or_another()
+    public async Task A_repeated_id_returns_the_first_event_within_or_across_calls()
     {
         await TopicAsync();
         var first = await Log.PublishAsync("in", [Message("a", "k"), Message("a", "k")], Token);
@@ -62,7 +62,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task Publishers_side_by_side_leave_each_id_once_and_no_gap()
+    public async Task Concurrent_publishers_store_each_id_once_without_gaps()
     {
         await TopicAsync();
         await using var other = Db.Build();
@@ -115,7 +115,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_commit_is_effect_and_position_together_and_its_repetition_is_nothing()
+    public async Task A_commit_stores_effect_and_position_together_and_repeating_it_changes_nothing()
     {
         await TopicAsync(partitions: 1);
         await Log.PutTopicAsync("out", new TopicSpec { Partitions = 1 }, Token);
@@ -150,7 +150,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task Whoever_lost_a_partition_can_commit_nothing()
+    public async Task A_member_that_lost_a_partition_cannot_commit()
     {
         await TopicAsync(partitions: 1);
         await Log.PutTopicAsync("out", new TopicSpec { Partitions = 1 }, Token);
@@ -176,7 +176,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task Members_share_partitions_evenly_and_a_leaver_gives_his_up()
+    public async Task Members_share_partitions_evenly_and_a_leaving_member_releases_its_own()
     {
         await TopicAsync(partitions: 5);
         await GroupAsync();
@@ -261,7 +261,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task Trimming_takes_what_is_old_and_consumed_and_nothing_else()
+    public async Task Trimming_removes_only_old_consumed_events()
     {
         await Log.PutTopicAsync(
             "in",
@@ -309,7 +309,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task Answers_may_not_come_back_to_where_they_came_from()
+    public async Task Predictions_may_not_be_published_back_to_their_source_topic()
     {
         await TopicAsync();
         foreach (var topic in new[] { "b", "c" })
@@ -344,7 +344,7 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
     }
 
     [Fact]
-    public async Task A_source_outside_commits_its_messages_with_its_position()
+    public async Task An_external_source_commits_its_messages_with_its_position()
     {
         await TopicAsync();
         var source = new GroupId("nats:stream:1", "bridge");

@@ -15,7 +15,7 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
     : EventsContract(DatabaseProvider.PostgreSql, postgres)
 {
     [Fact]
-    public async Task Another_process_hears_of_what_is_published()
+    public async Task Another_process_is_notified_of_published_events()
     {
         await using var other = Db.Build();
         var signals = other.GetRequiredService<EventSignals>();
@@ -33,7 +33,7 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task What_is_published_while_its_topic_is_deleted_is_not_in_the_next_of_that_name()
+    public async Task Events_published_during_a_topics_deletion_are_not_in_the_next_topic_of_that_name()
     {
         var log = Db.Get<IEventLog>();
         await log.PutTopicAsync("news", new TopicSpec { Partitions = 1 }, Token);
@@ -51,7 +51,7 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task Who_publishes_while_the_topic_is_deleted_learns_that_there_is_none()
+    public async Task Publishing_during_a_topics_deletion_reports_that_it_does_not_exist()
     {
         var log = Db.Get<IEventLog>();
         await log.PutTopicAsync("news", new TopicSpec { Partitions = 1 }, Token);

@@ -98,7 +98,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_secret_keeps_its_number_and_takes_new_labels()
+    public async Task A_secret_keeps_its_device_number_and_accepts_new_labels()
     {
         var first = await Registry.RegisterAsync(Secret(1), Android, Token);
         _time.Advance(TimeSpan.FromHours(2));
@@ -131,7 +131,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task Many_register_at_once_in_their_order_and_renewals_use_up_no_numbers()
+    public async Task Concurrent_registrations_are_numbered_in_order_and_renewals_use_no_numbers()
     {
         await RegisterAsync(1, 500, Android);
         for (var i = 0; i < 3; i++)
@@ -147,7 +147,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task The_same_draw_gives_the_same_devices_and_another_seed_others()
+    public async Task The_same_seed_samples_the_same_devices_and_another_seed_different_ones()
     {
         await RegisterAsync(1, 5_000, Android);
         var draw = new CohortDraw { Count = 50, Seed = 42 };
@@ -165,7 +165,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     [Theory]
     [InlineData(100, 50)]
     [InlineData(2_500, 2)]
-    public async Task Every_device_has_the_same_chance(int count, int draws)
+    public async Task Every_device_has_the_same_probability_of_being_sampled(int count, int draws)
     {
         const int devices = 20_000;
         const int parts = 20;
@@ -188,7 +188,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task Only_devices_that_may_take_part_are_drawn_and_all_when_there_are_fewer()
+    public async Task Only_eligible_devices_are_sampled_and_all_of_them_if_there_are_too_few()
     {
         await RegisterAsync(1, 3_000, Android);
         var ios = await RegisterAsync(3_001, 20, Ios);
@@ -202,7 +202,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
             Seed = 1,
             LabelSets = [ios[0].LabelSet],
             Except = [3_005],
-            MostPrivacyRho = 1,
+            MaxPrivacyRho = 1,
         };
 
         Assert.Equal(
@@ -224,11 +224,11 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task Nobody_is_drawn_from_an_empty_registry() =>
+    public async Task No_device_is_sampled_from_an_empty_registry() =>
         Assert.Empty(await Registry.SampleAsync(new CohortDraw { Count = 3, Seed = 1 }, Token));
 
     [Fact]
-    public async Task Rounds_and_refusals_add_up_and_a_round_counts_once()
+    public async Task Rounds_and_rejections_add_up_and_a_round_counts_once()
     {
         await RegisterAsync(1, 3, Android);
         _time.Advance(TimeSpan.FromDays(2));
@@ -283,7 +283,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_device_is_found_by_its_secret_and_nothing_changes_by_it()
+    public async Task Finding_a_device_by_its_secret_changes_nothing()
     {
         await RegisterAsync(1, 3, Android);
         var before = await Registry.FindAsync(2, Token);
@@ -312,7 +312,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
-    public async Task A_deleted_device_is_forgotten_and_its_secret_begins_again()
+    public async Task A_deleted_device_is_forgotten_and_its_secret_registers_as_new()
     {
         await RegisterAsync(1, 2, Android);
         await CountAsync("first", 1, 1);

@@ -20,7 +20,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_comes_during_a_commit_shares_the_next_one()
+    public async Task Writes_that_arrive_during_a_commit_share_the_next_one()
     {
         var first = AddAsync(1);
         await _begun.WaitAsync(Token);
@@ -40,7 +40,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_wants_to_be_alone_is()
+    public async Task A_write_that_requests_its_own_commit_gets_one()
     {
         var first = AddAsync(1);
         await _begun.WaitAsync(Token);
@@ -68,7 +68,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task One_that_cannot_be_written_fails_alone()
+    public async Task A_failing_write_fails_alone()
     {
         var first = AddAsync(1);
         await _begun.WaitAsync(Token);
@@ -98,7 +98,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Whoever_gave_up_while_it_waited_is_not_written()
+    public async Task A_write_cancelled_while_waiting_is_not_committed()
     {
         using var patience = new CancellationTokenSource();
         var first = AddAsync(1);
@@ -121,7 +121,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_full_queue_rejects_until_there_is_room()
+    public async Task A_full_queue_rejects_writes_until_it_has_capacity()
     {
         var first = AddAsync(1, bytes: 600_000);
         await _begun.WaitAsync(Token);
@@ -135,7 +135,7 @@ public sealed class LedgerCommitsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_still_waits_at_the_end_is_told()
+    public async Task Writes_still_waiting_at_shutdown_are_cancelled()
     {
         var first = AddAsync(1);
         await _begun.WaitAsync(Token);

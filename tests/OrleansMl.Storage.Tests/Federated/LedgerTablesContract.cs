@@ -25,7 +25,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
     private ISecureMessages Messages => Db.Get<ISecureMessages>();
 
     [Fact]
-    public async Task A_large_update_and_a_sum_are_spared_by_garbage_collection_until_their_round_is_forgotten()
+    public async Task A_large_update_and_a_sum_are_protected_from_garbage_collection_until_their_round_is_deleted()
     {
         var large = ArtifactId.Of([1]);
         var small = ArtifactId.Of([2]);
@@ -94,7 +94,7 @@ public abstract class LedgerTablesContract(DatabaseProvider provider, PostgresSe
     }
 
     [Fact]
-    public async Task Finished_rounds_read_in_order_and_the_last_writing_counts()
+    public async Task Finished_rounds_are_read_in_order_and_the_last_write_wins()
     {
         var history = Db.Get<IRoundHistory>();
         for (var round = 12; round > 0; round--)

@@ -55,7 +55,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task The_same_update_again_is_a_repeat_and_another_one_is_told_apart_even_after_the_fence()
+    public async Task A_repeated_update_is_distinguished_from_a_different_one_even_after_the_fence()
     {
         await AddAsync(Update(7));
 
@@ -69,7 +69,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task Repeats_that_come_together_count_once()
+    public async Task Concurrent_repeats_count_once()
     {
         var answers = await Task.WhenAll(
             Enumerable.Range(0, 50).Select(i => AddAsync(Update(7 + (i % 2))))
@@ -99,7 +99,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task Updates_that_race_a_fence_come_wholly_before_it_or_are_rejected()
+    public async Task Updates_that_race_a_fence_are_committed_wholly_before_it_or_are_rejected()
     {
         var adds = Enumerable.Range(1, 60).Select(device => AddAsync(Update(device))).ToArray();
         await Ledger.FenceAsync(Job, 1, 0, Token);
@@ -120,7 +120,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task A_leaf_reads_by_device_over_many_pages_and_without_data_when_it_is_not_wanted()
+    public async Task A_leaf_is_read_by_device_over_many_pages_and_without_data_on_request()
     {
         await Task.WhenAll(
             Enumerable.Range(1, 450).Select(i => AddAsync(Update(i * 7919 % 1_009)))
@@ -184,7 +184,7 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task Forgotten_content_leaves_the_answers_and_forgotten_rounds_nothing()
+    public async Task Deleting_content_keeps_the_responses_and_deleting_rounds_keeps_nothing()
     {
         await Ledger.OpenAsync(Job, 2, leaves: 1, Token);
         await AddAsync(Update(7));

@@ -69,7 +69,7 @@ public abstract class CatalogContract(DatabaseProvider? provider, PostgresServer
     }
 
     [Fact]
-    public async Task A_later_row_of_the_same_key_takes_the_place_of_the_first()
+    public async Task A_later_row_with_the_same_key_replaces_the_first()
     {
         await Catalog.UpsertAsync(Run("a", "queued", 0), Token);
         await Catalog.UpsertAsync(Run("a", "running", 1), Token);

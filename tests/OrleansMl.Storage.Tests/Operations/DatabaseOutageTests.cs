@@ -17,7 +17,7 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_was_acknowledged_is_there_and_what_waited_goes_through()
+    public async Task Acknowledged_writes_survive_and_waiting_ones_complete()
     {
         var retries = new RetrySignal();
         await using var services = new ServiceCollection()
@@ -74,7 +74,7 @@ public sealed class DatabaseOutageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_silo_continues_by_itself_and_a_write_during_the_outage_waits_for_it()
+    public async Task A_silo_recovers_automatically_and_a_write_during_the_outage_waits_for_it()
     {
         var retries = new RetrySignal();
         await using var silo = await TestSilo.StartAsync("a", _db.Options, retries);

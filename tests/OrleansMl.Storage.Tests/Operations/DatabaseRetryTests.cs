@@ -26,7 +26,7 @@ public sealed class DatabaseRetryTests
     [InlineData(1)]
     [InlineData(60)]
     [InlineData(85)]
-    public async Task Work_goes_through_once_the_database_is_back(int secondsAway)
+    public async Task An_operation_succeeds_once_the_database_is_back(int secondsAway)
     {
         var back = _time.GetUtcNow().AddSeconds(secondsAway);
 
@@ -38,7 +38,7 @@ public sealed class DatabaseRetryTests
     }
 
     [Fact]
-    public async Task After_the_limit_the_error_names_the_work_the_place_and_the_reason()
+    public async Task After_the_limit_the_error_names_the_operation_the_location_and_the_reason()
     {
         var start = _time.GetUtcNow();
 
@@ -53,7 +53,7 @@ public sealed class DatabaseRetryTests
     }
 
     [Fact]
-    public async Task What_repeating_cannot_fix_is_thrown_at_once()
+    public async Task A_permanent_error_is_thrown_immediately()
     {
         var calls = 0;
 
@@ -71,7 +71,7 @@ public sealed class DatabaseRetryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_full_disk_under_the_database_says_so_at_once(bool isServer)
+    public async Task A_full_database_disk_is_reported_immediately(bool isServer)
     {
         var calls = 0;
 

@@ -289,7 +289,7 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
     }
 
     [Fact]
-    public async Task A_heartbeat_leaves_the_version_and_a_cleanup_takes_only_the_old_dead()
+    public async Task A_heartbeat_keeps_the_version_and_a_cleanup_removes_only_old_dead_silos()
     {
         await using var silo = await StartAsync("a");
         var table = silo.Host.Services.GetRequiredService<IMembershipTable>();

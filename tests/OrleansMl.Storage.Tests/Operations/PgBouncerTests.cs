@@ -13,7 +13,7 @@ public sealed class PgBouncerTests(PostgresServer postgres)
     [Theory]
     [InlineData("session")]
     [InlineData("transaction")]
-    public async Task Silos_work_behind_it_and_notifications_pass_or_are_known_not_to(string mode)
+    public async Task Silos_work_behind_PgBouncer_and_detect_whether_notifications_pass(string mode)
     {
         await using var database = await TestDatabase.CreateAsync(
             DatabaseProvider.PostgreSql,

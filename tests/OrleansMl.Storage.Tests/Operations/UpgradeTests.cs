@@ -21,7 +21,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Silos_of_the_last_release_work_beside_a_newer_schema_until_the_upgrade_is_finished()
+    public async Task Silos_of_the_last_release_work_with_a_newer_schema_until_the_upgrade_is_finished()
     {
         await using var db = await TestDatabase.CreateAsync(
             DatabaseProvider.PostgreSql,
@@ -134,7 +134,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     [Theory]
     [InlineData("PostgreSql", "ec6670cc3ba84e9b")]
     [InlineData("Sqlite", "36debd80fdc69d06")]
-    public void Released_migrations_are_as_they_were_released(string folder, string expected)
+    public void Released_migrations_are_unchanged(string folder, string expected)
     {
         var digests = SqlResources
             .Migrations(folder)
@@ -174,8 +174,10 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     [InlineData("CREATE UNIQUE INDEX c ON a (b)", false)]
     [InlineData("CREATE INDEX c ON a (b)", true)]
     [InlineData("UPDATE a SET b = 1", false)]
-    public void A_statement_adds_when_the_last_release_works_beside_it(string sql, bool adds) =>
-        Assert.Equal(adds, Adding().IsMatch(sql));
+    public void A_statement_is_additive_if_the_last_release_still_works_with_it(
+        string sql,
+        bool adds
+    ) => Assert.Equal(adds, Adding().IsMatch(sql));
 
     [Theory]
     [InlineData("INSERT INTO own VALUES (1)", true)]

@@ -38,7 +38,7 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
     }
 
     [Fact]
-    public async Task A_repeated_record_of_a_request_is_one_and_its_outcome_another()
+    public async Task A_repeated_request_record_is_stored_once_and_its_outcome_separately()
     {
         var asked = new AuditEntry("ci", "key.create", "key/x", AuditOutcome.Asked, Request: "r1");
         await Log.RecordAsync(asked, Token);

@@ -14,7 +14,7 @@ public abstract class AuditTableContract(DatabaseProvider provider, PostgresServ
     [Theory]
     [InlineData("UPDATE oml_audit SET actor = 'nobody'")]
     [InlineData("DELETE FROM oml_audit")]
-    public async Task The_table_takes_no_change(string sql)
+    public async Task The_audit_table_rejects_changes(string sql)
     {
         // Retention must not leave the table unprotected.
         await Log.DeleteAsync(DateTimeOffset.MaxValue, limit: 1, Token);
@@ -34,7 +34,7 @@ public abstract class AuditTableContract(DatabaseProvider provider, PostgresServ
     }
 
     [Fact]
-    public async Task Long_texts_are_cut_and_foreign_characters_kept()
+    public async Task Long_strings_are_truncated_and_non_ASCII_characters_are_kept()
     {
         await Log.RecordAsync(
             new AuditEntry("ü'\0", "a", "s", Detail: new string('x', 10_000)),

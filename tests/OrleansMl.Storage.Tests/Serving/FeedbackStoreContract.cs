@@ -101,7 +101,7 @@ public abstract class FeedbackStoreContract(DatabaseProvider? provider, Postgres
     }
 
     [Fact]
-    public async Task Forgotten_ids_leave_their_sums()
+    public async Task Expired_ids_keep_their_sums()
     {
         await Store.RecordAsync(
             "churn",

@@ -37,7 +37,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task An_outcome_of_a_young_prediction_waits_for_it_and_counts_when_it_comes()
+    public async Task An_outcome_waits_for_a_recent_prediction_and_counts_when_it_arrives()
     {
         var early = await JoinAsync(0, Then, True("a"), True("a"));
         Assert.Equal((1, 1), (early.Joined, early.Repeated));
@@ -55,7 +55,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task An_outcome_of_another_kind_leaves_the_prediction_to_the_right_one()
+    public async Task An_outcome_of_another_kind_leaves_the_prediction_available_for_the_right_one()
     {
         await AddAsync(Predicted("a") with { Value = new PredictedValue { Number = 3 } });
 
@@ -89,7 +89,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task Old_predictions_and_windows_are_forgotten_and_all_but_the_newest()
+    public async Task Old_and_surplus_predictions_and_old_windows_are_deleted()
     {
         await AddAsync([
             .. Enumerable

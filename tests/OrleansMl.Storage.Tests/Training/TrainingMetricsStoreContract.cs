@@ -56,7 +56,7 @@ public abstract class TrainingMetricsStoreContract(
     }
 
     [Fact]
-    public async Task A_new_attempt_drops_points_past_its_step_and_shuts_the_old_one_out()
+    public async Task A_new_attempt_drops_points_past_its_step_and_fences_the_old_one()
     {
         await Store.BeginAttemptAsync(Run, 1, 0, Token);
         await Store.AppendAsync(Run, 1, [.. Enumerable.Range(1, 10).Select(i => Point(i))], Token);
@@ -102,7 +102,7 @@ public abstract class TrainingMetricsStoreContract(
     }
 
     [Fact]
-    public async Task Appends_that_race_a_new_attempt_come_wholly_before_or_not_at_all()
+    public async Task Appends_that_race_a_new_attempt_are_committed_wholly_before_it_or_not_at_all()
     {
         await Store.BeginAttemptAsync(Run, 1, 0, Token);
         var appends = Enumerable
@@ -179,7 +179,7 @@ public abstract class TrainingMetricsStoreContract(
     }
 
     [Fact]
-    public async Task More_points_than_a_report_may_hold_are_rejected()
+    public async Task Points_beyond_the_report_limit_are_rejected()
     {
         await Store.BeginAttemptAsync(Run, 1, 0, Token);
 

@@ -169,7 +169,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         [
             .. Active(draw.LabelSets)
                 .Where(device =>
-                    device.PrivacyRho <= draw.MostPrivacyRho && !draw.Except.Contains(device.Number)
+                    device.PrivacyRho <= draw.MaxPrivacyRho && !draw.Except.Contains(device.Number)
                 )
                 .Select(device => device.Number),
         ];

@@ -26,7 +26,7 @@ internal sealed class OutputMapping<TRow>
             outputs.Add((property, tensor.Name));
         }
         _outputs = [.. outputs];
-        _make = Maker([.. outputs.Select(output => output.Item1)]);
+        _make = CompileFactory([.. outputs.Select(output => output.Item1)]);
     }
 
     /// <summary>The names of the model outputs to request.</summary>
@@ -61,7 +61,9 @@ internal sealed class OutputMapping<TRow>
 
     [RequiresDynamicCode("Compiles access to properties.")]
     [RequiresUnreferencedCode("Reads a type's constructors.")]
-    private static Func<OutputColumn[], int, TRow> Maker(IReadOnlyList<TypedProperty> properties)
+    private static Func<OutputColumn[], int, TRow> CompileFactory(
+        IReadOnlyList<TypedProperty> properties
+    )
     {
         var columns = Expression.Parameter(typeof(OutputColumn[]));
         var row = Expression.Parameter(typeof(int));

@@ -10,7 +10,7 @@ public static class PlainText
     private const char LastWide = '\uFF5E';
 
     // Offset from a full-width character to its ASCII form.
-    private const int ToUsual = FullWidth - ' ';
+    private const int AsciiOffset = FullWidth - ' ';
 
     private static readonly SearchValues<char> NumberLetters = SearchValues.Create(
         "0123456789.,+-/:%０１２３４５６７８９．，＋－／：％ \u3000"
@@ -44,7 +44,7 @@ public static class PlainText
     public static char Narrow(char letter) =>
         letter switch
         {
-            > FullWidth and <= LastWide => (char)(letter - ToUsual),
+            > FullWidth and <= LastWide => (char)(letter - AsciiOffset),
             '\u3000' => ' ',
             _ => letter,
         };

@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 public static class RoundScale
 {
     // Updates in flight when a round fills up may still be accepted. This many cost no precision at the default scale.
-    private const int MinRoom = 4_096;
+    private const int MinHeadroom = 4_096;
 
     /// <summary>Returns the number of fractional bits: sums are in units of 2^−bits.</summary>
     /// <exception cref="ArgumentException">The unit would be too coarse; the message says what to lower.</exception>
@@ -34,7 +34,7 @@ public static class RoundScale
         return (int)
             Math.Min(
                 int.MaxValue,
-                Math.Max(MinRoom, 2 * Math.Ceiling(cohort.Size * cohort.Overprovision))
+                Math.Max(MinHeadroom, 2 * Math.Ceiling(cohort.Size * cohort.Overprovision))
             );
     }
 }

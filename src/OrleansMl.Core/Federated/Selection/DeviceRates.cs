@@ -27,16 +27,16 @@ public sealed class DeviceRates(
 
     /// <summary>Counts a request against its network's limit.</summary>
     /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
-    public TimeSpan TakeOfNetwork(IPAddress? address) =>
+    public TimeSpan TakeForNetwork(IPAddress? address) =>
         _networks is null || IsFree(address) ? TimeSpan.Zero : _networks.Take(NetworkOf(address!));
 
     /// <summary>Counts a check-in against the silo-wide limit.</summary>
     /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
-    public TimeSpan TakeOfAll() => _all?.Take(0) ?? TimeSpan.Zero;
+    public TimeSpan TakeForSilo() => _all?.Take(0) ?? TimeSpan.Zero;
 
     /// <summary>Counts a check-in that got no work.</summary>
     /// <returns>Zero if allowed; otherwise the time until a retry may succeed.</returns>
-    public TimeSpan TakeOfDevice(long device, IPAddress? address) =>
+    public TimeSpan TakeForDevice(long device, IPAddress? address) =>
         _devices is null || IsFree(address) ? TimeSpan.Zero : _devices.Take((ulong)device);
 
     // As with unauthenticated callers, a local caller is a proxy, a simulation or a test.

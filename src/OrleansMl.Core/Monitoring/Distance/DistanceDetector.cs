@@ -83,7 +83,13 @@ public sealed class DistanceDetector
             _whitening.Apply(point);
             var (distance, nearest) = Measure(point, enough: _threshold);
             if (distance > _threshold)
-                found.Add(new DistantRow(row, distance / _threshold, Blame(point, nearest)));
+                found.Add(
+                    new DistantRow(
+                        row,
+                        distance / _threshold,
+                        DescribeTopContributors(point, nearest)
+                    )
+                );
         }
         return found;
     }
@@ -177,7 +183,7 @@ public sealed class DistanceDetector
         return (TensorPrimitives.Sum(smallest) / Neighbors, nearest);
     }
 
-    private string Blame(float[] point, float[] nearest)
+    private string DescribeTopContributors(float[] point, float[] nearest)
     {
         var terms = _whitening!.Contributions(point, nearest);
         var (name, largest, offset) = (_inputs[0].Name, double.NegativeInfinity, 0);

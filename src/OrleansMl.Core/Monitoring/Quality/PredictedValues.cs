@@ -15,7 +15,7 @@ public static class PredictedValues
     private const double SumTolerance = 1e-3;
 
     /// <summary>Checks whether an output may be needed, to avoid copying irrelevant ones with thousands of elements per row.</summary>
-    public static bool IsOfUse(InferenceTensor output)
+    public static bool MayBeNeeded(InferenceTensor output)
     {
         ArgumentNullException.ThrowIfNull(output);
         return output.Shape.Count is 1 or 2;

@@ -7,12 +7,12 @@ namespace OrleansMl.Core.Serving.Batching;
 public sealed class FairShare<T>
     where T : class
 {
-    private readonly SortedSet<FairShareSeat<T>> _waiting = new(FairShareSeat<T>.Order);
+    private readonly SortedSet<FairShareAccount<T>> _waiting = new(FairShareAccount<T>.Order);
     private long _floor;
     private long _turns;
 
     /// <summary>Enqueues a seat. Returns false if it is already waiting.</summary>
-    public bool Add(FairShareSeat<T> seat)
+    public bool Add(FairShareAccount<T> seat)
     {
         ArgumentNullException.ThrowIfNull(seat);
         if (seat.IsWaiting)
@@ -24,7 +24,7 @@ public sealed class FairShare<T>
     }
 
     /// <summary>Dequeues the least-served seat, or returns null if none is waiting.</summary>
-    public FairShareSeat<T>? Next()
+    public FairShareAccount<T>? Next()
     {
         if (_waiting.Min is not { } seat)
             return null;
@@ -35,7 +35,7 @@ public sealed class FairShare<T>
     }
 
     /// <summary>Charges run time to a seat. A negative value refunds it.</summary>
-    public void Charge(FairShareSeat<T> seat, long ticks)
+    public void Charge(FairShareAccount<T> seat, long ticks)
     {
         ArgumentNullException.ThrowIfNull(seat);
         // Reinsert the seat, since its sort key changes.

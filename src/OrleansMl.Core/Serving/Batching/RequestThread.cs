@@ -7,13 +7,13 @@ namespace OrleansMl.Core.Serving.Batching;
 public abstract class RequestThread
 {
     // After this many consecutive calls for one model, other calls on this thread are rare enough to tolerate a longer wait.
-    internal const int DevotedAfter = 64;
+    internal const int DedicatedAfterCalls = 64;
 
     [ThreadStatic]
     private static RequestThread? _current;
 
     private int _last;
-    private int _inARow;
+    private int _consecutiveCalls;
 
     /// <summary>The current request thread, or null on any other thread.</summary>
     public static RequestThread? Current => _current;
@@ -26,9 +26,10 @@ public abstract class RequestThread
     /// <returns>Whether the thread has recently read only this model's calls, so that it can run them inline without delaying others.</returns>
     public bool IsDedicatedTo(int model)
     {
-        _inARow = _last == model ? Math.Min(_inARow + 1, DevotedAfter) : 0;
+        _consecutiveCalls =
+            _last == model ? Math.Min(_consecutiveCalls + 1, DedicatedAfterCalls) : 0;
         _last = model;
-        return _inARow == DevotedAfter;
+        return _consecutiveCalls == DedicatedAfterCalls;
     }
 
     /// <summary>Binds this instance to the calling thread.</summary>

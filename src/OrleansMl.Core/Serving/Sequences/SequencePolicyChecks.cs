@@ -47,9 +47,9 @@ public static class SequencePolicyChecks
                 continue;
             if (input.Datatype != output.Datatype)
                 yield return $"sequences.states: input '{input.Name}' has datatype {input.Datatype}, but output '{output.Name}' has {output.Datatype}. They must match, because the output is fed back into the input.";
-            if (!Meets(input.Shape, output.Shape))
+            if (!AreShapesCompatible(input.Shape, output.Shape))
                 yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but output '{output.Name}' has {Write(output.Shape)}. They must match, because the output is fed back into the input.";
-            if (state.Shape is { } shape && !Meets(input.Shape, shape))
+            if (state.Shape is { } shape && !AreShapesCompatible(input.Shape, shape))
                 yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but the policy gives its initial state the shape {Write(shape)}.";
             if (state.Initial is not null && input.Datatype == TensorDatatypes.Bytes)
                 yield return $"sequences.states: input '{input.Name}' has datatype BYTES and always starts as empty strings; omit 'initial'.";
@@ -92,7 +92,7 @@ public static class SequencePolicyChecks
         }
     }
 
-    private static bool Meets(IReadOnlyList<long> one, IReadOnlyList<long> other) =>
+    private static bool AreShapesCompatible(IReadOnlyList<long> one, IReadOnlyList<long> other) =>
         one.Count == other.Count
         && one.Zip(other)
             .All(pair => pair.First < 0 || pair.Second < 0 || pair.First == pair.Second);

@@ -108,7 +108,7 @@ internal static class InputPlanner
             datatype == "INT64" ? Math.Round(scaling.Shift) : scaling.Shift,
             scaling.Scale,
             // Mean imputation is the default, so it does not imply that values may be missing.
-            AllowsMissing: isConstant || column.MayLack
+            AllowsMissing: isConstant || column.MayBeMissing
         )
         {
             Datatype = datatype,
@@ -151,7 +151,7 @@ internal static class InputPlanner
                 .Append(column.Train.Minimum ?? 0)
                 .Append(column.Train.Maximum ?? 0)
                 .Any(moment => moment % DateTransform.Day != 0),
-            AllowsMissing: column.MayLack
+            AllowsMissing: column.MayBeMissing
         );
     }
 
@@ -185,7 +185,7 @@ internal static class InputPlanner
         return new CategoryTransform(
             column.Kind is ColumnKind.Integer,
             values,
-            AllowsMissing: column.MayLack
+            AllowsMissing: column.MayBeMissing
         )
         {
             Complete = complete,
@@ -193,7 +193,7 @@ internal static class InputPlanner
     }
 
     private static TextTransform Text(TextPreprocessing words, PlannedColumn column) =>
-        TextDefaults.TransformOf(words, column.MayLack);
+        TextDefaults.TransformOf(words, column.MayBeMissing);
 
     private static TagsTransform? Tags(InputFeatureConfig input, PlannedColumn column)
     {
@@ -208,7 +208,7 @@ internal static class InputPlanner
                 .Select(tag => tag.Tag),
         ];
         return tags.Count > 0
-            ? new TagsTransform(separator, tags, AllowsMissing: column.MayLack)
+            ? new TagsTransform(separator, tags, AllowsMissing: column.MayBeMissing)
             : column.Reading.Reject<TagsTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
@@ -226,7 +226,7 @@ internal static class InputPlanner
             MissingValueKind.MostFrequent => counts.True > counts.False,
             _ => false,
         };
-        return new BinaryTransform(fill, AllowsMissing: column.MayLack);
+        return new BinaryTransform(fill, AllowsMissing: column.MayBeMissing);
     }
 
     private static ImageTransform? Image(InputFeatureConfig input, PlannedColumn column)

@@ -22,7 +22,7 @@ internal sealed record PlannedColumn(
     public long Missing => Splits.Sum(s => s.Missing);
 
     /// <summary>Whether requests may omit the value: the column has missing values, or comes from the feature store, which may have none for a new key.</summary>
-    public bool MayLack => Missing > 0 || Column.Feature is not null;
+    public bool MayBeMissing => Missing > 0 || Column.Feature is not null;
 
     /// <summary>Formats a value as in labels and vocabularies: booleans in their source spelling, everything else unchanged.</summary>
     public string FormatValue(string value) =>

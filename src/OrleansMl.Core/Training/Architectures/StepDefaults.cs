@@ -14,13 +14,13 @@ internal static class StepDefaults
     private const int SmallestBatch = 8;
 
     /// <summary>The corresponding threshold for contrastive training.</summary>
-    private const int ComparingPerEpoch = 8;
+    private const int ContrastivePerEpoch = 8;
 
     /// <summary>Steps that a small network needs to learn a table.</summary>
     private const int Steps = 3_000;
 
     /// <summary>The number of steps after which contrastive training gains little.</summary>
-    private const int ComparingSteps = 1_500;
+    private const int ContrastiveSteps = 1_500;
 
     private const int MaxEpochs = 200;
 
@@ -62,7 +62,7 @@ internal static class StepDefaults
     {
         var size = ManyRows.BatchSize;
         while (
-            size > SmallestBatch && rows / size < (comparing ? ComparingPerEpoch : StepsPerEpoch)
+            size > SmallestBatch && rows / size < (comparing ? ContrastivePerEpoch : StepsPerEpoch)
         )
             size /= 2;
         return size;
@@ -71,7 +71,7 @@ internal static class StepDefaults
     public static int Epochs(long rows, int batchSize, bool comparing = false) =>
         (int)
             Math.Clamp(
-                (comparing ? ComparingSteps : Steps)
+                (comparing ? ContrastiveSteps : Steps)
                     / Math.Max(1, TrainingSteps.PerEpoch(rows, batchSize)),
                 comparing ? 1 : ManyRows.Epochs,
                 MaxEpochs

@@ -24,7 +24,7 @@ internal static class GraphDefaults
     private const double FastRate = 1e-3;
 
     /// <summary>Larger steps destroy what a large model has learned in pretraining.</summary>
-    private const double CarefulRate = 1e-4;
+    private const double FineTuningRate = 1e-4;
 
     /// <summary>Returns the configuration with these settings, and what was chosen.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
@@ -62,7 +62,7 @@ internal static class GraphDefaults
                 LearningRate = choices.Choose(
                     "optimizer.learning_rate",
                     trainer.Optimizer.LearningRate,
-                    isLarge && !trainsFew ? CarefulRate : FastRate
+                    isLarge && !trainsFew ? FineTuningRate : FastRate
                 ),
             },
         };

@@ -222,7 +222,7 @@ internal sealed class GraphInputPlanner(
         _features.Add(planned);
         return input with
         {
-            Tensor = input.Tensor with { AllowsMissing = isText && column.MayLack },
+            Tensor = input.Tensor with { AllowsMissing = isText && column.MayBeMissing },
         };
     }
 

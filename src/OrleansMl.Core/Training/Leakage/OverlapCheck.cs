@@ -35,9 +35,7 @@ internal static class OverlapCheck
         var (repeated, heldOut) = (occurrences.SharedOtherRows, occurrences.OtherRows);
         if (
             repeated < MinRows
-            || (
-                CopiedBeyondChance(occurrences) ?? DuplicatedBeyondChance(data, sample, occurrences)
-            )
+            || (FindExcessCopies(occurrences) ?? FindExcessDuplicates(data, sample, occurrences))
                 is not { } expected
         )
             yield break;
@@ -57,7 +55,7 @@ internal static class OverlapCheck
     /// training row has, however few distinct rows the table can have.
     /// </summary>
     /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
-    private static double? CopiedBeyondChance(DuplicateCounter<ulong> occurrences)
+    private static double? FindExcessCopies(DuplicateCounter<ulong> occurrences)
     {
         var (training, heldOut) = ((double)occurrences.Rows, (double)occurrences.OtherRows);
         var expected = occurrences.RepeatedRows / training;
@@ -73,7 +71,7 @@ internal static class OverlapCheck
 
     /// <summary>Detects rows that were duplicated before the split, for example by oversampling or by a join.</summary>
     /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
-    private static double? DuplicatedBeyondChance(
+    private static double? FindExcessDuplicates(
         CheckedData data,
         RowSample sample,
         DuplicateCounter<ulong> occurrences

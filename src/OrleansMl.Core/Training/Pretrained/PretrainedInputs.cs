@@ -107,7 +107,7 @@ internal static class PretrainedInputs
                 $"{file.Encoder.Version}",
                 file.Encoder.Onnx.Hex,
                 file.InputType(),
-                column.MayLack,
+                column.MayBeMissing,
                 file.Encoder.Signature.RowByRow
             ),
         };

@@ -24,14 +24,14 @@ public static class LearningRateSchedule
         {
             ScheduleKind.Constant => peak,
             ScheduleKind.Linear => peak
-                * (1 - ((1 - schedule.FinalFraction) * ShareDone(schedule, step, length))),
+                * (1 - ((1 - schedule.FinalFraction) * FractionDone(schedule, step, length))),
             ScheduleKind.Cosine => peak
                 * (
                     schedule.FinalFraction
                     + (
                         (1 - schedule.FinalFraction)
                         * 0.5
-                        * (1 + Math.Cos(Math.PI * ShareDone(schedule, step, length)))
+                        * (1 + Math.Cos(Math.PI * FractionDone(schedule, step, length)))
                     )
                 ),
             ScheduleKind.Step => peak
@@ -46,7 +46,7 @@ public static class LearningRateSchedule
     }
 
     /// <summary>Returns the progress after warm-up: 0 at the first step, 1 at the last.</summary>
-    private static double ShareDone(
+    private static double FractionDone(
         LearningRateScheduleConfig schedule,
         long step,
         TrainingLength length

@@ -33,7 +33,7 @@ public static class ModelHistories
             metric[..^Scores.First(score => IsScoreOf(metric, score)).Length]
             + MetricNames.Forgetting;
         if (versions.Select(FindEvaluation).FirstOrDefault() is { } newest)
-            metric = RankingInPlaceOf(metric, newest) ?? metric;
+            metric = FindRankingSubstitute(metric, newest) ?? metric;
         return new ModelHistory
         {
             Model = model,
@@ -115,7 +115,7 @@ public static class ModelHistories
             .FirstOrDefault(evaluation => evaluation is not null);
 
     /// <summary>Returns the name of ROC AUC when the metric is the accuracy of imbalanced classes; otherwise null.</summary>
-    private static string? RankingInPlaceOf(string metric, Evaluation evaluation) =>
+    private static string? FindRankingSubstitute(string metric, Evaluation evaluation) =>
         evaluation
             .Outputs.Where(output => ClassImbalance.IsMarked(output.Value.TrainingCounts))
             .Select(output => MetricNames.Prefix(output.Key, evaluation.Outputs.Count))

@@ -35,7 +35,7 @@ internal sealed class ExportedCsvSource : IRowSource
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public bool GivesTest => false;
+    public bool ProvidesTestSplit => false;
 
     public long BytesTotal { get; }
 

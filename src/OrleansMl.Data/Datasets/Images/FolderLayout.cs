@@ -98,7 +98,7 @@ internal sealed class FolderLayout
         List<string> others = [];
         foreach (var file in _archive.Files)
         {
-            if (ImageNames.IsClutter(file.Path))
+            if (ImageNames.IsHiddenOrSystem(file.Path))
                 clutter.Add(file.Path);
             else if (file.IsImage())
                 images.Add(file);

@@ -72,13 +72,13 @@ internal sealed class ImageFolderSource : IRowSource
         Schema = DescribeClasses()
             ? [column, new() { Name = LabelColumn, Kind = ColumnKind.Text }]
             : [column];
-        GivesTest = _images.Exists(image => image.Split is DatasetSplits.Test);
+        ProvidesTestSplit = _images.Exists(image => image.Split is DatasetSplits.Test);
         BytesTotal = _images.Sum(image => image.File.Entry.Length);
     }
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public bool GivesTest { get; }
+    public bool ProvidesTestSplit { get; }
 
     public long BytesTotal { get; }
 

@@ -22,7 +22,7 @@ internal static class ImageNames
         Extensions.Contains(Path.GetExtension(path));
 
     /// <summary>Returns whether a file or one of its folders is hidden, or belongs to an operating system.</summary>
-    public static bool IsClutter(string path) =>
+    public static bool IsHiddenOrSystem(string path) =>
         path.Split('/')
             .Any(part => (part.StartsWith('.') && part != "..") || SystemNames.Contains(part));
 

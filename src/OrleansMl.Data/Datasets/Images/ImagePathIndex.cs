@@ -25,7 +25,7 @@ internal sealed class ImagePathIndex
             Add(_aliases, folder + path, file);
             if (path.StartsWith(folder, StringComparison.Ordinal))
                 Add(_aliases, path[folder.Length..], file);
-            if (ImageNames.HasImageExtension(file.Path) && !ImageNames.IsClutter(file.Path))
+            if (ImageNames.HasImageExtension(file.Path) && !ImageNames.IsHiddenOrSystem(file.Path))
                 _images.Add(file);
         }
     }

@@ -39,7 +39,8 @@ internal sealed class ImagePathSource(
     /// <summary>The splits that the folders of metadata files name, by file.</summary>
     public Dictionary<string, byte> Splits { get; init; } = [];
 
-    public bool GivesTest => table.GivesTest || Splits.ContainsValue(DatasetSplits.Test);
+    public bool ProvidesTestSplit =>
+        table.ProvidesTestSplit || Splits.ContainsValue(DatasetSplits.Test);
 
     public long BytesTotal => table.BytesTotal;
 

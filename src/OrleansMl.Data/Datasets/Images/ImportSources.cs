@@ -99,7 +99,7 @@ internal sealed class ImportSources(DataOptions options, string directory, Image
         foreach (
             var file in archive.Files.Where(file =>
                 Path.GetFileName(file.Path) is "metadata.csv" or "metadata.jsonl"
-                && !ImageNames.IsClutter(file.Path)
+                && !ImageNames.IsHiddenOrSystem(file.Path)
             )
         )
         {

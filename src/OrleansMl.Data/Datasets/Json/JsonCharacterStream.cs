@@ -11,7 +11,7 @@ internal sealed class JsonCharacterStream(TextReader text) : IDisposable
     private readonly char[] _letters = new char[Longest];
     private bool _isInText;
     private bool _isEscaped;
-    private int _passedOver;
+    private int _skipped;
 
     /// <summary>Reads the next chunk, which is valid until the next call. Returns false at the end.</summary>
     public bool TryRead(out ReadOnlySpan<char> letters)
@@ -20,13 +20,13 @@ internal sealed class JsonCharacterStream(TextReader text) : IDisposable
         var read = text.Read(_read);
         foreach (var letter in _read.AsSpan(0, read))
         {
-            if (_passedOver > 0)
-                _passedOver--;
+            if (_skipped > 0)
+                _skipped--;
             else if (letter == 'N' && !_isInText)
             {
                 "null".CopyTo(_letters.AsSpan(count));
                 count += 4;
-                _passedOver = 2;
+                _skipped = 2;
             }
             else
             {

@@ -8,7 +8,7 @@ namespace OrleansMl.Data.Datasets.Parquet;
 internal sealed class ParquetPlan
 {
     // The prefix that pandas gives an unnamed index.
-    private const string NamelessIndex = "__index_level_";
+    private const string UnnamedIndexPrefix = "__index_level_";
 
     private readonly DatasetImportRequest _request;
     private readonly DataOptions _options;
@@ -90,7 +90,7 @@ internal sealed class ParquetPlan
         if (_leftOut.ContainsKey(name))
             return;
         if (
-            name.StartsWith(NamelessIndex, StringComparison.Ordinal)
+            name.StartsWith(UnnamedIndexPrefix, StringComparison.Ordinal)
             && column.Column.Kind == ColumnKind.Integer
             && !IsNeeded(name)
         )

@@ -35,7 +35,7 @@ internal sealed class ParquetSource : IRowSource
 
     public IReadOnlyList<DatasetColumn> Schema => _plan.Schema;
 
-    public bool GivesTest => _splits.Contains(DatasetSplits.Test);
+    public bool ProvidesTestSplit => _splits.Contains(DatasetSplits.Test);
 
     public long BytesTotal => _lengths.Sum();
 

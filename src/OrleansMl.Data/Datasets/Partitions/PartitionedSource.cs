@@ -18,7 +18,7 @@ internal sealed class PartitionedSource(
         .. added.Select(each => new DatasetColumn { Name = each.Column.Name, Kind = each.Kind }),
     ];
 
-    public bool GivesTest => table.GivesTest;
+    public bool ProvidesTestSplit => table.ProvidesTestSplit;
 
     public long BytesTotal => table.BytesTotal;
 

@@ -12,7 +12,7 @@ internal sealed class ColumnDecisions
     private const double MaxMismatchFraction = 0.3;
 
     private readonly IReadOnlyList<ColumnTypeEvidence> _evidence;
-    private readonly TableAmbiguityErrors _questions;
+    private readonly TableAmbiguityErrors _ambiguities;
     private readonly char? _mark;
     private readonly char? _separatorsMark;
     private readonly bool? _dayFirst;
@@ -31,7 +31,7 @@ internal sealed class ColumnDecisions
     )
     {
         _evidence = evidence = [.. evidence.Select(f => f.WithoutUnit)];
-        _questions = new TableAmbiguityErrors(isWhole);
+        _ambiguities = new TableAmbiguityErrors(isWhole);
         _isWhole = isWhole;
         _mark =
             ParseMark(options.DecimalMark)
@@ -52,8 +52,8 @@ internal sealed class ColumnDecisions
                 false
             )
             ?? ParseOrder(before?.DateOrder);
-        IsMarkAsked = options.DecimalMark is not null;
-        IsOrderAsked = options.DateOrder is not null;
+        IsMarkSpecified = options.DecimalMark is not null;
+        IsOrderSpecified = options.DateOrder is not null;
     }
 
     /// <summary>The detected or specified conventions, for reuse with appended files.</summary>
@@ -68,9 +68,9 @@ internal sealed class ColumnDecisions
             }
         );
 
-    private bool IsMarkAsked { get; }
+    private bool IsMarkSpecified { get; }
 
-    private bool IsOrderAsked { get; }
+    private bool IsOrderSpecified { get; }
 
     /// <param name="name">The column name, for error messages.</param>
     /// <param name="column">The column's index in the evidence list.</param>
@@ -127,10 +127,10 @@ internal sealed class ColumnDecisions
         if (
             _mark is null
             && _separatorsMark is null
-            && evidence.UnclearNumber is { } unclear
+            && evidence.AmbiguousNumber is { } unclear
             && !HasOwnMark(evidence)
         )
-            throw _questions.Number(name, unclear);
+            throw _ambiguities.Number(name, unclear);
         var numbers = isPoint ? evidence.NumbersWithPoint : evidence.NumbersWithComma;
         var hasDecimals = HasDecimals(evidence);
         if (set is null)
@@ -145,10 +145,14 @@ internal sealed class ColumnDecisions
             if (TextInstead(evidence, hasDecimals) is { } note)
                 return new ColumnReading { Kind = ColumnKind.Text, Note = note };
             if (evidence is { Sign: NumberText.Percent } && evidence.Signed < evidence.Values)
-                throw _questions.Percent(name, evidence.Signed, evidence.Values - evidence.Signed);
+                throw _ambiguities.Percent(
+                    name,
+                    evidence.Signed,
+                    evidence.Values - evidence.Signed
+                );
         }
         // In a comma-separated file, assume that 1.250 has a decimal point, but note it: the writer may have meant thousands.
-        var assumed = _mark is null && !HasOwnMark(evidence) ? evidence.UnclearNumber : null;
+        var assumed = _mark is null && !HasOwnMark(evidence) ? evidence.AmbiguousNumber : null;
         return new ColumnReading
         {
             Kind = set ?? (hasDecimals ? ColumnKind.Number : ColumnKind.Integer),
@@ -177,7 +181,7 @@ internal sealed class ColumnDecisions
     )
     {
         var cell = evidence.NoNumber ?? otherMark!;
-        return _questions.TypeMismatch(name, cell, evidence.Values - numbers, numbers, "numbers");
+        return _ambiguities.TypeMismatch(name, cell, evidence.Values - numbers, numbers, "numbers");
     }
 
     private static string Assumed(CellPlace cell, char mark)
@@ -202,7 +206,7 @@ internal sealed class ColumnDecisions
         if (evidence.PhoneNumber is { } phone)
         {
             // Sorted amounts start with their large positive values. The note omits the value, which is personal data.
-            _questions.RequireWhole();
+            _ambiguities.RequireWhole();
             return $"because line {phone.Line} looks like a phone number";
         }
         return evidence.HasLongNumbers ? "because its numbers do not fit in 64 bits" : null;
@@ -210,10 +214,10 @@ internal sealed class ColumnDecisions
 
     private ColumnReading Date(string name, ColumnTypeEvidence evidence, ColumnKind? set)
     {
-        if (!IsOrderAsked && evidence is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
-            throw _questions.Orders(name, day, month);
+        if (!IsOrderSpecified && evidence is { OnlyDayFirst: { } day, OnlyMonthFirst: { } month })
+            throw _ambiguities.Orders(name, day, month);
         if (set is null && evidence.Dates < evidence.Values)
-            throw _questions.TypeMismatch(
+            throw _ambiguities.TypeMismatch(
                 name,
                 evidence.NoDate!,
                 evidence.Values - evidence.Dates,
@@ -224,16 +228,16 @@ internal sealed class ColumnDecisions
             evidence.OnlyDayFirst is not null ? true
             : evidence.OnlyMonthFirst is not null ? false
             : (bool?)null;
-        var dayFirst = IsOrderAsked ? _dayFirst : own ?? _dayFirst;
-        if (dayFirst is null && evidence.UnclearDate is { } unclear)
-            throw _questions.Date(name, unclear);
+        var dayFirst = IsOrderSpecified ? _dayFirst : own ?? _dayFirst;
+        if (dayFirst is null && evidence.AmbiguousDate is { } unclear)
+            throw _ambiguities.Date(name, unclear);
         return new ColumnReading
         {
             Kind = ColumnKind.Date,
             IsDayFirst = dayFirst ?? true,
             IsOrderSettled = dayFirst is not null,
             Note =
-                own is null && evidence.UnclearDate is null ? null
+                own is null && evidence.AmbiguousDate is null ? null
                 : dayFirst == true ? "day first"
                 : "month first",
         };
@@ -267,10 +271,10 @@ internal sealed class ColumnDecisions
             && evidence is { HasMoreWords: false, SecondWord: null, FirstWord: { } only }
             && BooleanWords.MayBePartOfPair(only)
         )
-            _questions.RequireWhole();
+            _ambiguities.RequireWhole();
         var numbers = Math.Max(evidence.NumbersWithPoint, evidence.NumbersWithComma);
         if (!isSet && evidence.Unit is { } unit && IsMostlyMeasured(evidence, numbers))
-            throw _questions.Unit(
+            throw _ambiguities.Unit(
                 name,
                 unit,
                 evidence.Measured,
@@ -302,7 +306,7 @@ internal sealed class ColumnDecisions
 
     private char MarkOf(ColumnTypeEvidence evidence)
     {
-        if (IsMarkAsked)
+        if (IsMarkSpecified)
             return _mark!.Value;
         if (!HasOwnMark(evidence))
             return _mark ?? NumberText.Point;

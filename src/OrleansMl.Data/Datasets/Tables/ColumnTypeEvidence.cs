@@ -44,7 +44,7 @@ internal sealed class ColumnTypeEvidence
     public CellPlace? OnlyComma { get; private set; }
 
     /// <summary>The first number whose value depends on the decimal mark.</summary>
-    public CellPlace? UnclearNumber { get; private set; }
+    public CellPlace? AmbiguousNumber { get; private set; }
 
     /// <summary>Whether any number has a fraction or exponent, assuming a decimal point.</summary>
     public bool HasDecimalsWithPoint { get; private set; }
@@ -111,7 +111,7 @@ internal sealed class ColumnTypeEvidence
 
     public CellPlace? OnlyMonthFirst { get; private set; }
 
-    public CellPlace? UnclearDate { get; private set; }
+    public CellPlace? AmbiguousDate { get; private set; }
 
     public CellPlace? NoDate { get; private set; }
 
@@ -170,8 +170,8 @@ internal sealed class ColumnTypeEvidence
             OnlyPoint ??= CellPlace.Of(file, cell);
         else if (!point.IsNumber)
             OnlyComma ??= CellPlace.Of(file, cell);
-        else if (number.IsUnclear)
-            UnclearNumber ??= CellPlace.Of(file, cell);
+        else if (number.IsAmbiguous)
+            AmbiguousNumber ??= CellPlace.Of(file, cell);
         HasDecimalsWithPoint |= point.HasDecimals;
         HasDecimalsWithComma |= comma.HasDecimals;
         var shape = point.IsNumber ? point : comma;
@@ -281,7 +281,7 @@ internal sealed class ColumnTypeEvidence
             OnlyDayFirst ??= CellPlace.Of(file, cell);
         else if (date.DayFirst is null)
             OnlyMonthFirst ??= CellPlace.Of(file, cell);
-        else if (date.IsUnclear)
-            UnclearDate ??= CellPlace.Of(file, cell);
+        else if (date.IsAmbiguous)
+            AmbiguousDate ??= CellPlace.Of(file, cell);
     }
 }

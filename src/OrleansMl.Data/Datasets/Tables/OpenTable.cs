@@ -156,7 +156,7 @@ internal sealed class OpenTable : ITable
                 $"{file}, column '{column.Name}': kind {kind} is not supported for text files."
             );
         var reading = _table.Decisions.Decide(column.Name, Find(file, column.Name), kind);
-        return new CellReader(reading, _table.Missing, _table.QuotesTell, pool);
+        return new CellReader(reading, _table.Missing, _table.QuotesMarkStrings, pool);
     }
 
     private int Find(string file, string name)

@@ -47,7 +47,7 @@ internal sealed class RecordReader : IDisposable
     }
 
     /// <summary>Whether each record counts as one line even if its values contain line breaks, as in <see cref="RecordText"/>.</summary>
-    public bool IsRecordALine { get; init; }
+    public bool CountsRecordsAsLines { get; init; }
 
     /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
     public bool IsVerbatim { get; init; }
@@ -207,7 +207,7 @@ internal sealed class RecordReader : IDisposable
             else if (!_ended)
                 return Parsed.Cut;
             _start = at;
-            _nextLine += IsRecordALine ? 1 : lines;
+            _nextLine += CountsRecordsAsLines ? 1 : lines;
             if (escaped)
                 Unescape();
             // A lone missing value is quoted to distinguish it from an empty line.

@@ -15,7 +15,7 @@ internal sealed class SampleText
     private readonly string _name;
     private readonly string _text;
     private readonly bool _ended;
-    private readonly bool _isRecordALine;
+    private readonly bool _countsRecordsAsLines;
 
     /// <param name="name">The file's name, for messages.</param>
     /// <param name="text">The text from its start; disposed after reading.</param>
@@ -23,7 +23,7 @@ internal sealed class SampleText
     {
         _name = name;
         using var decoded = text;
-        _isRecordALine = text is RecordText;
+        _countsRecordsAsLines = text is RecordText;
         var buffer = new char[MinLength];
         var length = 0;
         while (!_ended)
@@ -64,7 +64,7 @@ internal sealed class SampleText
             Math.Max(1024, _text.Length + 2)
         )
         {
-            IsRecordALine = _isRecordALine,
+            CountsRecordsAsLines = _countsRecordsAsLines,
             IgnoresQuotes = ignoresQuotes,
         };
         reader.SkipLines(skippedLines);

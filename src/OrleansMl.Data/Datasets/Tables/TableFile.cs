@@ -25,7 +25,7 @@ internal sealed class TableFile : IDisposable
         _text = layout.Foreign?.Read() ?? (TextReader)new DecodedText(file, layout.Text);
         _reader = new RecordReader(_text, file.Name, layout.Separator, options.MaxRecordLength)
         {
-            IsRecordALine = layout.Foreign is not null,
+            CountsRecordsAsLines = layout.Foreign is not null,
             IsVerbatim = layout.IsVerbatim,
             IgnoresQuotes = layout.IgnoresQuotes,
             ReturnsEmptyRecords = true,

@@ -54,7 +54,12 @@ internal sealed class TextSource : IRowSource
         var pool = new TextPool();
         _cells =
         [
-            .. readings.Select(r => new CellReader(r, _table.Missing, _table.QuotesTell, pool)),
+            .. readings.Select(r => new CellReader(
+                r,
+                _table.Missing,
+                _table.QuotesMarkStrings,
+                pool
+            )),
         ];
         _reading = new TableImportSummary(_table, readings, _cells);
         Schema =
@@ -72,7 +77,7 @@ internal sealed class TextSource : IRowSource
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public bool GivesTest => _splits.Contains(DatasetSplits.Test);
+    public bool ProvidesTestSplit => _splits.Contains(DatasetSplits.Test);
 
     public long BytesTotal { get; }
 
@@ -142,7 +147,7 @@ internal sealed class TextSource : IRowSource
             _bytesBefore += file.FileLength;
             _file = null;
         }
-        if (!_table.IsWhole && _cells.Any(c => c.IsOfNumbers))
+        if (!_table.IsWhole && _cells.Any(c => c.IsMostlyNumeric))
             throw new ReadAgainException(
                 "A column was first detected as text, but its values turned out to be numeric."
             );

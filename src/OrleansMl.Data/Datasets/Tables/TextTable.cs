@@ -61,7 +61,7 @@ internal sealed class TextTable
     public ColumnDecisions Decisions { get; }
 
     /// <summary>Whether only strings are quoted.</summary>
-    public bool QuotesTell => _hasUnquoted || Layout.HasRecords;
+    public bool QuotesMarkStrings => _hasUnquoted || Layout.HasRecords;
 
     public TableLayout Layout => _layouts[0];
 

@@ -43,7 +43,7 @@ internal static class WorkbookSharedStrings
                 continue;
             if (reader.LocalName == "rPh")
             {
-                PassOver(reader);
+                SkipElement(reader);
                 continue;
             }
             if (reader.LocalName != "t")
@@ -80,7 +80,7 @@ internal static class WorkbookSharedStrings
     private static string Unescape(string text) =>
         text.Contains("_x", StringComparison.Ordinal) ? XmlConvert.DecodeName(text) : text;
 
-    private static void PassOver(XmlReader reader)
+    private static void SkipElement(XmlReader reader)
     {
         if (reader.IsEmptyElement)
             return;

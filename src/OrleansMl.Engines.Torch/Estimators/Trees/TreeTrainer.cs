@@ -89,7 +89,7 @@ internal sealed class TreeTrainer(
     {
         var head = plan.Model.Heads[index];
         var binned = Bin(rows, index, parameters, reference: null);
-        using var ownBins = Unkept(binned);
+        using var ownBins = UnlessOwnedByFold(binned);
         var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
         binned.SetTargets(target);
         var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
@@ -121,7 +121,7 @@ internal sealed class TreeTrainer(
             soft is null && validationRows is { Rows: > 0, Spill: null }
                 ? Bin(validationRows, index, parameters, binned)
                 : null;
-        using var ownValidation = Unkept(validation);
+        using var ownValidation = UnlessOwnedByFold(validation);
         Func<int, double>? validationLoss = null;
         if (validation is not null)
         {
@@ -221,7 +221,7 @@ internal sealed class TreeTrainer(
         );
     }
 
-    private TreeRows? Unkept(TreeRows? rows) =>
+    private TreeRows? UnlessOwnedByFold(TreeRows? rows) =>
         rows is null || Fold?.Owns(rows) is true ? null : rows;
 
     private static int IterationsOf(HeadTrees trees) =>

@@ -41,7 +41,7 @@ internal static class ReductionOperators
         Reduce(
             op,
             (x, axes) =>
-                IsOfNothing(x)
+                IsEmptyFloatTensor(x)
                     ? Total(x, axes) + double.NegativeInfinity
                     : x.amax(axes, keepdim: true)
         );
@@ -50,7 +50,7 @@ internal static class ReductionOperators
         Reduce(
             op,
             (x, axes) =>
-                IsOfNothing(x)
+                IsEmptyFloatTensor(x)
                     ? Total(x, axes) + double.PositiveInfinity
                     : x.amin(axes, keepdim: true)
         );
@@ -94,7 +94,7 @@ internal static class ReductionOperators
 
     private static Tensor Real(Tensor x) => x.is_floating_point() ? x : x.to(ScalarType.Float64);
 
-    private static bool IsOfNothing(Tensor x) => x.numel() == 0 && x.is_floating_point();
+    private static bool IsEmptyFloatTensor(Tensor x) => x.numel() == 0 && x.is_floating_point();
 
     /// <summary>Applies a reduction that keeps dimensions as the node's axes and attributes specify.</summary>
     private static Tensor Reduce(NodeCall op, Func<Tensor, long[], Tensor> function)

@@ -145,7 +145,9 @@ internal sealed class NewFiles(Derivations derivations, IArtifactStore store, Ti
     {
         var prefix = $"data/{dataset}@";
         List<EarlierFile> files = [];
-        await foreach (var import in derivations.ListMadeAsync(prefix, "import", cancellationToken))
+        await foreach (
+            var import in derivations.ListDerivationsAsync(prefix, "import", cancellationToken)
+        )
         {
             var version = int.Parse(import.Made[prefix.Length..], CultureInfo.InvariantCulture);
             files.AddRange(

@@ -118,14 +118,14 @@ internal ref struct TensorJsonReader
             {
                 case JsonTokenType.StartArray:
                     if (++level >= Math.Max(1, _shape.Length))
-                        throw Misshapen($"arrays nested {level + 1} deep");
+                        throw ShapeMismatch($"arrays nested {level + 1} deep");
                     children[level - 1]++;
                     children[level] = 0;
                     break;
                 case JsonTokenType.EndArray:
                     // Only nested data has inner arrays. The outermost length follows from the total element count.
                     if (level > 0 && children[level] != _shape[level])
-                        throw Misshapen(
+                        throw ShapeMismatch(
                             $"{children[level]} values at nesting level {level + 1} instead of {_shape[level]}"
                         );
                     if (level-- == 0)
@@ -136,22 +136,22 @@ internal ref struct TensorJsonReader
                         elementLevel =
                             level == 0 || level == _shape.Length - 1
                                 ? level
-                                : throw Misshapen($"values at nesting level {level + 1}");
+                                : throw ShapeMismatch($"values at nesting level {level + 1}");
                     else if (elementLevel != level)
-                        throw Misshapen("values at different nesting levels");
+                        throw ShapeMismatch("values at different nesting levels");
                     children[level]++;
                     Append(ref reader);
                     break;
             }
         }
         // Unreachable: the reader throws on truncated JSON.
-        throw Misshapen("an unterminated array");
+        throw ShapeMismatch("an unterminated array");
     }
 
     private void Append(ref Utf8JsonReader reader)
     {
         if (_elements == _expected)
-            throw Misshapen($"more than {_expected} values");
+            throw ShapeMismatch($"more than {_expected} values");
         if (_size == 0)
         {
             var needed = _written + sizeof(uint) + reader.ValueSpan.Length;
@@ -184,9 +184,9 @@ internal ref struct TensorJsonReader
     private readonly ReadOnlyMemory<byte> Finish() =>
         _elements == _expected
             ? _target.AsMemory(0, _written)
-            : throw Misshapen($"{_elements} values");
+            : throw ShapeMismatch($"{_elements} values");
 
-    private readonly InvalidInputException Misshapen(string got) =>
+    private readonly InvalidInputException ShapeMismatch(string got) =>
         new(
             $"input '{_name}': expected {_expected} values, flat or nested in shape {Write(_shape)}, got {got}."
         );

@@ -58,14 +58,14 @@ internal sealed partial class ModelSequenceGrain(
             );
 
         var arrived = time.GetTimestamp();
-        return InTurnAsync(() => StepInTurnAsync(call, arrived, cancellationToken));
+        return RunInOrderAsync(() => ExecuteStepAsync(call, arrived, cancellationToken));
     }
 
     public Task ReceiveReminder(string reminderName, TickStatus status) => ExpireAsync();
 
     // The grain is reentrant so that queued requests can be counted and rejected. Chaining their tasks preserves their
     // order.
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
+    private async Task<T> RunInOrderAsync<T>(Func<Task<T>> work)
     {
         var before = _turn;
         var completion = new TaskCompletionSource(
@@ -85,7 +85,7 @@ internal sealed partial class ModelSequenceGrain(
         }
     }
 
-    private async Task<InferenceResponse> StepInTurnAsync(
+    private async Task<InferenceResponse> ExecuteStepAsync(
         SequenceCall call,
         long arrived,
         CancellationToken cancellationToken
@@ -237,7 +237,7 @@ internal sealed partial class ModelSequenceGrain(
         this.DeactivateWhenUnused(() => _calls == 0 && _state.Current.Version is null);
 
     private Task<bool> ExpireAsync() =>
-        InTurnAsync(async () =>
+        RunInOrderAsync(async () =>
         {
             var state = _state.Current;
             if (state.Version is null)

@@ -8,7 +8,7 @@ internal sealed class ModelSequencesGrain(TimeProvider time) : Grain, IModelSequ
 {
     // Sequences renew their seats only on some requests, so seats must outlast the idle timeout.
     private const double Grace = 1.5;
-    private readonly SequenceSeats _seats = new();
+    private readonly ActiveSequenceTracker _seats = new();
 
     public Task EnterAsync(
         string sequence,

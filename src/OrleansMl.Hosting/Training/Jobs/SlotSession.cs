@@ -86,7 +86,7 @@ internal sealed class SlotSession : IDisposable
             received => verdict = received,
             (channel, process, watch) =>
                 WaitForEndAsync(channel, process, watch, () => verdict, report, receive),
-            givesWay: true
+            lowPriority: true
         );
         return job.OutcomeOf(outcome);
     }

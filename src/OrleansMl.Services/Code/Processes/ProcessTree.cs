@@ -33,7 +33,7 @@ internal sealed class ProcessTree(int supervisor, string tag, bool isContainer)
     {
         lock (_lock)
         {
-            var candidates = ListYounger();
+            var candidates = ListNewerProcesses();
             HashSet<int> members = [];
             foreach (var process in candidates.OrderBy(p => p.StartedAt).ThenBy(p => p.Id))
             {
@@ -137,7 +137,7 @@ internal sealed class ProcessTree(int supervisor, string tag, bool isContainer)
             && Read($"/proc/{process.Id}/cmdline").Contains(tag, StringComparison.Ordinal)
         );
 
-    private List<Status> ListYounger()
+    private List<Status> ListNewerProcesses()
     {
         var ids = Directory
             .EnumerateDirectories("/proc")

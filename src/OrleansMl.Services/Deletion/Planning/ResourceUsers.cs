@@ -169,7 +169,7 @@ internal sealed class ResourceUsers(
     private async IAsyncEnumerable<ResourceUsage> ListPipelinesAsync(ClusterScan scan)
     {
         var versions = await derivations
-            .ListMadeAsync("model/", "pipeline", scan.Token)
+            .ListDerivationsAsync("model/", "pipeline", scan.Token)
             .Where(step => !LineageStubs.IsPurged(step))
             .Select(step => step.Made["model/".Length..])
             .ToListAsync(scan.Token);

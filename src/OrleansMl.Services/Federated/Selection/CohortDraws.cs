@@ -38,7 +38,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             Seed = seed,
             LabelSets = sets,
             Except = resting,
-            MostPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
+            MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
         };
         if (spec.Selection is CohortSelection.Poisson)
         {

@@ -26,7 +26,7 @@ public sealed class DeviceSelector : IOfferSink
     private readonly double _minRetrySeconds;
     private readonly WaitingDevices _waiting;
     private readonly Lock _applyLock = new();
-    private SelectorBook _book = SelectorBook.Empty;
+    private SelectorSnapshot _book = SelectorSnapshot.Empty;
     private TaskCompletionSource _shortage = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
@@ -47,7 +47,7 @@ public sealed class DeviceSelector : IOfferSink
     /// <summary>The number of devices waiting for a task.</summary>
     public int Waiting => _waiting.Count;
 
-    private SelectorBook Book => Volatile.Read(ref _book);
+    private SelectorSnapshot Book => Volatile.Read(ref _book);
 
     /// <inheritdoc/>
     public void Apply(OfferBook book)
@@ -162,7 +162,7 @@ public sealed class DeviceSelector : IOfferSink
     public DeviceTaskStatus GetTaskStatus(in TaskClaims task)
     {
         var book = Book;
-        if (SelectorBook.Newest(book.Open, task.Job) is { } open)
+        if (SelectorSnapshot.Newest(book.Open, task.Job) is { } open)
         {
             var offer = open.Offer;
             if (task.Round > open.Plan.Round)
@@ -176,7 +176,7 @@ public sealed class DeviceSelector : IOfferSink
 
         // A closed buffered round counts as unknown: the next round opens immediately and may accept the update.
         var isClosed =
-            SelectorBook.Newest(book.Closed, task.Job) is { } closed
+            SelectorSnapshot.Newest(book.Closed, task.Job) is { } closed
             && task.Round <= closed.Plan.Round
             && closed.Offer.Oldest >= closed.Plan.Round;
         return isClosed ? DeviceTaskStatus.Closed : DeviceTaskStatus.Unknown;
@@ -186,7 +186,7 @@ public sealed class DeviceSelector : IOfferSink
     public TimeSpan GetRetryDelay(in TaskClaims task)
     {
         var book = Book;
-        var open = SelectorBook.Newest(book.Open, task.Job);
+        var open = SelectorSnapshot.Newest(book.Open, task.Job);
         if (open is null)
             return TimeSpan.FromSeconds(RetryWhenIdle(book, task.Job).RetryAfterSeconds);
         if (open.Plan.Round > task.Round)
@@ -227,11 +227,11 @@ public sealed class DeviceSelector : IOfferSink
     }
 
     // Briefly, no round is open between two rounds. Devices then retry sooner than if there were no job, with a growing delay.
-    private SelectionResult RetryWhenIdle(SelectorBook book, string? job)
+    private SelectionResult RetryWhenIdle(SelectorSnapshot book, string? job)
     {
         OpenRound? last = null;
         if (job is not null)
-            last = SelectorBook.Newest(book.Closed, job);
+            last = SelectorSnapshot.Newest(book.Closed, job);
         else if (book.Closed.Count > 0)
             last = book.Closed[0];
 

@@ -87,7 +87,7 @@ internal sealed class ModelPreparation(
         model = model with { Tensors = [.. layout.Tensors.Select(Describe)] };
         CheckSize(spec, layout);
         if (requiresGraph)
-            await TryOutAsync(spec, package!, weights.Path, one, cancellationToken);
+            await CheckInitialModelAsync(spec, package!, weights.Path, one, cancellationToken);
         else
             await models.CheckAsync(version, weights.Path, one, cancellationToken);
 
@@ -110,7 +110,7 @@ internal sealed class ModelPreparation(
     }
 
     /// <summary>Writes and evaluates the initial model, so that a missing column or class fails the job before any device trains.</summary>
-    private async Task TryOutAsync(
+    private async Task CheckInitialModelAsync(
         FederatedSpec spec,
         DevicePackage template,
         string weights,

@@ -63,9 +63,9 @@ internal sealed class LeafSum : IDisposable
             _busy = true;
         }
         if (_elements < FoldingService.MinElements)
-            while (FoldSome()) { }
+            while (FoldNextBatch()) { }
         else
-            _threads.Enqueue(FoldInTurn);
+            _threads.Enqueue(FoldCooperatively);
         return waiting.Done.Task;
     }
 
@@ -95,24 +95,24 @@ internal sealed class LeafSum : IDisposable
     }
 
     /// <summary>Yields to other leaves between batches.</summary>
-    private void FoldInTurn()
+    private void FoldCooperatively()
     {
-        if (!FoldSome())
+        if (!FoldNextBatch())
             return;
         try
         {
-            _threads.Enqueue(FoldInTurn);
+            _threads.Enqueue(FoldCooperatively);
         }
         catch (Contracts.UnavailableException error)
         {
             Break(error);
-            while (FoldSome()) { }
+            while (FoldNextBatch()) { }
         }
     }
 
     /// <summary>Adds one batch of queued updates.</summary>
     /// <returns>False if the queue was empty; the next update restarts processing.</returns>
-    private bool FoldSome()
+    private bool FoldNextBatch()
     {
         List<Waiting> batch = [];
         Exception? broken;

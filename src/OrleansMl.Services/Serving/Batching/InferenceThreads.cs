@@ -22,7 +22,7 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
     public long BusyTicks => Interlocked.Read(ref _busy);
 
     /// <summary>Schedules the seat's owner unless it is already queued.</summary>
-    public void Add(FairShareSeat<IInferenceWork> seat)
+    public void Add(FairShareAccount<IInferenceWork> seat)
     {
         lock (_gate)
         {
@@ -72,7 +72,7 @@ internal sealed class InferenceThreads(int threads, TimeProvider time) : IDispos
         }
     }
 
-    private (FairShareSeat<IInferenceWork> Seat, long Expected)? Take()
+    private (FairShareAccount<IInferenceWork> Seat, long Expected)? Take()
     {
         lock (_gate)
         {

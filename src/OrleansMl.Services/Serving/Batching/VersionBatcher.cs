@@ -46,7 +46,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     private readonly long _maxInlineTicks;
     private readonly long _maxDedicatedInlineTicks;
     private readonly long _minSplitTicks;
-    private readonly FairShareSeat<IInferenceWork> _seat;
+    private readonly FairShareAccount<IInferenceWork> _seat;
     private readonly Lock _gate = new();
     private readonly BatchQueue<BatchedCall> _queue = new();
     private readonly BatchCostTable _costs = new();
@@ -88,7 +88,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         _hasRows =
             session.Signature.Inputs is [{ Optional: false }, ..] inputs
             && inputs.All(input => input.Optional || input.Shape is [< 0, ..]);
-        _seat = new FairShareSeat<IInferenceWork>(this);
+        _seat = new FairShareAccount<IInferenceWork>(this);
     }
 
     public VersionCounters Counters { get; }

@@ -32,7 +32,7 @@ internal abstract class CustomWorkKind(string name, TaskTypeOptions options)
         CancellationToken cancellationToken
     ) => Task.FromResult<IReadOnlyList<string>?>(null);
 
-    public override Task<bool> IsThereAsync(
+    public override Task<bool> IsReusableAsync(
         IServiceProvider services,
         string result,
         CancellationToken cancellationToken

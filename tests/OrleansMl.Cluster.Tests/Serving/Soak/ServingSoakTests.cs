@@ -14,7 +14,7 @@ public sealed class ServingSoakTests(ClusterFixture cluster, ITestOutputHelper o
 
     // Begun by scripts/soak serving: a minute on a busy machine is too short for a verdict.
     [Fact(Explicit = true)]
-    public async Task No_answer_is_wrong_or_missing_while_versions_swap_and_silos_come_and_go()
+    public async Task No_prediction_is_wrong_or_missing_while_versions_change_and_silos_join_and_leave()
     {
         var time = TimeProvider.System;
         var settings = new SoakSettings(

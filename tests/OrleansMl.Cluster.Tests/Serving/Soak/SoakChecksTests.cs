@@ -11,7 +11,7 @@ public sealed class SoakChecksTests
     [Theory]
     [InlineData(1)]
     [InlineData(SoakModel.Versions)]
-    public void The_right_answer_is_right(int version)
+    public void A_correct_response_passes_the_check(int version)
     {
         var rows = SoakModel.Rows(new Random(version), 5);
 
@@ -19,7 +19,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void An_answer_that_names_another_version_than_answered_is_found()
+    public void A_response_that_names_the_wrong_version_is_detected()
     {
         var rows = SoakModel.Rows(new Random(3), 5);
         for (var named = 1; named <= SoakModel.Versions; named++)
@@ -30,7 +30,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void Answers_to_other_rows_and_rows_in_another_order_are_found()
+    public void Responses_for_other_rows_or_in_another_order_are_detected()
     {
         var rows = SoakModel.Rows(new Random(4), 4);
         var other = SoakModel.Rows(new Random(5), 4);
@@ -46,7 +46,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void What_a_name_meant_holds_until_the_change_is_acknowledged()
+    public void The_old_routing_is_valid_until_the_change_is_acknowledged()
     {
         var alias = new RouteTimeline("a", _time, Grace);
         alias.Acknowledge(alias.Begin([("1", 1)]));
@@ -71,7 +71,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void A_split_that_names_an_alias_means_what_the_alias_means()
+    public void A_split_that_names_an_alias_resolves_to_its_version()
     {
         var alias = new RouteTimeline("a", _time, Grace);
         var split = new RouteTimeline("split", _time, Grace, _ => alias);
@@ -93,7 +93,11 @@ public sealed class SoakChecksTests
     [InlineData(385, 615, false)]
     [InlineData(400, 600, true)]
     [InlineData(0, 1000, true)]
-    public void Shares_that_are_not_kept_are_found(int first, int second, bool skewed)
+    public void Traffic_that_deviates_from_the_weights_is_detected(
+        int first,
+        int second,
+        bool skewed
+    )
     {
         var split = new RouteTimeline("split", _time, Grace);
         split.Acknowledge(split.Begin([("1", 0.3), ("2", 0.7)]));
@@ -109,7 +113,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void A_change_that_was_not_acknowledged_or_not_seen_is_told()
+    public void An_unacknowledged_or_unobserved_change_is_reported()
     {
         var alias = new RouteTimeline("a", _time, Grace);
         alias.Acknowledge(alias.Begin([("1", 1)]));
@@ -122,7 +126,7 @@ public sealed class SoakChecksTests
     [InlineData(0, false)]
     [InlineData(300, false)]
     [InlineData(2_000, true)]
-    public void Memory_that_grows_is_told_from_memory_that_swings(int kibAMinute, bool grows)
+    public void Memory_growth_is_distinguished_from_fluctuation(int kibAMinute, bool grows)
     {
         var random = new Random(7);
         var samples = Enumerable
@@ -143,11 +147,11 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void Too_few_minutes_say_nothing_of_growth() =>
+    public void Too_few_minutes_are_inconclusive_about_growth() =>
         Assert.Null(MemoryTrend.Slope(Enumerable.Range(0, 8).Select(i => ((double)i, i * 1e9)), 1));
 
     [Fact]
-    public void Retries_are_counted_by_what_they_met_and_not_by_silo()
+    public void Retries_are_counted_by_cause_and_not_by_silo()
     {
         var tally = new SoakTally();
         tally.Retried("http://127.0.0.1:1234: Connection refused (127.0.0.1:1234)");

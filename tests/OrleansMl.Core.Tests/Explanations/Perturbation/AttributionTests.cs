@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tests.Explanations.Perturbation;
 public sealed class AttributionTests
 {
     [Fact]
-    public async Task Of_a_linear_model_each_feature_adds_its_weight_times_its_distance_from_the_baseline()
+    public async Task In_a_linear_model_each_feature_contributes_its_weight_times_its_distance_from_the_baseline()
     {
         double[] weights = [2, -1, 0.5, 0];
         double[] distances = [1, 3, -4, 7];
@@ -24,7 +24,7 @@ public sealed class AttributionTests
     }
 
     [Fact]
-    public async Task Sampled_values_near_those_of_every_order_counted()
+    public async Task Sampled_values_approach_the_exact_values_over_all_permutations()
     {
         // A game of five players with values drawn once: nothing about it is additive.
         var random = new Random(3);
@@ -40,7 +40,7 @@ public sealed class AttributionTests
     }
 
     [Fact]
-    public async Task Two_players_in_one_order_and_back_have_their_exact_values()
+    public async Task One_permutation_and_its_reverse_give_exact_values_for_two_players()
     {
         // v(1) = 3, v(2) = 5, v(12) = 12: the interaction is split equally.
         double[] table = [0, 3, 5, 12];
@@ -51,7 +51,7 @@ public sealed class AttributionTests
     }
 
     [Fact]
-    public void Values_sum_to_what_all_add_and_a_player_that_adds_nothing_has_nothing()
+    public void Values_sum_to_the_total_and_a_null_player_gets_zero()
     {
         Gen.Select(Gen.Int[1, 7], Gen.Int[1, 9], Gen.Long, Gen.Double[-5, 5].Array[64])
             .Seeded()
@@ -71,7 +71,7 @@ public sealed class AttributionTests
     }
 
     [Fact]
-    public async Task Another_seed_takes_other_orders_and_the_same_one_the_same()
+    public async Task The_same_seed_samples_the_same_permutations_and_another_seed_different_ones()
     {
         var random = new Random(5);
         var table = Enumerable.Range(0, 256).Select(_ => random.NextDouble()).ToArray();
@@ -83,7 +83,7 @@ public sealed class AttributionTests
     }
 
     [Fact]
-    public async Task Evaluations_are_as_many_as_are_told()
+    public async Task The_number_of_evaluations_matches_the_reported_count()
     {
         var count = 0;
         Func<bool[], double> counted = _ => ++count;

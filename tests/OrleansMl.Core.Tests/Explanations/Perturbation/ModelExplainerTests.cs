@@ -30,7 +30,7 @@ public sealed class ModelExplainerTests
     }
 
     [Fact]
-    public async Task Sampled_shapley_values_of_a_row_sum_to_what_it_differs_from_the_baseline()
+    public async Task Sampled_Shapley_values_of_a_row_sum_to_its_difference_from_the_baseline()
     {
         var outputs = await ExplainAsync(
             new ExplanationRequest
@@ -108,7 +108,7 @@ public sealed class ModelExplainerTests
     }
 
     [Fact]
-    public async Task Exact_values_are_there_of_trees_alone()
+    public async Task Exact_values_are_available_only_for_trees()
     {
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
             ExplainAsync(
@@ -121,7 +121,7 @@ public sealed class ModelExplainerTests
     }
 
     [Fact]
-    public async Task Patches_of_an_image_are_taken_away_whole()
+    public async Task Image_patches_are_masked_whole()
     {
         // 4 × 4 pixels of one channel in patches of 2: the model gives the sum of the upper right quarter.
         var image = new byte[16];
@@ -176,7 +176,7 @@ public sealed class ModelExplainerTests
     [InlineData("output", 1, "nope", null, "explain.output")]
     [InlineData("target", 1, null, 9, "explain.target: expected 0 to 0")]
     [InlineData("patch", 1, null, null, "explain.patch")]
-    public async Task What_is_asked_wrongly_or_costs_too_much_is_rejected(
+    public async Task An_invalid_or_too_expensive_request_is_rejected(
         string what,
         int samples,
         string? output,

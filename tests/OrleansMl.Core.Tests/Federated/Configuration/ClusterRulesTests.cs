@@ -48,7 +48,11 @@ public sealed class ClusterRulesTests
         "evaluation: {dataset: fashion}\nscreening: {max_loss_ratio: 2}",
         "screening.max_loss_ratio"
     )]
-    public void What_would_mix_the_models_up_is_rejected(string model, string more, string expected)
+    public void Settings_that_would_mix_the_clustered_models_are_rejected(
+        string model,
+        string more,
+        string expected
+    )
     {
         var error = Assert.Throws<InvalidInputException>(() => Parse(model, more));
 

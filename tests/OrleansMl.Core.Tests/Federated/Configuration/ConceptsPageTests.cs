@@ -34,7 +34,7 @@ public sealed partial class ConceptsPageTests
     }
 
     [Fact]
-    public void The_definitions_that_it_shows_are_read()
+    public void The_definitions_on_the_page_parse()
     {
         var shown = Definition().Matches(Page);
 
@@ -43,7 +43,7 @@ public sealed partial class ConceptsPageTests
     }
 
     [Fact]
-    public void The_parts_that_it_names_in_sentences_are_read()
+    public void The_settings_named_in_the_text_parse()
     {
         var shown = Part().Matches(Page).Select(match => match.Groups["yaml"].Value).ToList();
 
@@ -59,7 +59,7 @@ public sealed partial class ConceptsPageTests
 
     [Theory]
     [MemberData(nameof(Examples))]
-    public void Examples_are_read(string name) =>
+    public void The_examples_parse(string name) =>
         FederatedDocument.Parse(RepositoryFiles.Example(name));
 
     [GeneratedRegex(

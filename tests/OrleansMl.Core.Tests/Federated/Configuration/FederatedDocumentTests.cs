@@ -34,7 +34,7 @@ public sealed class FederatedDocumentTests
         """;
 
     [Fact]
-    public void A_definition_is_read_whole()
+    public void Every_key_of_a_definition_is_parsed()
     {
         var document = FederatedDocument.Parse(Whole);
         var spec = document.Resolve(
@@ -158,7 +158,7 @@ public sealed class FederatedDocumentTests
         "the pld accountant needs a delta of at least"
     )]
     [InlineData("strategy: {type: qfedavg, q: 10}", "Lower strategy.max_loss or strategy.q")]
-    public void What_does_not_go_together_is_rejected_with_the_reason(string keys, string expected)
+    public void Incompatible_settings_are_rejected_with_the_reason(string keys, string expected)
     {
         Assert.False(
             FederatedDocument.TryParse(
@@ -175,7 +175,7 @@ public sealed class FederatedDocumentTests
     }
 
     [Fact]
-    public void Every_error_is_told_at_once_with_its_place()
+    public void All_errors_are_reported_at_once_with_their_locations()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             FederatedDocument.Parse(

@@ -10,7 +10,7 @@ public sealed class AdaptiveClipTests
     [Theory]
     [InlineData(1e-4)]
     [InlineData(1e5)]
-    public void The_clip_comes_to_the_norms_median_from_far_below_and_far_above(double clip)
+    public void The_clip_norm_converges_to_the_median_norm_from_far_below_and_far_above(double clip)
     {
         // Norms whose median is 2; a hundred devices a round, their count with the default noise.
         const int devices = 100;
@@ -56,7 +56,7 @@ public sealed class AdaptiveClipTests
     }
 
     [Fact]
-    public void The_updates_noise_makes_up_for_the_counts()
+    public void The_update_noise_compensates_for_the_privacy_cost_of_the_counts()
     {
         // Both together: z⁻² = z_Δ⁻² + (2σ)⁻².
         var updates = AdaptiveClip.DeltaNoise(1.1, 5);

@@ -67,7 +67,7 @@ public sealed class DiscreteGaussianTests
     }
 
     [Fact]
-    public void Integers_alone_decide_as_the_estimate_does()
+    public void The_exact_integer_test_agrees_with_the_estimate()
     {
         // A margin of 1 forces exact arithmetic for every decision. Both read the same bits, so both must draw the same noise.
         foreach (var deviation in new[] { 0.4, 3.3, 12_345.678, 9e12 })
@@ -81,7 +81,7 @@ public sealed class DiscreteGaussianTests
     }
 
     [Fact]
-    public void Noise_is_added_to_what_is_there()
+    public void Noise_is_added_to_the_existing_values()
     {
         var sums = new long[] { 1_000_000, -1_000_000 };
         new DiscreteGaussian().Add(sums, 2);
@@ -90,7 +90,7 @@ public sealed class DiscreteGaussianTests
     }
 
     [Fact]
-    public void Noise_can_not_be_drawn_again_from_a_seed_outside_the_tests()
+    public void Noise_cannot_be_reproduced_from_a_seed_outside_tests()
     {
         var first = new long[100];
         var second = new long[100];

@@ -43,7 +43,7 @@ public sealed class PrivacyAccountantTests
     [Theory]
     [InlineData(PrivacyAccountants.Rdp)]
     [InlineData(PrivacyAccountants.Pld)]
-    public void Rounds_add_up_in_any_portions_and_order(string name)
+    public void Rounds_compose_in_any_grouping_and_order(string name)
     {
         var none = PrivacyAccountants.Create(name);
         var once = none.Add(1, 0.01, 500).Add(2, 0.1, 50);
@@ -79,7 +79,7 @@ public sealed class PrivacyAccountantTests
     [Theory]
     [InlineData(PrivacyAccountants.Rdp)]
     [InlineData(PrivacyAccountants.Pld)]
-    public void Nothing_spent_is_zero_and_no_noise_is_no_privacy(string name)
+    public void Zero_rounds_cost_nothing_and_zero_noise_gives_no_privacy(string name)
     {
         var none = PrivacyAccountants.Create(name);
         Assert.Equal(0, none.Epsilon(1e-6));
@@ -115,7 +115,7 @@ public sealed class PrivacyAccountantTests
     [InlineData(PrivacyAccountants.Rdp, 8, 0.01, 1_000)]
     [InlineData(PrivacyAccountants.Rdp, 0.5, 1, 200)]
     [InlineData(PrivacyAccountants.Pld, 2, 0.05, 300)]
-    public void The_noise_found_for_a_budget_keeps_it_and_a_little_less_does_not(
+    public void Calibrated_noise_meets_the_budget_and_slightly_less_does_not(
         string name,
         double epsilon,
         double rate,

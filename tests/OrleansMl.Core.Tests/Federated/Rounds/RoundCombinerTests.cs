@@ -98,7 +98,7 @@ public sealed class RoundCombinerTests
     }
 
     [Fact]
-    public void A_model_s_own_weights_are_the_base_without_scaffold_s_control()
+    public void A_models_weights_are_the_base_without_the_Scaffold_control_variate()
     {
         using var world = new RoundWorld(RoundWorld.Strategy("scaffold"), [1, 2, 3]);
         var start = File.ReadAllBytes(world.Base);
@@ -118,7 +118,7 @@ public sealed class RoundCombinerTests
     }
 
     [Fact]
-    public void A_robust_rule_stands_in_the_place_of_the_mean()
+    public void A_robust_rule_replaces_the_mean()
     {
         using var world = new RoundWorld(
             RoundWorld.Strategy("fedavg"),

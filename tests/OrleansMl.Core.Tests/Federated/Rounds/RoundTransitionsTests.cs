@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tests.Federated.Rounds;
 public sealed class RoundTransitionsTests
 {
     [Fact]
-    public void A_round_goes_one_way_and_may_fail_until_it_is_over()
+    public void A_round_only_advances_and_can_fail_until_it_is_complete()
     {
         RoundPhase[] way =
         [
@@ -30,7 +30,7 @@ public sealed class RoundTransitionsTests
     }
 
     [Fact]
-    public void A_job_that_ended_stays_as_it_is_unless_one_that_did_not_succeed_is_resumed()
+    public void A_finished_job_does_not_change_unless_an_unsuccessful_one_is_resumed()
     {
         foreach (var from in Enum.GetValues<FederatedJobPhase>())
         foreach (var to in Enum.GetValues<FederatedJobPhase>())

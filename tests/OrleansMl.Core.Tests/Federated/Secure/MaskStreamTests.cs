@@ -22,7 +22,7 @@ public sealed class MaskStreamTests
     [InlineData(4)]
     [InlineData(65_536)]
     [InlineData(131_076)]
-    public void A_window_that_begins_anywhere_gives_the_same(int offset)
+    public void A_window_at_any_offset_matches_the_stream(int offset)
     {
         var whole = new uint[200_001];
         MaskStream.Add([Zero], 0, whole.AsSpan());
@@ -36,7 +36,7 @@ public sealed class MaskStreamTests
     }
 
     [Fact]
-    public void What_one_adds_the_other_takes_away()
+    public void A_mask_that_one_device_adds_cancels_when_the_other_subtracts_it()
     {
         var ring = new ulong[70_000];
         ring[69_999] = 17;

@@ -15,7 +15,7 @@ public sealed class MaskedUpdateTests
     [Theory]
     [InlineData(32)]
     [InlineData(64)]
-    public void What_a_device_writes_is_summed_over_all_windows(int ringBits)
+    public void A_devices_masked_update_is_summed_over_all_windows(int ringBits)
     {
         var elements = MaskedUpdate.ElementsOf(Layout, Float32Codec.Instance);
         Assert.Equal(90_008, elements);
@@ -35,13 +35,13 @@ public sealed class MaskedUpdateTests
     }
 
     [Fact]
-    public void With_a_random_mask_an_update_has_the_drawn_places_and_its_weight()
+    public void With_a_random_mask_an_update_has_the_sampled_positions_and_its_weight()
     {
         Assert.Equal(9_002, MaskedUpdate.ElementsOf(Layout, new RandomMaskCodec(0.1, seed: 3)));
     }
 
     [Fact]
-    public void A_file_that_says_more_than_the_ring_or_is_of_another_form_is_rejected()
+    public void A_file_with_values_beyond_the_ring_or_in_another_format_is_rejected()
     {
         var values = MemoryMarshal.AsBytes<int>([1, 2, 3]).ToArray();
 

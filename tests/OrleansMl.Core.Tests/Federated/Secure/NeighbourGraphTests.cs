@@ -12,7 +12,7 @@ public sealed class NeighbourGraphTests
     );
 
     [Fact]
-    public void Everybody_has_as_many_neighbours_and_is_theirs_too() =>
+    public void The_graph_is_regular_and_symmetric() =>
         Graphs
             .Seeded()
             .Sample(

@@ -34,7 +34,7 @@ public sealed class NeighbourLimitsTests
     }
 
     [Fact]
-    public void Few_devices_are_all_neighbours_and_need_more_than_half()
+    public void With_few_devices_all_are_neighbors_and_the_threshold_is_more_than_half()
     {
         Assert.Equal(new NeighbourLimits(2, 2), NeighbourLimits.Curious(3, 0.05, 0.33));
         Assert.Equal(new NeighbourLimits(49, 25), NeighbourLimits.Curious(50, 0.05, 0.33));
@@ -45,8 +45,10 @@ public sealed class NeighbourLimitsTests
     [InlineData(4, 3)]
     [InlineData(100, 67)]
     [InlineData(500, 333)]
-    public void Against_a_lying_server_two_thirds_of_all_must_agree(int clients, int threshold) =>
-        Assert.Equal(new NeighbourLimits(clients - 1, threshold), NeighbourLimits.Active(clients));
+    public void Against_a_malicious_server_two_thirds_of_the_devices_must_agree(
+        int clients,
+        int threshold
+    ) => Assert.Equal(new NeighbourLimits(clients - 1, threshold), NeighbourLimits.Active(clients));
 
     [Theory]
     [InlineData(1, 0.1, 0.1)]

@@ -50,7 +50,7 @@ public sealed class RingQuantizerTests
     }
 
     [Fact]
-    public void Noise_takes_its_room_from_the_weights()
+    public void Noise_reduces_the_range_available_for_weights()
     {
         var quantizer = new RingQuantizer(32, 65_536, 1);
         Assert.True(quantizer.LargestWeight(100, noise: 1e7) < quantizer.LargestWeight(100));
@@ -58,7 +58,7 @@ public sealed class RingQuantizerTests
     }
 
     [Fact]
-    public void Values_are_rounded_half_to_even_and_cut_at_the_range()
+    public void Values_are_rounded_half_to_even_and_clamped_to_the_range()
     {
         // 1,024 levels over ±2: a level is 2^-8.
         var quantizer = new RingQuantizer(32, 1_024, 2);

@@ -8,7 +8,7 @@ public sealed class SecureRoundTests
     [InlineData(60, 4_000, false)]
     [InlineData(300, 500, false)]
     [InlineData(30, 500, true)]
-    public void A_tenth_that_vanishes_at_each_step_leaves_exactly_the_survivors_quantized_sum(
+    public void A_tenth_dropping_out_at_each_step_leaves_exactly_the_survivors_quantized_sum(
         int devices,
         int elements,
         bool active
@@ -50,7 +50,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void All_that_a_device_sends_besides_a_large_update_is_below_a_twentieth_of_it()
+    public void The_protocol_overhead_of_a_large_update_is_below_five_percent()
     {
         using var round = new SecureRound(Group(100), 10);
         var sent = round.Fleet.Devices.ToDictionary(device => device, _ => 0L);
@@ -112,7 +112,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void Two_updates_never_go_under_the_same_masks()
+    public void Two_updates_never_use_the_same_masks()
     {
         using var round = new SecureRound(Group(5), 10);
         round.Run(SecureStep.Keys, 5);
@@ -147,7 +147,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void With_fewer_updates_than_the_threshold_nobody_is_asked_for_a_share()
+    public void With_fewer_updates_than_the_threshold_no_share_is_requested()
     {
         using var round = new SecureRound(Group(100), 10);
         round.Run(SecureStep.Keys, 100);
@@ -215,7 +215,7 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void A_key_with_which_all_agree_on_the_same_secret_is_rejected()
+    public void A_key_that_forces_a_known_shared_secret_is_rejected()
     {
         using var round = new SecureRound(Group(10), 10);
         var device = round.Fleet.Devices[0];
@@ -231,7 +231,7 @@ public sealed class SecureRoundTests
     [Theory]
     [InlineData(2, true)]
     [InlineData(10, false)]
-    public void False_shares_of_a_few_are_passed_by_and_of_many_noticed(int liars, bool recovers)
+    public void A_few_false_shares_are_tolerated_and_many_are_detected(int liars, bool recovers)
     {
         using var round = new SecureRound(Group(12), 10);
         foreach (var step in new[] { SecureStep.Keys, SecureStep.Shares, SecureStep.Update })

@@ -46,7 +46,7 @@ public sealed class ShamirSharesTests
     }
 
     [Fact]
-    public void The_last_place_of_the_field_holds_a_share_as_well_as_the_first()
+    public void The_last_element_of_the_field_holds_a_share_as_well_as_the_first()
     {
         var random = new Random(1);
         var secret = Bytes(random, 32);

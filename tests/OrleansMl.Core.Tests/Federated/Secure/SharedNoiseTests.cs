@@ -10,7 +10,7 @@ public sealed class SharedNoiseTests
     // The quorum of 80 supplies the full noise; if 5% of 130 collude, the other 74 do.
     [InlineData(0, 80)]
     [InlineData(0.05, 74)]
-    public void The_fewest_honest_updates_that_may_count_have_all_of_the_noise(
+    public void The_minimum_number_of_honest_updates_carries_the_full_noise(
         double adversaries,
         int honest
     )
@@ -21,7 +21,7 @@ public sealed class SharedNoiseTests
     }
 
     [Fact]
-    public void Alone_a_device_adds_all_of_its_own_noise_and_none_of_the_server_s()
+    public void With_local_privacy_a_device_adds_all_of_its_own_noise_and_none_of_the_servers()
     {
         Assert.Equal(1.1, SharedNoise.PartOf(Spec(PrivacyKind.Local)));
         Assert.Equal(0, SharedNoise.PartOf(Spec(PrivacyKind.Central) with { Secure = null }));

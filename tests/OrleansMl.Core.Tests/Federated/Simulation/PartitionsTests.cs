@@ -8,7 +8,7 @@ public sealed class PartitionsTests
     private static readonly int[] Classes = [.. Enumerable.Range(0, 6_000).Select(i => i * 7 % 10)];
 
     [Fact]
-    public void An_even_partition_gives_everybody_the_same_mixture()
+    public void An_even_partition_gives_every_device_the_same_class_distribution()
     {
         var devices = Partitions.Even(6_000, 10, seed: 1);
 
@@ -58,7 +58,7 @@ public sealed class PartitionsTests
     }
 
     [Fact]
-    public void The_same_seed_deals_alike_and_another_one_otherwise()
+    public void The_same_seed_gives_the_same_partition_and_another_seed_a_different_one()
     {
         Assert.Equal(
             Partitions.Dirichlet(Classes, 20, 1, seed: 4),

@@ -12,7 +12,7 @@ public sealed class SimulationAttackTests
     [InlineData(AttackKind.SignFlip, -3)]
     [InlineData(AttackKind.Scaled, 3)]
     [InlineData(AttackKind.Backdoor, 3)]
-    public void A_change_is_sent_as_many_times_as_large(AttackKind kind, float times)
+    public void An_update_is_scaled_by_the_attack_factor(AttackKind kind, float times)
     {
         float[] change = [0.5f, 0.25f, -1, 0];
         float[] weights = [.. Before.Zip(change, (before, by) => before + by)];

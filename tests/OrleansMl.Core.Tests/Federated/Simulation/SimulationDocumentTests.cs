@@ -20,7 +20,7 @@ public sealed class SimulationDocumentTests
 
     [Theory]
     [MemberData(nameof(Jobs))]
-    public void Every_example_of_a_job_is_one(string name)
+    public void Every_example_job_is_valid(string name)
     {
         var job = FederatedDocument.Parse(RepositoryFiles.Example(name));
 
@@ -30,7 +30,7 @@ public sealed class SimulationDocumentTests
 
     [Theory]
     [MemberData(nameof(Simulations))]
-    public void Every_example_of_a_simulation_is_one_and_names_a_job(string name)
+    public void Every_example_simulation_is_valid_and_names_a_job(string name)
     {
         var simulation = SimulationDocument.Parse(RepositoryFiles.Example(name));
 
@@ -52,7 +52,7 @@ public sealed class SimulationDocumentTests
     }
 
     [Fact]
-    public void What_is_said_is_read()
+    public void Every_key_is_parsed()
     {
         var simulation = SimulationDocument.Parse(
             """
@@ -99,7 +99,7 @@ public sealed class SimulationDocumentTests
     }
 
     [Fact]
-    public void Everything_that_is_wrong_is_said_at_once_with_its_place()
+    public void All_errors_are_reported_at_once_with_their_locations()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             SimulationDocument.Parse(
@@ -125,7 +125,7 @@ public sealed class SimulationDocumentTests
         "job: a.yaml\npartition: { type: column, column: x }\n",
         "IDX files have no columns"
     )]
-    public void What_doesnt_go_together_is_rejected(string text, string expected)
+    public void Incompatible_settings_are_rejected(string text, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             SimulationDocument.Parse($"{text}data: {{ type: files, images: a, classes: b }}")

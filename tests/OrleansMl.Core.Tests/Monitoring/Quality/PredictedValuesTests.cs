@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Tests.Monitoring.Quality;
 public sealed class PredictedValuesTests
 {
     [Fact]
-    public void A_classifier_trained_here_says_its_label_and_its_probabilities()
+    public void A_trained_classifier_yields_its_label_and_probabilities()
     {
         var values = PredictedValues.Read(
             Signature("classification", "cat", "dog"),
@@ -28,7 +28,7 @@ public sealed class PredictedValuesTests
     }
 
     [Fact]
-    public void A_binary_one_says_true_or_false()
+    public void A_binary_classifier_yields_true_or_false()
     {
         var values = PredictedValues.Read(
             Signature("binary"),
@@ -67,7 +67,7 @@ public sealed class PredictedValuesTests
     }
 
     [Fact]
-    public void A_foreign_ones_scores_are_probabilities_only_when_they_look_like_some()
+    public void Scores_of_an_imported_model_are_probabilities_only_if_they_look_like_probabilities()
     {
         var signature = Signature("unknown", "a", "b");
 
@@ -79,7 +79,7 @@ public sealed class PredictedValuesTests
     }
 
     [Fact]
-    public void A_regression_says_a_number_and_what_is_neither_says_nothing()
+    public void A_regression_yields_a_number_and_other_outputs_yield_nothing()
     {
         var numbers = PredictedValues.Read(
             Signature("regression"),
@@ -95,7 +95,7 @@ public sealed class PredictedValuesTests
     }
 
     [Fact]
-    public void Of_very_many_classes_the_largest_are_kept_and_the_rest_shares_what_is_left()
+    public void With_very_many_classes_the_top_ones_are_kept_and_the_rest_share_the_remainder()
     {
         var scores = Enumerable.Repeat(0.001f, 500).ToArray();
         scores[7] = 0.501f;

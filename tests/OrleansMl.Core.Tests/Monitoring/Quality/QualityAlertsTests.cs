@@ -96,7 +96,7 @@ public sealed class QualityAlertsTests
     }
 
     [Fact]
-    public void A_policy_that_can_not_be_is_rejected_by_key()
+    public void An_invalid_policy_is_rejected_by_key()
     {
         var watch = new WatchPolicy
         {

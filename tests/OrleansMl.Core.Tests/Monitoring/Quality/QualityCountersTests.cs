@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tests.Monitoring.Quality;
 public sealed class QualityCountersTests
 {
     [Fact]
-    public void Classes_with_probabilities_are_measured_as_by_hand()
+    public void Classification_metrics_match_manual_calculation()
     {
         var tally =
             QualityCounters.Of(Class("a", ("a", 0.7), ("b", 0.2), ("c", 0.1)), "a", null)!
@@ -47,7 +47,7 @@ public sealed class QualityCountersTests
     }
 
     [Fact]
-    public void Numbers_are_measured_as_by_hand()
+    public void Regression_metrics_match_manual_calculation()
     {
         var tally =
             QualityCounters.Of(new PredictedValue { Number = 3 }, null, 1)!
@@ -59,7 +59,7 @@ public sealed class QualityCountersTests
     }
 
     [Fact]
-    public void Wilsons_interval_of_8_of_10_is_that_of_the_books()
+    public void The_Wilson_interval_of_8_out_of_10_matches_the_textbook_value()
     {
         var right = QualityCounters.Of(new PredictedValue { Label = "a" }, "a", null)!;
         var wrong = QualityCounters.Of(new PredictedValue { Label = "a" }, "b", null)!;
@@ -92,7 +92,7 @@ public sealed class QualityCountersTests
     }
 
     [Fact]
-    public void A_class_that_was_held_impossible_does_not_make_the_loss_infinite()
+    public void A_class_with_zero_probability_does_not_make_the_loss_infinite()
     {
         var tally = QualityCounters.Of(Class("a", ("a", 1)), "b", null)!;
 
@@ -101,7 +101,7 @@ public sealed class QualityCountersTests
     }
 
     [Fact]
-    public void Intervals_hold_their_measures_and_sums_do_not_depend_on_the_parts() =>
+    public void Intervals_contain_their_estimates_and_sums_do_not_depend_on_partitioning() =>
         Gen.Select(Gen.Double[0.01, 0.99], Gen.Bool)
             .Array[1, 60]
             .Seeded()

@@ -19,7 +19,7 @@ public sealed class MembershipAttackTests
     }
 
     [Fact]
-    public void The_AUCs_interval_covers_the_truth_95_times_in_100()
+    public void The_AUC_interval_has_95_percent_coverage()
     {
         // A uniform score shifted by 0.2 wins with probability 1 − 0.8² / 2.
         var covered = Enumerable

@@ -11,7 +11,7 @@ public sealed class ScheduleDocumentTests
     private const string Batch = "batch: {model: m, dataset: d}";
 
     [Fact]
-    public void The_example_is_read_whole_and_may_be_set()
+    public void The_example_parses_completely_and_is_valid()
     {
         var text = RepositoryFiles.Example("batch-schedule.yaml");
 
@@ -70,7 +70,7 @@ public sealed class ScheduleDocumentTests
         "from: expected a valid timestamp"
     )]
     [InlineData("{cron: '@daily', misfire_seconds: 1, " + Batch + "}", "from 60")]
-    public void What_is_wrong_is_said_with_its_place(string text, string expected)
+    public void An_error_is_reported_with_its_location(string text, string expected)
     {
         Assert.False(ScheduleDocument.TryParse(text, out _, out var errors));
 

@@ -15,7 +15,7 @@ namespace OrleansMl.Core.Tests.Serving.Batching;
 public sealed class BatchDecisionTests
 {
     [Fact]
-    public void A_size_is_in_the_class_that_its_largest_ends()
+    public void A_size_belongs_to_the_size_class_that_its_upper_bound_closes()
     {
         Gen.Int[1, int.MaxValue]
             .Seeded()
@@ -30,7 +30,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void Costs_come_from_the_table_and_else_from_what_is_sure()
+    public void Costs_come_from_measurements_or_else_from_known_bounds()
     {
         var costs = new BatchCostTable();
         Assert.Equal(0, costs.AtLeast(4));
@@ -47,7 +47,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void A_run_that_lost_its_processor_moves_a_cost_little_and_a_true_change_is_followed()
+    public void A_preempted_run_barely_moves_a_cost_and_a_real_change_is_tracked()
     {
         var costs = new BatchCostTable();
         costs.Record(1, 100);
@@ -59,7 +59,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void The_earliest_end_counts_the_full_batches_before_a_call_and_its_own()
+    public void The_earliest_completion_counts_the_full_batches_ahead_of_a_call_and_its_own()
     {
         var costs = new BatchCostTable();
         costs.Record(1, 10);
@@ -80,11 +80,11 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void Whoever_ran_least_goes_next_and_a_pause_saves_nothing_up()
+    public void The_least_served_model_runs_next_and_idle_time_earns_no_credit()
     {
         var share = new FairShare<string>();
-        var flood = new FairShareSeat<string>("flood");
-        var rare = new FairShareSeat<string>("rare");
+        var flood = new FairShareAccount<string>("flood");
+        var rare = new FairShareAccount<string>("rare");
         for (var i = 0; i < 10; i++)
         {
             share.Add(flood);
@@ -101,7 +101,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void Two_that_always_want_to_run_get_the_same_time_whatever_their_runs_take()
+    public void Two_busy_models_get_equal_time_regardless_of_their_run_times()
     {
         Gen.Select(Gen.Int[1, 50], Gen.Int[1, 50])
             .Seeded()
@@ -111,8 +111,8 @@ public sealed class BatchDecisionTests
                     var share = new FairShare<string>();
                     var seats = new[]
                     {
-                        new FairShareSeat<string>("a"),
-                        new FairShareSeat<string>("b"),
+                        new FairShareAccount<string>("a"),
+                        new FairShareAccount<string>("b"),
                     };
                     var spent = new int[2];
                     foreach (var seat in seats)
@@ -132,7 +132,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void What_is_gathered_is_split_the_same_whatever_the_datatype()
+    public void Batched_tensors_are_split_the_same_way_for_every_datatype()
     {
         Gen.Select(Gen.Int[1, 4].Array[1, 6], Gen.Bool)
             .Seeded()
@@ -165,7 +165,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void A_model_whose_rows_see_each_other_is_not_batched()
+    public void A_model_whose_rows_depend_on_each_other_is_not_batched()
     {
         Assert.Null(BatchSafetyCheck.Run(new Rowwise([-1, 2], sum: false)));
         Assert.Contains(
@@ -179,7 +179,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void A_call_goes_where_its_model_is_warm_and_else_all_agree_on_one_silo()
+    public void A_call_goes_to_a_silo_with_its_model_loaded_or_else_to_one_that_all_agree_on()
     {
         var version = new ModelVersionId("churn", 1);
         ReplicaCandidate[] silos = [new("a", false, 0), new("b", false, 9), new("c", false, 3)];
@@ -217,7 +217,7 @@ public sealed class BatchDecisionTests
     }
 
     [Fact]
-    public void The_example_is_a_policy_that_may_be_set()
+    public void The_example_is_a_valid_policy()
     {
         var request = JsonSerializer.Deserialize<ServingPolicyRequest>(
             RepositoryFiles.Example("serving-batching.json"),

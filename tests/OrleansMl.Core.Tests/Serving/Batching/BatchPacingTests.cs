@@ -7,7 +7,7 @@ public sealed class BatchPacingTests
     private static readonly BatchRules Rules = new(32, 0, 100, 10, 5, 0, 2);
 
     [Fact]
-    public void The_efficient_size_is_the_smallest_at_which_a_row_costs_half_as_much_again_as_at_the_best_at_most()
+    public void The_efficient_size_is_the_smallest_whose_row_cost_is_within_50_percent_of_the_best()
     {
         var costs = new BatchCostTable();
         Assert.Equal(1, costs.EfficientRows);
@@ -27,7 +27,7 @@ public sealed class BatchPacingTests
     [InlineData(2, 8, false)]
     [InlineData(7, 30, false)]
     [InlineData(8, 30, true)]
-    public void Stragglers_wait_for_company_beside_an_efficient_run_alone(
+    public void Stragglers_wait_for_more_calls_only_during_an_efficient_run(
         long waiting,
         long running,
         bool pays
@@ -51,7 +51,7 @@ public sealed class BatchPacingTests
     [InlineData(16, 0, 2, 8)]
     [InlineData(32, 0, 8, 8)] // as many parts as there are good ones
     [InlineData(32, 1, 4, 11)]
-    public void Free_instances_share_what_waits_as_long_as_the_parts_are_good_ones(
+    public void Free_instances_split_the_queue_as_long_as_the_batches_stay_efficient(
         long waiting,
         int runs,
         int instances,
@@ -79,7 +79,7 @@ public sealed class BatchPacingTests
     }
 
     [Fact]
-    public void Runs_shorter_than_a_hand_over_and_calls_that_run_one_by_one_are_not_shared_out()
+    public void Runs_shorter_than_a_handoff_and_unbatched_calls_are_not_split_across_instances()
     {
         var costs = new BatchCostTable();
         costs.Record(1, 25);
@@ -91,13 +91,13 @@ public sealed class BatchPacingTests
     }
 
     [Fact]
-    public void While_nothing_was_measured_nothing_is_shared_out()
+    public void Nothing_is_split_across_instances_before_costs_are_measured()
     {
         Assert.Equal(32, BatchPacing.MaxRowsOfNextRun(32, 0, Rules, new BatchCostTable(), 300));
     }
 
     [Fact]
-    public void No_efficient_size_is_larger_than_a_batch_may_be()
+    public void The_efficient_size_never_exceeds_the_maximum_batch_size()
     {
         var costs = new BatchCostTable();
         costs.Record(1, 250);

@@ -99,7 +99,7 @@ public sealed class BatchQueueTests
     }
 
     [Fact]
-    public void Without_a_delay_a_batch_closes_at_once_and_with_one_when_it_is_over_full_or_due()
+    public void A_batch_closes_immediately_without_a_delay_and_otherwise_when_it_is_expired_full_or_due()
     {
         var costs = new BatchCostTable();
         var queue = new BatchQueue<Item>();

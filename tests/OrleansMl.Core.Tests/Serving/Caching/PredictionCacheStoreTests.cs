@@ -9,7 +9,7 @@ public sealed class PredictionCacheStoreTests
     private const long One = 64 + 320 + 160;
 
     [Fact]
-    public void Calls_that_never_repeat_push_out_none_that_do()
+    public void One_time_calls_do_not_evict_repeated_ones()
     {
         var store = new PredictionCacheStore(10 * One);
         for (var i = 0; i < 4; i++)
@@ -27,7 +27,7 @@ public sealed class PredictionCacheStoreTests
     }
 
     [Fact]
-    public void What_was_used_longest_ago_goes_first_and_the_room_is_kept()
+    public void The_least_recently_used_entry_is_evicted_first_and_the_capacity_is_respected()
     {
         var store = new PredictionCacheStore(3 * One);
         for (var i = 0; i < 5; i++)
@@ -42,7 +42,7 @@ public sealed class PredictionCacheStoreTests
     }
 
     [Fact]
-    public void The_protected_do_not_take_all_the_room()
+    public void Protected_entries_do_not_take_the_whole_capacity()
     {
         var store = new PredictionCacheStore(5 * One);
         for (var i = 0; i < 5; i++)
@@ -59,7 +59,7 @@ public sealed class PredictionCacheStoreTests
     }
 
     [Fact]
-    public void An_answer_larger_than_all_the_room_is_not_taken()
+    public void A_response_larger_than_the_capacity_is_not_cached()
     {
         var store = new PredictionCacheStore(One - 1);
 
@@ -68,7 +68,7 @@ public sealed class PredictionCacheStoreTests
     }
 
     [Fact]
-    public void Dropping_a_version_gives_its_room_back()
+    public void Dropping_a_version_frees_its_capacity()
     {
         var store = new PredictionCacheStore(10 * One);
         store.TryAdd(Answer(1));

@@ -38,7 +38,7 @@ public sealed class RequestDigestTests
     );
 
     [Fact]
-    public void Two_requests_have_one_digest_only_if_they_are_one_request() =>
+    public void Two_requests_have_the_same_digest_only_if_they_are_equal() =>
         Gen.Select(Requests, Requests)
             .Seeded()
             .Sample(
@@ -49,7 +49,7 @@ public sealed class RequestDigestTests
             );
 
     [Fact]
-    public void What_is_not_in_the_answer_is_not_in_the_digest()
+    public void Fields_that_do_not_affect_the_response_are_not_in_the_digest()
     {
         var request = CacheWorld.Request(1, 2);
         var version = new ModelVersionId("churn", 3);
@@ -77,7 +77,7 @@ public sealed class RequestDigestTests
     }
 
     [Fact]
-    public void It_is_the_sha_256_of_what_it_stands_for()
+    public void The_digest_is_the_SHA256_of_the_encoded_request()
     {
         // No inputs, no outputs: the two counts.
         var expected = Convert.ToHexStringLower(SHA256.HashData(new byte[16]));

@@ -11,7 +11,7 @@ public sealed class ResponseCacheTests
     private static readonly ModelVersionId First = new("churn", 1);
 
     [Fact]
-    public async Task An_equal_call_gets_the_first_ones_answer_with_its_own_id_and_says_so()
+    public async Task An_equal_call_gets_the_cached_response_with_its_own_id_and_a_cache_flag()
     {
         using var world = new CacheWorld();
 
@@ -46,7 +46,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task Without_the_section_and_for_explained_calls_nothing_is_kept()
+    public async Task Nothing_is_cached_without_the_section_or_for_explained_calls()
     {
         using var world = new CacheWorld();
         var explained = CacheWorld.Request(1) with
@@ -83,7 +83,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task A_pipelines_answers_are_not_kept_for_its_models_change_without_it()
+    public async Task Pipeline_responses_are_not_cached_because_its_models_change_independently()
     {
         using var world = new CacheWorld { IsPipeline = true };
 
@@ -94,7 +94,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task An_answer_is_given_again_until_it_is_too_old()
+    public async Task A_response_is_served_from_the_cache_until_it_expires()
     {
         using var world = new CacheWorld { Policy = new CachePolicy { MaxAgeSeconds = 60 } };
 
@@ -108,7 +108,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task An_answer_larger_than_the_policy_allows_is_not_kept()
+    public async Task A_response_larger_than_the_policy_allows_is_not_cached()
     {
         using var world = new CacheWorld { Policy = new CachePolicy { MaxEntryBytes = 7 } };
 
@@ -119,7 +119,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task A_dropped_version_gives_none_of_its_answers_again_not_even_of_runs_under_way()
+    public async Task A_dropped_version_serves_no_cached_responses_even_from_runs_in_progress()
     {
         using var world = new CacheWorld();
         await world.CallAsync(1, CacheWorld.Request(1));
@@ -138,7 +138,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task Equal_calls_that_meet_are_run_once()
+    public async Task Concurrent_equal_calls_run_once()
     {
         using var world = new CacheWorld();
         var gate = new TaskCompletionSource();
@@ -160,7 +160,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task Who_waits_for_a_run_that_fails_or_is_given_up_runs_by_himself()
+    public async Task A_call_that_waits_for_a_failed_or_cancelled_run_runs_on_its_own()
     {
         using var world = new CacheWorld();
         var gate = new TaskCompletionSource();
@@ -178,7 +178,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task Errors_are_not_kept()
+    public async Task Errors_are_not_cached()
     {
         using var world = new CacheWorld();
         for (var i = 0; i < 3; i++)
@@ -215,7 +215,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task An_answer_that_was_evicted_stays_whole_for_who_has_it()
+    public async Task An_evicted_response_stays_valid_for_its_holder()
     {
         // Capacity for a few 4 KiB responses, including overhead.
         using var world = new CacheWorld(maxBytes: 20_000);
@@ -240,7 +240,7 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
-    public async Task With_a_cache_of_any_size_every_call_is_answered_as_without_one()
+    public async Task A_cache_of_any_size_never_changes_a_response()
     {
         var step = Gen.Select(Gen.Int[1, 3], Gen.Int[0, 12], Gen.Int[1, 40], Gen.Int[0, 30]);
         await Gen.Select(step.Array[1, 80], Gen.Long[1_000, 12_000])

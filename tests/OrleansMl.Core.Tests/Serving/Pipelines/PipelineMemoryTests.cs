@@ -12,7 +12,7 @@ public sealed class PipelineMemoryTests
     private const int Bytes = 1 << 22;
 
     [Fact]
-    public async Task An_input_that_is_an_output_too_keeps_its_memory_until_the_answer_is_released()
+    public async Task An_input_that_is_also_an_output_keeps_its_memory_until_the_response_is_released()
     {
         var world = new PipelineWorld();
         world.AddModel("net", 2, 2, row => row);

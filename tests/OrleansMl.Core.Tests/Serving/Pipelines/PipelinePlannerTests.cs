@@ -140,7 +140,7 @@ public sealed class PipelinePlannerTests
     [InlineData("{steps: [], outputs: {p: a.p}}", "expected a list of 1 to 64")]
     [InlineData("{outputs: {p: a.p}}", "the key 'steps' is missing")]
     [InlineData("steps: [", "invalid YAML")]
-    public async Task What_is_wrong_is_said_with_its_place(string yaml, string expected)
+    public async Task An_error_is_reported_with_its_location(string yaml, string expected)
     {
         var world = World();
 
@@ -152,7 +152,7 @@ public sealed class PipelinePlannerTests
     }
 
     [Fact]
-    public async Task A_pipeline_takes_what_its_models_take_and_its_shapes_may_be_folded()
+    public async Task A_pipeline_accepts_the_inputs_of_its_models_and_its_shapes_may_be_folded()
     {
         var world = World();
         world.AddVersion(
@@ -237,7 +237,7 @@ public sealed class PipelinePlannerTests
     [Theory]
     [InlineData("pipeline-cascade.yaml")]
     [InlineData("pipeline-ensemble.yaml")]
-    public async Task Every_example_fits_models_as_the_training_examples_make_them(string file)
+    public async Task Every_example_fits_the_models_from_the_training_examples(string file)
     {
         var world = new PipelineWorld();
         world.AddVersion(

@@ -22,7 +22,7 @@ public sealed class PipelineRunTests
         """;
 
     [Fact]
-    public async Task A_pipeline_of_one_model_answers_bit_by_bit_as_the_model_does()
+    public async Task A_pipeline_of_one_model_matches_the_model_bit_for_bit()
     {
         var world = new PipelineWorld();
         world.AddModel("net", 2, 2, row => [row[0] / 3, row[1] / 7]);
@@ -49,7 +49,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public void Only_unsure_rows_of_a_cascade_continue_and_every_row_has_its_own_answer_in_its_place()
+    public void Only_uncertain_rows_of_a_cascade_continue_and_results_keep_the_row_order()
     {
         // In a row [a, id], stage a is the confident one; the output identifies the stage and the row.
         Gen.Int[1, 3]
@@ -152,7 +152,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task Rows_part_by_a_condition_and_come_together_again()
+    public async Task Rows_are_split_by_a_condition_and_merged_again()
     {
         var world = new PipelineWorld();
         world.AddModel("low", 1, 2, row => [row[0], 0]);
@@ -209,7 +209,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task A_failing_step_is_named_and_thrown_only_when_nothing_runs_any_more()
+    public async Task A_failing_step_is_named_and_throws_only_after_all_steps_have_stopped()
     {
         var world = new PipelineWorld();
         world.AddModel("a", 1, 2, row => [row[0], 1]);
@@ -251,7 +251,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task What_is_left_of_a_timeout_continues_and_a_step_after_it_is_not_begun()
+    public async Task The_remaining_timeout_is_passed_on_and_no_step_starts_after_it()
     {
         var world = new PipelineWorld();
         world.AddModel("a", 1, 1, row => row);
@@ -288,7 +288,7 @@ public sealed class PipelineRunTests
     }
 
     [Fact]
-    public async Task Loading_a_pipeline_loads_its_models_and_a_silo_that_does_not_serve_sends_it_on_whole()
+    public async Task Loading_a_pipeline_loads_its_models_and_a_non_serving_silo_forwards_it_whole()
     {
         var world = new PipelineWorld();
         world.AddModel("a", 1, 1, row => row);

@@ -64,7 +64,7 @@ public sealed class VersionWarmUpTests
     }
 
     [Fact]
-    public async Task A_silo_that_is_gone_when_it_should_answer_holds_nothing_up()
+    public async Task A_silo_that_leaves_before_responding_does_not_block_the_warm_up()
     {
         _silos.Names = ["a", "b"];
         _silos.Faults["b"] = () =>

@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tests.Serving.Sequences;
 public sealed class SequenceKeyTests
 {
     [Fact]
-    public void What_is_plain_is_readable_in_the_key()
+    public void Plain_values_are_readable_in_the_key()
     {
         var key = SequenceKey.Of(new InferenceCall("churn", "3", Caller: "app-1"), "order-17");
 
@@ -15,7 +15,7 @@ public sealed class SequenceKeyTests
     }
 
     [Fact]
-    public void Whatever_differs_has_another_key_and_every_key_is_short_plain_text()
+    public void Different_sequences_have_different_keys_and_every_key_is_short_plain_text()
     {
         string[] texts =
         [

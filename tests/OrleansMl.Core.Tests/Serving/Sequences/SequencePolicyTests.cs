@@ -51,7 +51,7 @@ public sealed class SequencePolicyTests
     [InlineData("""{"keptAnswers":65}""", "sequences.keptAnswers")]
     [InlineData("""{"maxAnswerBytes":0}""", "sequences.maxAnswerBytes")]
     [InlineData("""{"maxWaiting":0}""", "sequences.maxWaiting")]
-    public void What_is_wrong_is_said_with_its_key(string json, string expected) =>
+    public void An_error_is_reported_with_its_key(string json, string expected) =>
         Assert.Contains(
             SequencePolicyChecks.Problems(
                 JsonSerializer.Deserialize<SequencePolicy>(json, ContractsJson.Options)
@@ -70,14 +70,14 @@ public sealed class SequencePolicyTests
     )]
     [InlineData("""{"input":"t","output":"t2","initial":[1]}""", "omit 'initial'")]
     [InlineData("""{"input":"h","output":"h2","shape":[5000,4]}""", "80000 bytes")]
-    public void What_does_not_fit_a_version_is_said(string state, string expected) =>
+    public void A_mismatch_with_the_version_is_reported(string state, string expected) =>
         Assert.Contains(
             SequencePolicyChecks.Problems(Policy(state), Signature),
             problem => problem.Contains(expected, StringComparison.Ordinal)
         );
 
     [Fact]
-    public void State_begins_as_zeros_as_given_or_as_one_value_everywhere()
+    public void State_starts_as_zeros_as_given_values_or_as_one_repeated_value()
     {
         Assert.Equal([0f, 0f, 0f, 0f], Floats("""{"input":"h","output":"h2"}"""));
         Assert.Equal(
@@ -113,11 +113,7 @@ public sealed class SequencePolicyTests
     [InlineData("INT32", "[0.5]", null)]
     [InlineData("INT64", "[1e30]", null)]
     [InlineData("INT32", "[1,2]", null)]
-    public void Values_at_the_beginning_are_the_datatypes(
-        string datatype,
-        string values,
-        string? hex
-    )
+    public void Initial_values_must_fit_the_datatype(string datatype, string values, string? hex)
     {
         var signature = new ModelSignature
         {
@@ -134,7 +130,7 @@ public sealed class SequencePolicyTests
     [Theory]
     [InlineData("serving/serving-sequences.json")]
     [InlineData("serving/serving-cache.json")]
-    public void The_examples_are_read_and_allowed(string name)
+    public void The_examples_parse_and_are_valid(string name)
     {
         var root = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(root, "OrleansMl.sln")))
@@ -151,7 +147,7 @@ public sealed class SequencePolicyTests
     [Theory]
     [InlineData("""{"maxAgeSeconds":0}""", "cache.maxAgeSeconds")]
     [InlineData("""{"maxEntryBytes":67108865}""", "cache.maxEntryBytes")]
-    public void What_is_wrong_with_a_cache_is_said_with_its_key(string json, string expected) =>
+    public void A_cache_error_is_reported_with_its_key(string json, string expected) =>
         Assert.Contains(
             expected,
             Assert.Single(

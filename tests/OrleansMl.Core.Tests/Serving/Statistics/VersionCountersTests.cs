@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tests.Serving.Statistics;
 public sealed class VersionCountersTests
 {
     [Fact]
-    public void Calls_of_the_last_five_minutes_are_told_apart_from_all()
+    public void Calls_of_the_last_five_minutes_are_counted_separately_from_the_total()
     {
         var time = new FakeTimeProvider();
         var counters = new VersionCounters(new ModelVersionId("churn", 1), time);

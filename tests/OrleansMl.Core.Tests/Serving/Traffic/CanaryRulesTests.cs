@@ -96,7 +96,7 @@ public sealed class CanaryRulesTests
     }
 
     [Fact]
-    public void A_step_that_waits_no_longer_is_judged_by_the_calls_that_came()
+    public void A_step_that_reaches_its_maximum_wait_is_evaluated_on_the_calls_received()
     {
         Assert.Equal(CanaryMove.Hold, Judge(requests: 0, seconds: 1e6).Move);
         Assert.Equal(CanaryMove.Hold, Judge(requests: 0, seconds: 99, maxWait: 100).Move);
@@ -124,11 +124,11 @@ public sealed class CanaryRulesTests
     }
 
     [Fact]
-    public void One_failure_of_the_first_call_is_no_evidence_against_a_version_that_may_fail_some() =>
+    public void One_failed_first_call_is_no_evidence_against_a_version_with_an_error_budget() =>
         Assert.Equal(CanaryMove.Hold, Judge(requests: 1, errors: 1, seconds: 1).Move);
 
     [Fact]
-    public void A_version_that_may_fail_no_call_is_rolled_back_by_its_first_failure_and_not_before()
+    public void A_version_with_no_error_budget_is_rolled_back_at_its_first_failure_and_not_before()
     {
         for (var requests = 0; requests < 100; requests++)
             Assert.Equal(
@@ -142,7 +142,7 @@ public sealed class CanaryRulesTests
     }
 
     [Fact]
-    public void A_watched_version_settles_or_is_rolled_back()
+    public void A_monitored_version_settles_or_is_rolled_back()
     {
         Assert.Equal(CanaryMove.Hold, Judge(phase: CanaryPhase.Watching, seconds: 299).Move);
         Assert.Equal(CanaryMove.Settle, Judge(phase: CanaryPhase.Watching, seconds: 300).Move);
@@ -157,7 +157,7 @@ public sealed class CanaryRulesTests
     [InlineData(CanaryPhase.Promoted)]
     [InlineData(CanaryPhase.RollingBack)]
     [InlineData(CanaryPhase.RolledBack)]
-    public void What_is_over_or_about_to_move_is_not_judged(CanaryPhase phase) =>
+    public void A_finished_or_advancing_canary_is_not_evaluated(CanaryPhase phase) =>
         Assert.Equal(CanaryMove.Hold, Judge(phase: phase, errors: 100).Move);
 
     [Theory]
@@ -165,10 +165,7 @@ public sealed class CanaryRulesTests
     [InlineData(CanaryPhase.Running, 3)]
     [InlineData(CanaryPhase.Watching, 1)]
     [InlineData(CanaryPhase.Watching, 0)]
-    public void A_canary_of_which_somebody_else_moved_the_alias_gives_way(
-        CanaryPhase phase,
-        int aliased
-    )
+    public void A_canary_yields_when_someone_else_moves_the_alias(CanaryPhase phase, int aliased)
     {
         var verdict = Judge(phase: phase, seconds: 1, errors: 100, aliased: aliased);
 

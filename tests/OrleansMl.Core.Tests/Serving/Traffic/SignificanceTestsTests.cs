@@ -82,7 +82,7 @@ public sealed class SignificanceTestsTests
     }
 
     [Fact]
-    public void Two_proportions_compare_as_worked_by_hand()
+    public void The_test_of_two_proportions_matches_manual_calculation()
     {
         // 20 of 100 and 35 of 100: pooled 0.275, z = 0.15 / sqrt(0.275 · 0.725 · 0.02).
         var found = SignificanceTests.Proportions(
@@ -117,7 +117,7 @@ public sealed class SignificanceTestsTests
     }
 
     [Fact]
-    public void Without_a_difference_peeking_every_time_finds_one_no_more_often_than_promised()
+    public void Repeated_peeking_keeps_the_promised_false_positive_rate()
     {
         var random = new TrafficRandom(11);
         const int Experiments = 200;

@@ -47,7 +47,7 @@ public sealed class ThompsonSamplingTests
     }
 
     [Fact]
-    public void The_better_version_gets_nearly_all_calls_and_the_worse_its_least_share()
+    public void The_better_version_gets_nearly_all_calls_and_the_worse_its_minimum_weight()
     {
         var chooser = Chooser(0.05, (1, 100, 1000), (2, 200, 1000));
 
@@ -58,7 +58,7 @@ public sealed class ThompsonSamplingTests
     }
 
     [Fact]
-    public void Versions_of_which_nothing_is_known_share_the_calls_evenly()
+    public void Versions_without_observations_share_the_calls_evenly()
     {
         var chooser = Chooser(0, (1, 0, 0), (2, 0, 0), (3, 0, 0), (4, 0, 0));
 
@@ -71,7 +71,7 @@ public sealed class ThompsonSamplingTests
     }
 
     [Fact]
-    public void Regret_falls_as_outcomes_come()
+    public void Regret_falls_as_outcomes_arrive()
     {
         double[] rates = [0.3, 0.5];
         var tallies = new (int Version, double Sum, long Count)[] { (1, 0, 0), (2, 0, 0) };

@@ -37,7 +37,7 @@ public sealed class TrafficPolicyTests
         "traffic.bandit.priorSuccesses"
     )]
     [InlineData("""{"feedbackWindowSeconds":0}""", "traffic.feedbackWindowSeconds")]
-    public void What_is_wrong_is_said_with_its_key(string json, string expected)
+    public void An_error_is_reported_with_its_key(string json, string expected)
     {
         var policy = JsonSerializer.Deserialize<TrafficPolicy>(json, ContractsJson.Options);
 
@@ -48,7 +48,7 @@ public sealed class TrafficPolicyTests
     }
 
     [Fact]
-    public void The_example_is_read_and_allowed()
+    public void The_example_parses_and_is_valid()
     {
         var root = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(root, "OrleansMl.sln")))
@@ -64,7 +64,7 @@ public sealed class TrafficPolicyTests
     }
 
     [Fact]
-    public void Versions_must_be_there_and_a_canarys_must_differ()
+    public void Versions_must_exist_and_those_of_a_canary_must_differ()
     {
         var model = TrafficWorld.Model();
         Assert.Empty(
@@ -108,7 +108,7 @@ public sealed class TrafficPolicyTests
     }
 
     [Fact]
-    public void Outcomes_are_taken_by_prediction_or_by_version_and_id()
+    public void Outcomes_are_accepted_by_prediction_or_by_version_and_id()
     {
         var prediction = new PredictionId(2, 4, Now.AddHours(-1).ToUnixTimeMilliseconds(), 9);
         var (entries, _, late) = Check(
@@ -134,7 +134,7 @@ public sealed class TrafficPolicyTests
     }
 
     [Fact]
-    public void Wrong_outcomes_are_rejected_with_their_place()
+    public void Invalid_outcomes_are_rejected_with_their_location()
     {
         var future = new PredictionId(2, 5, Now.AddHours(1).ToUnixTimeMilliseconds(), 9);
         foreach (

@@ -29,7 +29,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public void Only_calls_that_name_no_version_are_governed_and_named()
+    public void Only_calls_that_name_no_version_follow_the_traffic_policy_and_get_an_id()
     {
         var snapshot = TrafficWorld.Snapshot(TrafficWorld.Split(("2", 1)));
 
@@ -45,7 +45,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public void Calls_by_a_listed_alias_are_governed_too()
+    public void Calls_to_a_listed_alias_follow_the_traffic_policy_too()
     {
         var snapshot = TrafficWorld.Snapshot(
             TrafficWorld.Split(("2", 1)) with
@@ -61,7 +61,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public void A_share_of_which_the_alias_is_gone_falls_to_the_others()
+    public void The_weight_of_a_deleted_alias_goes_to_the_other_versions()
     {
         var snapshot = TrafficWorld.Snapshot(TrafficWorld.Split(("gone", 9), ("2", 1)));
         Assert.Equal(2, _router.Route(new InferenceCall("churn", ""), snapshot).Version.Version);
@@ -105,7 +105,7 @@ public sealed class TrafficRouterTests
     [InlineData(CanaryPhase.Watching, 1, 1)]
     [InlineData(CanaryPhase.Watching, 1, 3)]
     [InlineData(CanaryPhase.RollingBack, 0, 3)]
-    public void An_alias_that_was_moved_by_hand_beside_a_canary_has_all_calls(
+    public void An_alias_moved_manually_during_a_canary_gets_all_calls(
         CanaryPhase phase,
         double share,
         int champion
@@ -124,7 +124,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public void Calls_are_counted_once_and_blame_falls_on_the_version_alone()
+    public void Calls_are_counted_once_and_only_failures_of_the_version_count_against_it()
     {
         var snapshot = TrafficWorld.Snapshot(TrafficWorld.Split(("2", 1)));
         var route = _router.Route(new InferenceCall("churn", ""), snapshot);
@@ -152,7 +152,7 @@ public sealed class TrafficRouterTests
     [InlineData(5_000_000, 30_000_000, true, 1)]
     [InlineData(999, 1000, true, 0)]
     [InlineData(1000, 1000, true, 1)]
-    public void A_call_that_brought_too_short_a_timeout_is_not_held_against_the_version(
+    public void A_call_with_too_short_a_timeout_does_not_count_against_the_version(
         long timeoutMicroseconds,
         long defaultMicroseconds,
         bool isTimeout,
@@ -188,7 +188,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public async Task A_shadow_answers_after_the_caller_and_is_compared()
+    public async Task A_shadow_runs_after_the_response_and_is_compared()
     {
         var predictor = new ScriptedPredictor(_ => Response(2, 1f, 0f));
         using var stop = new CancellationTokenSource();
@@ -212,7 +212,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public async Task A_broken_shadow_is_counted_and_hurts_nobody()
+    public async Task A_broken_shadow_is_counted_and_does_not_affect_callers()
     {
         var predictor = new ScriptedPredictor(_ => throw new UnavailableException("broken"));
         using var stop = new CancellationTokenSource();
@@ -233,7 +233,7 @@ public sealed class TrafficRouterTests
     }
 
     [Fact]
-    public void Answers_of_another_shape_or_name_are_mismatches()
+    public void Outputs_with_another_shape_or_name_are_mismatches()
     {
         var live = Response(1, 1f, 0f).Outputs;
 

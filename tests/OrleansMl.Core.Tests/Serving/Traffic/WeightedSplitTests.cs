@@ -18,7 +18,7 @@ public sealed class WeightedSplitTests
     }
 
     [Fact]
-    public void Keys_and_draws_are_shared_out_by_weight() =>
+    public void Keys_and_random_draws_are_distributed_by_weight() =>
         Gen.Double[0.05, 10]
             .Array[2, 6]
             .Seeded()
@@ -49,7 +49,7 @@ public sealed class WeightedSplitTests
             );
 
     [Fact]
-    public void A_grown_weight_moves_calls_to_it_alone_and_no_more_than_it_gains() =>
+    public void Raising_a_weight_moves_calls_only_to_that_version_and_no_more_than_it_gains() =>
         Gen.Select(Gen.Double[0.1, 5], Gen.Double[0.1, 5], Gen.Double[0.1, 5], Gen.Double[0.1, 5])
             .Seeded()
             .Sample(
@@ -87,7 +87,7 @@ public sealed class WeightedSplitTests
     }
 
     [Fact]
-    public void A_weight_of_nothing_gets_nothing()
+    public void A_zero_weight_gets_no_calls()
     {
         var split = new WeightedSplit([("1", 1, 1), ("2", 0, 2)]);
 

@@ -19,7 +19,7 @@ public sealed class AutomaticSettingsTests
         """;
 
     [Fact]
-    public void The_smallest_configuration_is_solved_and_written_out_it_is_the_same()
+    public void The_minimal_configuration_is_resolved_and_round_trips_when_written_out()
     {
         var plan = TrainingPlanner.Plan(Smallest, Data(1000));
 
@@ -38,7 +38,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void A_run_that_silos_of_release_0_1_0_may_continue_with_is_planned_as_there()
+    public void A_run_that_silos_of_release_0_1_0_may_resume_is_planned_as_in_that_release()
     {
         var plan = TrainingPlanner.Plan(Smallest, Data(1000), dataDecides: false);
 
@@ -51,7 +51,7 @@ public sealed class AutomaticSettingsTests
     [InlineData("trainer: { epochs: 3 }")]
     [InlineData("trainer: { optimizer: { type: sgd } }")]
     [InlineData("combiner: { hidden: [8] }")]
-    public void Who_asks_for_steps_or_layers_gets_them(string more)
+    public void Explicit_steps_or_layers_are_respected(string more)
     {
         var plan = TrainingPlanner.Plan($"{Smallest}\n{more}", Data(1000));
 
@@ -60,7 +60,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void Few_rows_are_seen_more_often_and_many_as_always()
+    public void Small_datasets_get_more_epochs_and_large_ones_the_default()
     {
         var yaml = Smallest + "\ncombiner: { hidden: [8] }";
 
@@ -128,7 +128,7 @@ public sealed class AutomaticSettingsTests
     [InlineData(ColumnKind.Number, 1_000_000, 1_000_001, 0.25, "FP64")]
     [InlineData(ColumnKind.Integer, 9_007_199_254_740_993, 9_007_199_254_741_993, 230, "INT64")]
     [InlineData(ColumnKind.Integer, 2_000_000_000, 2_000_000_000, 0, "FP32")]
-    public void Numbers_are_as_long_as_their_column_needs(
+    public void Numeric_inputs_get_the_precision_that_their_column_needs(
         ColumnKind kind,
         double minimum,
         double maximum,
@@ -151,7 +151,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void A_signature_tells_column_kind_and_known_values()
+    public void A_signature_lists_column_kind_and_known_values()
     {
         var yaml = Smallest.Replace("name: city", "name: town, column: city");
 
@@ -162,7 +162,7 @@ public sealed class AutomaticSettingsTests
     }
 
     [Fact]
-    public void Rows_without_a_target_and_dates_as_categories_are_told()
+    public void Rows_without_a_target_and_dates_used_as_categories_are_reported()
     {
         var price = Manifests.Number("price", missing: 6);
         var city = Manifests.Values("city", ColumnKind.Date, ("2024-01-15", 1), ("2024-01-16", 1));

@@ -10,11 +10,11 @@ public sealed class TextTransformTests
     [InlineData("test", 0xba6bd213u)]
     [InlineData("Hello, world!", 0xc0363e43u)]
     [InlineData("The quick brown fox jumps over the lazy dog", 0x2e4ff723u)]
-    public void Words_are_hashed_as_everywhere(string text, uint hash) =>
+    public void Word_hashes_are_stable(string text, uint hash) =>
         Assert.Equal(hash, Murmur3.Hash(Encoding.UTF8.GetBytes(text)));
 
     [Fact]
-    public void What_stands_between_words_and_their_order_doesnt_matter()
+    public void Separators_and_word_order_do_not_matter()
     {
         Assert.Equal(Places("zu spät, Bahnhof!"), Places("  Bahnhof ZU  spät"));
         Assert.NotEqual(Places("zu spät"), Places("zu früh"));
@@ -23,7 +23,7 @@ public sealed class TextTransformTests
     }
 
     [Fact]
-    public void Words_in_a_row_have_places_of_their_own_if_asked_for()
+    public void Word_ngrams_get_their_own_buckets_on_request()
     {
         Assert.Equal(Places("not bad, good", 1), Places("bad: not good", 1));
         Assert.NotEqual(Places("not bad, good", 2), Places("bad: not good", 2));

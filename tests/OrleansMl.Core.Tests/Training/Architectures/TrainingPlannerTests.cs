@@ -92,7 +92,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void An_activation_that_falls_stands_before_the_pooling()
+    public void A_non_monotonic_activation_is_placed_before_the_pooling()
     {
         var yaml = Fashion.Replace("hidden: [128]", "activation: gelu, hidden: [128]");
 
@@ -304,7 +304,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Fact]
-    public void Every_misfit_is_listed_with_its_place()
+    public void Every_mismatch_is_listed_with_its_location()
     {
         var yaml = Table
             .Replace("{ name: age, type: number }", "{ name: age, type: number, column: agee }")
@@ -346,7 +346,11 @@ public sealed class TrainingPlannerTests
         "batch_norm: true, channels: [4]",
         "batch normalization requires a batch size of at least 2"
     )]
-    public void What_the_data_rules_out_is_rejected(string from, string to, string expected)
+    public void Settings_that_the_data_rules_out_are_rejected(
+        string from,
+        string to,
+        string expected
+    )
     {
         var yaml = Fashion.Replace(from, to);
         if (to.StartsWith("batch_norm", StringComparison.Ordinal))

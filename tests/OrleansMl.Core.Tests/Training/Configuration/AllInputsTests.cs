@@ -23,7 +23,7 @@ public sealed class AllInputsTests
     );
 
     [Fact]
-    public void All_takes_each_column_by_what_it_holds_and_says_what_is_left_out()
+    public void All_selects_each_column_by_its_content_and_reports_omitted_ones()
     {
         var plan = TrainingPlanner.Plan(Yaml("all"), Customers);
 
@@ -41,7 +41,7 @@ public sealed class AllInputsTests
     }
 
     [Fact]
-    public void The_completed_configuration_lists_the_inputs_and_comes_to_the_same_network()
+    public void The_completed_configuration_lists_the_inputs_and_gives_the_same_network()
     {
         var config = TrainingConfigParser.Parse(Yaml("{ except: [minutes, joined] }"));
 

@@ -55,7 +55,7 @@ public sealed class ModelKindTests
         "expected at most 3 (the number of folds), got 4"
     )]
     [InlineData("cross_validation: 1", "cross_validation.folds: expected an integer from 2 to 50")]
-    public void What_does_not_go_together_is_rejected_by_name(string keys, string expected)
+    public void Incompatible_settings_are_rejected_by_name(string keys, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             TrainingPlanner.Plan(

@@ -16,7 +16,7 @@ public sealed class RepresentationTests
         """;
 
     [Fact]
-    public void It_needs_no_column_and_written_out_it_is_the_same()
+    public void A_representation_needs_no_column_and_round_trips_when_written_out()
     {
         var plan = TrainingPlanner.Plan(Smallest, Images());
 
@@ -34,7 +34,7 @@ public sealed class RepresentationTests
     }
 
     [Fact]
-    public void Of_all_columns_it_takes_the_images()
+    public void With_all_columns_a_representation_uses_only_the_images()
     {
         var yaml = Smallest.Replace(
             "[{ name: picture, type: image }]",
@@ -70,7 +70,7 @@ public sealed class RepresentationTests
         "consolidation"
     )]
     [InlineData("model: m", "model: m\nstart_from: n\ndistillation: 1", "distillation")]
-    public void What_it_cannot_be_learned_from_or_beside_is_rejected_at_its_place(
+    public void Unsupported_inputs_and_combinations_are_rejected_with_their_location(
         string text,
         string instead,
         string place

@@ -29,7 +29,7 @@ public sealed class TrainingConfigParserTests
     }
 
     [Fact]
-    public void What_is_left_out_gets_the_documented_defaults()
+    public void Omitted_keys_get_the_documented_defaults()
     {
         var config = TrainingConfigParser.Parse(Minimal);
 
@@ -215,7 +215,7 @@ public sealed class TrainingConfigParserTests
     }
 
     [Fact]
-    public void Everything_wrong_is_listed_at_once_with_line_column_and_the_nearest_key()
+    public void All_errors_are_listed_at_once_with_line_column_and_the_nearest_key()
     {
         var errors = Errors(
             """
@@ -248,7 +248,7 @@ public sealed class TrainingConfigParserTests
     }
 
     [Fact]
-    public void Parse_throws_one_readable_message_with_a_line_an_error()
+    public void Parse_throws_one_readable_message_with_one_line_per_error()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             TrainingConfigParser.Parse(Minimal.Replace("model: line", "modle: line"))
@@ -396,7 +396,7 @@ public sealed class TrainingConfigParserTests
     [InlineData("a: *b", "must refer to an anchor")]
     [InlineData("a: &x [*x]", "must refer to an anchor")]
     [InlineData("model: a\n---\nmodel: b", "a second YAML document starts here")]
-    public void What_is_no_single_document_is_rejected(string yaml, string expected) =>
+    public void Input_that_is_not_a_single_document_is_rejected(string yaml, string expected) =>
         Assert.Contains(expected, Errors(yaml)[0].Message);
 
     [Fact]

@@ -11,14 +11,14 @@ public sealed class TrainingConfigSchemaTests
     public static TheoryData<string> Examples => RepositoryFiles.Examples();
 
     [Fact]
-    public void The_published_schema_is_what_the_parser_reads() =>
+    public void The_published_schema_matches_the_parser() =>
         RepositoryFiles.AssertGenerated(
             RepositoryFiles.PathOf("docs", "schema", "training-run.schema.json"),
             TrainingConfigSchema.ToJson()
         );
 
     [Fact]
-    public void The_reference_in_the_documentation_is_what_the_parser_reads() =>
+    public void The_reference_page_matches_the_parser() =>
         RepositoryFiles.AssertKeys("training.md", typeof(TrainingConfig));
 
     [Theory]
@@ -60,7 +60,10 @@ public sealed class TrainingConfigSchemaTests
     [InlineData("model: fashion", "modell: fashion")]
     [InlineData("keep: 2", "keep: 101")]
     [InlineData("alias: champion", "alias: Champion!")]
-    public async Task What_is_wrong_fails_in_the_parser_and_in_the_schema(string from, string to)
+    public async Task An_invalid_configuration_fails_in_the_parser_and_in_the_schema(
+        string from,
+        string to
+    )
     {
         var yaml = FlowStyled(RepositoryFiles.Example("fashion-cnn.yaml")).Replace(from, to);
         Assert.Contains(to, yaml);

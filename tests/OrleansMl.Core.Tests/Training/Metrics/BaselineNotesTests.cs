@@ -31,7 +31,7 @@ public sealed class BaselineNotesTests
         );
 
     [Fact]
-    public void A_score_that_so_few_rows_cannot_tell_from_luck_is_said_to_be_one() =>
+    public void A_score_within_the_sampling_noise_of_few_rows_is_flagged() =>
         Assert.Contains(
             "too few for the difference to be statistically significant",
             Assert.Single(Notes(Data(500, 500), Settled, 0.9, beatsTrain: true)),

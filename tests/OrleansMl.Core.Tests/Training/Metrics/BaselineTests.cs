@@ -18,7 +18,7 @@ public sealed class BaselineTests
         };
 
     [Fact]
-    public void A_category_is_scored_beside_the_training_rows_most_frequent_class_and_their_shares()
+    public void A_category_is_compared_with_the_most_frequent_class_and_the_class_frequencies_of_the_training_rows()
     {
         var metrics = new ModelMetrics(
             [Head(FeatureType.Category, "a", "b", "c")],
@@ -42,7 +42,7 @@ public sealed class BaselineTests
     }
 
     [Fact]
-    public void A_number_is_scored_beside_the_training_rows_mean()
+    public void A_number_is_compared_with_the_mean_of_the_training_rows()
     {
         var metrics = new ModelMetrics([Head(FeatureType.Number)], [OutputBaseline.OfMean(10)]);
         metrics.Number(0).Add([1, 5, 19, 14], [2, 6, 18, 14]);

@@ -14,7 +14,7 @@ public sealed class MetricPropertyTests
     ).Array[0, 40];
 
     [Fact]
-    public void Roc_auc_is_the_share_of_pairs_in_order() =>
+    public void ROC_AUC_is_the_fraction_of_correctly_ordered_pairs() =>
         Rows.Seeded()
             .Sample(rows =>
             {

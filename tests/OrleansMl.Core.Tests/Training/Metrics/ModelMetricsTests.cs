@@ -75,7 +75,7 @@ public sealed class ModelMetricsTests
     }
 
     [Fact]
-    public void Past_the_kept_scores_the_area_is_left_out_and_the_rest_stays()
+    public void Past_the_score_limit_the_AUC_is_omitted_and_other_metrics_remain()
     {
         var metrics = new CategoryMetrics(2, maxScores: 2);
 
@@ -88,7 +88,7 @@ public sealed class ModelMetricsTests
     }
 
     [Fact]
-    public void Scores_that_are_no_numbers_have_no_area_and_a_wrong_class_is_rejected()
+    public void NaN_scores_have_no_AUC_and_an_invalid_class_is_rejected()
     {
         Assert.Null(RocAuc.Compute([float.NaN, 1f], [true, false]));
         Assert.Throws<ArgumentOutOfRangeException>(() =>
@@ -103,6 +103,6 @@ public sealed class ModelMetricsTests
     [InlineData("loss", false)]
     [InlineData("price_rmse", false)]
     [InlineData("log_loss", false)]
-    public void It_is_known_which_way_is_better(string metric, bool higher) =>
+    public void Each_metric_has_a_known_direction(string metric, bool higher) =>
         Assert.Equal(higher, MetricNames.HigherIsBetter(metric));
 }

@@ -9,6 +9,6 @@ public sealed class SeriesSharesTests
     [InlineData(new long[] { 100, 100 }, 5, new long[] { 2, 3 })]
     [InlineData(new long[] { 5, 5, 5 }, 2, new long[] { 0, 1, 1 })]
     [InlineData(new long[] { }, 2, new long[] { })]
-    public void Shares_give_short_series_whole(long[] counts, long limit, long[] expected) =>
+    public void Short_series_keep_all_their_points(long[] counts, long limit, long[] expected) =>
         Assert.Equal(expected, SeriesShares.Of(counts, limit));
 }

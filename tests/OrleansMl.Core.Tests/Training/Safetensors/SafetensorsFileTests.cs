@@ -14,7 +14,7 @@ public sealed class SafetensorsFileTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void What_was_written_is_read_back()
+    public void Written_tensors_are_read_back()
     {
         var tensor = Gen.Select(
             Gen.Int[0, 4].SelectMany(rank => Gen.Long[0, 5].Array[rank]),
@@ -179,7 +179,7 @@ public sealed class SafetensorsFileTests : IDisposable
     }
 
     [Fact]
-    public void Any_cut_of_a_file_is_rejected()
+    public void Any_truncation_of_a_file_is_rejected()
     {
         new SafetensorsFile([SafetensorsTensor.Of("a", [3], [1f, 2f, 3f])]).Write(FilePath);
         var bytes = File.ReadAllBytes(FilePath);

@@ -115,7 +115,7 @@ public sealed class ScheduleTests
             );
 
     [Fact]
-    public void Most_steps_end_it_earlier()
+    public void Max_steps_ends_training_earlier()
     {
         var length = new TrainingLength(1000, new TrainerConfig { Epochs = 10, MaxSteps = 5 });
         Assert.Equal(5, length.TotalSteps);
@@ -147,7 +147,7 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void A_warm_up_rises_in_a_line_and_ends_in_the_peak()
+    public void A_warm_up_rises_linearly_to_the_peak()
     {
         var schedule = new LearningRateScheduleConfig
         {

@@ -42,14 +42,14 @@ public sealed class StartRulesTests
         "online: { topic: clicks }\nworkers: 2",
         "this setting does not apply to online training"
     )]
-    public void What_cannot_be_is_said_with_its_key(string keys, string message)
+    public void An_invalid_start_is_reported_with_its_key(string keys, string message)
     {
         var error = Assert.Throws<InvalidInputException>(() => Plan($"{First}\n{keys}"));
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_network_of_which_nothing_fits_is_rejected()
+    public void A_network_with_no_matching_weights_is_rejected()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Plan($"{First.Replace("[32]", "[16]")}\nstart_from: fashion@1")
@@ -141,7 +141,7 @@ public sealed class StartRulesTests
     }
 
     [Fact]
-    public void What_is_left_open_is_as_it_was_in_the_version_and_the_check_shows_the_rest()
+    public void Omitted_settings_are_inherited_from_the_version_and_the_check_shows_the_rest()
     {
         const string Yaml = """
             model: fashion

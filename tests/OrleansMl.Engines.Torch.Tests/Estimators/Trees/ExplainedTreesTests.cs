@@ -25,7 +25,7 @@ public sealed class ExplainedTreesTests : IDisposable
     }
 
     [Fact]
-    public void Shapley_values_are_those_that_all_sets_of_features_give_in_the_engine_that_serves()
+    public void Shapley_values_match_those_from_all_feature_subsets_in_the_serving_engine()
     {
         var outcome = _bench.Train(
             Examples.Customers(600),

@@ -42,7 +42,7 @@ public sealed class TreesTests : IDisposable
     }
 
     [Fact]
-    public void The_exported_model_answers_as_the_library_does_on_rows_with_gaps_and_unseen_values()
+    public void The_exported_model_matches_LightGBM_on_rows_with_missing_and_unseen_values()
     {
         const int Rows = 100_000;
         var outcome = _bench.Train(Examples.Customers(600, 0, 200), Yaml, _observer);
@@ -124,7 +124,7 @@ public sealed class TreesTests : IDisposable
     [InlineData(", feature_fraction: 0.6, bagging_fraction: 0.7")]
     [InlineData(", extra_trees: true")]
     [InlineData(", early_stopping_rounds: 6, learning_rate: 0.5")]
-    public void Resumed_it_ends_in_the_same_bytes(string more)
+    public void A_resumed_run_ends_in_the_same_bytes(string more)
     {
         var config =
             Yaml.Replace(", min_data_per_group: 5 }", $"{more} }}", StringComparison.Ordinal)
@@ -145,7 +145,7 @@ public sealed class TreesTests : IDisposable
     }
 
     [Fact]
-    public void An_answer_goes_with_an_input_where_that_is_asked_for()
+    public void Predictions_are_monotonic_in_a_constrained_input()
     {
         static double Noisy(int row) => (row % 50) + (Math.Sin(row * 31) * 30);
         var data = new MemoryDataset(400).Number("size", row => row % 50).Number("price", Noisy);
@@ -174,7 +174,7 @@ public sealed class TreesTests : IDisposable
     }
 
     [Fact]
-    public void Of_too_few_rows_for_a_decision_it_learns_the_constant_answer()
+    public void With_too_few_rows_for_a_split_the_model_predicts_a_constant()
     {
         var data = new MemoryDataset(8)
             .Number("size", row => row)
@@ -200,7 +200,7 @@ public sealed class TreesTests : IDisposable
     }
 
     [Fact]
-    public void Going_on_from_a_version_it_keeps_its_trees_and_learns_what_they_miss()
+    public void A_warm_start_keeps_its_trees_and_fits_their_residuals()
     {
         var data = Examples.Customers(600, 0, 200);
         var first = _bench.Train(data, Yaml, _observer);

@@ -79,7 +79,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_good_token_of_rsa_or_ec_is_taken_with_its_roles()
+    public async Task A_valid_RSA_or_EC_token_is_accepted_with_its_roles()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddRsa("r1");
@@ -103,7 +103,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_request_without_credentials_is_told_how_to_send_them()
+    public async Task A_request_without_credentials_gets_instructions_for_sending_them()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
@@ -175,7 +175,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Headers_lead_nowhere_and_other_kinds_of_tokens_are_rejected()
+    public async Task Token_headers_are_not_followed_and_other_kinds_of_tokens_are_rejected()
     {
         await using var issuer = await TestIssuer.StartAsync();
         await using var anonymous = await TestIssuer.StartAsync();
@@ -214,7 +214,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_new_key_is_found_by_its_first_token_and_a_removed_one_ends()
+    public async Task A_new_key_is_found_by_its_first_token_and_a_removed_one_stops_working()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
@@ -238,7 +238,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Unknown_keys_do_not_make_the_gateway_ask_all_the_time()
+    public async Task Unknown_keys_do_not_make_the_gateway_refresh_constantly()
     {
         await using var issuer = await TestIssuer.StartAsync();
         await using var anonymous = await TestIssuer.StartAsync();
@@ -260,7 +260,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Keys_that_can_not_be_read_are_believed_for_a_while_and_then_503()
+    public async Task Unreadable_keys_are_trusted_for_a_while_and_then_give_503()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
@@ -282,7 +282,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task An_issuer_that_describes_another_or_sends_elsewhere_is_not_believed()
+    public async Task An_issuer_that_describes_another_or_points_elsewhere_is_not_trusted()
     {
         foreach (
             var change in new Action<TestIssuer>[]
@@ -305,7 +305,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Weak_keys_and_shared_secrets_are_no_keys()
+    public async Task Weak_keys_and_shared_secrets_are_not_accepted_as_keys()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddRsa("weak", 1024);
@@ -365,7 +365,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Keys_come_from_a_file_too_beside_api_keys_and_a_second_issuer()
+    public async Task Keys_can_come_from_a_file_together_with_API_keys_and_a_second_issuer()
     {
         await using var issuer = await TestIssuer.StartAsync();
         await using var second = await TestIssuer.StartAsync();
@@ -402,7 +402,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     [Theory]
     [InlineData("HS256")]
     [InlineData("none")]
-    public void Algorithms_that_anybody_can_sign_by_are_no_option(string algorithm)
+    public void Algorithms_that_let_anyone_sign_cannot_be_configured(string algorithm)
     {
         var options = new JwtIssuerOptions
         {
@@ -419,7 +419,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public void An_issuer_needs_an_audience_and_an_address_that_nobody_on_the_way_can_change()
+    public void An_issuer_needs_an_audience_and_a_secure_address()
     {
         var options = new JwtIssuerOptions { Authority = "http://idp.example" };
 
@@ -431,7 +431,7 @@ public sealed class JwtTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_caller_by_token_gets_a_cluster_token_that_permits_no_more()
+    public async Task A_token_caller_gets_a_cluster_token_with_no_more_permissions()
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");

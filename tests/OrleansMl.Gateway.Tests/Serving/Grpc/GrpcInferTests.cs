@@ -45,7 +45,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
 
     [Theory]
     [MemberData(nameof(Datatypes))]
-    public async Task Raw_elements_of_every_datatype_come_back(string datatype)
+    public async Task Raw_elements_of_every_datatype_round_trip(string datatype)
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         var model = $"g-raw-{datatype.ToLowerInvariant()}";
@@ -121,7 +121,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_request_is_named()
+    public async Task The_error_names_the_invalid_part_of_a_request()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "g-wrong", "FP32");
@@ -210,7 +210,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_long_name_in_an_error_does_not_break_the_answer()
+    public async Task A_long_name_in_an_error_does_not_break_the_response()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "g-long", "FP32");
@@ -225,7 +225,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task What_the_model_throws_has_its_status_code_and_trailers()
+    public async Task A_model_exception_has_its_status_code_and_trailers()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         (Exception Error, StatusCode Status, string Code)[] cases =
@@ -308,7 +308,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Outputs_come_as_classes_where_asked()
+    public async Task Outputs_are_returned_as_classes_on_request()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "g-classes", "FP32");
@@ -378,7 +378,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_call_given_up_or_past_its_deadline_ends_so()
+    public async Task A_cancelled_or_expired_call_ends_with_that_status()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "g-given-up", "FP32");

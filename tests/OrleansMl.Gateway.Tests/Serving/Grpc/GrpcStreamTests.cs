@@ -27,7 +27,7 @@ public sealed class GrpcStreamTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Answers_come_in_the_requests_order_each_with_its_own_error()
+    public async Task Responses_follow_the_request_order_each_with_its_own_error()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "gs-order", "FP32");
@@ -143,7 +143,7 @@ public sealed class GrpcStreamTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task A_cancelled_stream_ends_and_the_gateway_answers_on()
+    public async Task A_cancelled_stream_ends_and_the_gateway_keeps_serving()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "gs-cancel", "FP32");

@@ -17,7 +17,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Health_and_metadata_tell_what_HTTP_tells()
+    public async Task Health_and_metadata_match_HTTP()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "gm-model", "INT64", versions: 3);
@@ -53,7 +53,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task The_configuration_says_types_shapes_and_batching_alike_over_both_ways()
+    public async Task The_configuration_has_the_same_types_shapes_and_batching_over_both_transports()
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         GrpcWorld.AddEcho(cluster, "gm-config", "BYTES");
@@ -271,7 +271,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     }
 
     [Fact]
-    public async Task Keys_are_asked_for_and_health_is_open()
+    public async Task Keys_are_required_and_health_is_open()
     {
         var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes("secret")));
         await using var world = await GrpcWorld.StartAsync(
@@ -397,7 +397,7 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     [InlineData("inference.GRPCInferenceService", "SystemSharedMemoryStatus")]
     [InlineData("inference.GRPCInferenceService", "TraceSetting")]
     [InlineData("other.Service", "Call")]
-    public async Task Calls_that_are_not_offered_say_so(string service, string method)
+    public async Task Unsupported_calls_are_reported_as_unimplemented(string service, string method)
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         var empty = Marshallers.Create<byte[]>(bytes => bytes, bytes => bytes);

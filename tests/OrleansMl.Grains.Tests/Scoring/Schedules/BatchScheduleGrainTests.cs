@@ -18,7 +18,7 @@ public sealed class BatchScheduleGrainTests
     private static readonly TimeSpan Ten = TimeSpan.FromMinutes(10);
 
     [Fact]
-    public async Task Each_time_makes_one_job_with_the_versions_of_then()
+    public async Task Each_scheduled_time_starts_one_job_with_the_versions_current_at_that_time()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
@@ -46,7 +46,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task Whatever_dies_between_two_writes_each_time_makes_just_one_job()
+    public async Task Each_time_starts_exactly_one_job_despite_a_crash_between_any_two_writes()
     {
         for (var failAt = 1; ; failAt++)
         {
@@ -107,7 +107,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_job_that_continues_is_not_disturbed_by_a_schedule_that_skips()
+    public async Task A_running_job_is_not_disturbed_by_a_schedule_that_skips()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
@@ -123,7 +123,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task One_firing_waits_for_the_earlier_jobs_end_and_further_ones_make_none()
+    public async Task One_firing_waits_for_the_earlier_job_to_end_and_further_ones_start_no_job()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec with { Overlap = OverlapPolicy.Queue });
@@ -162,7 +162,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task After_a_downtime_the_policy_says_what_is_made_up_for()
+    public async Task After_downtime_the_misfire_policy_decides_which_firings_run()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
@@ -180,7 +180,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_paused_schedule_does_nothing_and_a_resumed_one_makes_up_for_nothing()
+    public async Task A_paused_schedule_does_nothing_and_a_resumed_one_does_not_catch_up()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
@@ -222,7 +222,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_firing_by_hand_is_one_firing_for_one_command_and_keeps_to_the_overlap_policy()
+    public async Task A_manual_firing_happens_once_per_command_and_follows_the_overlap_policy()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec with { Paused = true });
@@ -239,7 +239,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_job_that_can_not_be_submitted_now_is_tried_again_and_one_that_never_can_has_failed()
+    public async Task A_transient_submission_failure_is_retried_and_a_permanent_one_fails_the_firing()
     {
         await using var cluster = await StartAsync(options => options.MaxSubmitAttempts = 3);
         await cluster.SetAsync(Spec);
@@ -265,7 +265,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task Tries_have_an_end()
+    public async Task Submission_attempts_are_limited()
     {
         await using var cluster = await StartAsync(options => options.MaxSubmitAttempts = 2);
         await cluster.SetAsync(Spec);
@@ -306,7 +306,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task The_same_again_changes_nothing_and_a_stale_revision_is_rejected()
+    public async Task An_identical_schedule_changes_nothing_and_a_stale_revision_is_rejected()
     {
         await using var cluster = await StartAsync();
         var first = await cluster.SetAsync(Spec, expected: 0);
@@ -324,7 +324,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task There_are_no_more_schedules_than_may_be_and_firings_no_closer()
+    public async Task The_number_of_schedules_and_the_firing_frequency_are_limited()
     {
         await using var cluster = await StartAsync(options =>
             (options.Limit, options.MinInterval) = (1, TimeSpan.FromMinutes(10))
@@ -347,7 +347,7 @@ public sealed class BatchScheduleGrainTests
     }
 
     [Fact]
-    public async Task A_deleted_schedule_fires_no_more_whatever_reminds_of_it()
+    public async Task A_deleted_schedule_does_not_fire_even_if_its_reminder_does()
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);

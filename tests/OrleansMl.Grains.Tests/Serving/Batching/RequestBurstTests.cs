@@ -22,7 +22,7 @@ public sealed class RequestBurstTests : IDisposable
     public void Dispose() => _threads.Dispose();
 
     [Fact]
-    public async Task Calls_of_a_burst_run_together_on_its_thread_at_its_end()
+    public async Task Calls_of_a_burst_run_together_on_its_thread_when_the_burst_ends()
     {
         using var batcher = await QuickAsync(4);
         var burst = new RequestBurst();
@@ -40,7 +40,7 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public async Task A_rejected_call_of_a_burst_fails_alone_and_one_given_up_is_not_run()
+    public async Task A_rejected_call_of_a_burst_fails_alone_and_a_cancelled_one_is_not_run()
     {
         using var batcher = await QuickAsync(8);
         using var gone = new CancellationTokenSource();
@@ -66,7 +66,7 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public void A_burst_that_ends_on_another_thread_says_so_instead_of_leaving_calls_to_wait_for_ever()
+    public void Ending_a_burst_on_another_thread_throws_instead_of_leaving_calls_waiting_forever()
     {
         var burst = new RequestBurst();
         var began = new Thread(burst.Begin);
@@ -91,7 +91,7 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public async Task The_answer_of_a_slow_model_goes_back_to_the_thread_that_read_the_request()
+    public async Task The_response_of_a_slow_model_returns_to_the_thread_that_read_the_request()
     {
         using var batcher = await QuickAsync(8, microseconds: 700);
         var reader = new ManualRequestThread();
@@ -106,7 +106,7 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public async Task A_thread_that_reads_one_models_calls_alone_runs_them_together_though_it_is_slow()
+    public async Task A_thread_that_reads_calls_of_only_one_model_batches_them_even_if_it_is_slow()
     {
         using var batcher = await QuickAsync(8, microseconds: 700);
         var reader = new ManualRequestThread();
@@ -159,7 +159,7 @@ public sealed class RequestBurstTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_models_burst_that_everybody_gave_up_leaves_its_instance_free()
+    public async Task A_slow_models_burst_whose_calls_were_all_cancelled_frees_its_instance()
     {
         using var batcher = await QuickAsync(8, microseconds: 700);
         using var gone = new CancellationTokenSource();

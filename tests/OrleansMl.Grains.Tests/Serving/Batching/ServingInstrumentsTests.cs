@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Tests.Serving.Batching;
 public sealed class ServingInstrumentsTests
 {
     [Fact]
-    public void Why_batches_were_closed_their_sizes_and_the_threads_time_are_metrics()
+    public void Batch_closing_reasons_batch_sizes_and_thread_time_are_exported_as_metrics()
     {
         var time = new FakeTimeProvider();
         using var threads = new InferenceThreads(2, time);

@@ -41,7 +41,7 @@ public sealed class VersionBatcherTests : IDisposable
     [Theory]
     [InlineData(10, true)]
     [InlineData(100, false)]
-    public async Task A_call_quicker_than_a_hand_over_runs_at_once_whoever_else_runs(
+    public async Task A_call_faster_than_a_handoff_runs_immediately_despite_other_running_calls(
         int microseconds,
         bool isInline
     )
@@ -65,7 +65,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_that_were_measured_to_be_quick_run_inline_though_loading_knew_one_row_alone()
+    public async Task Row_counts_measured_as_fast_run_inline_although_loading_measured_only_one_row()
     {
         using var batcher = Batcher();
         _session.InlineVolume = 1;
@@ -80,7 +80,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_waits_while_a_run_is_under_way_runs_together_up_to_the_maximum()
+    public async Task Calls_that_wait_during_a_run_are_batched_up_to_the_maximum()
     {
         using var batcher = Batcher(new BatchingPolicy { MaxBatchSize = 4 });
         _session.Gated = true;
@@ -102,7 +102,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task Stragglers_beside_an_efficient_run_wait_until_they_are_one_or_it_has_ended()
+    public async Task Stragglers_during_an_efficient_run_wait_until_they_form_one_or_it_ends()
     {
         using var threads = new InferenceThreads(2, _time);
         using var batcher = Batcher(threads: threads);
@@ -129,7 +129,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_waits_when_several_instances_become_free_is_shared_between_them()
+    public async Task Waiting_calls_are_divided_among_instances_that_become_free()
     {
         using var threads = new InferenceThreads(2, _time);
         using var batcher = Batcher(threads: threads);
@@ -163,7 +163,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_comes_first_after_a_batch_waits_for_the_others_of_it()
+    public async Task The_first_call_after_a_batch_is_queued_to_wait_for_the_other_callers()
     {
         using var batcher = Batcher();
         _session.InlineVolume = 100;
@@ -203,7 +203,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_given_up_or_late_is_never_run()
+    public async Task A_cancelled_or_late_call_is_never_run()
     {
         using var batcher = Batcher();
         _session.Gated = true;
@@ -228,7 +228,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_timeout_longer_than_timers_take_is_one()
+    public async Task A_timeout_longer_than_timers_support_is_accepted()
     {
         using var batcher = Batcher();
         _session.Gated = true;
@@ -250,7 +250,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_can_not_be_met_by_the_measured_costs_is_rejected_at_once()
+    public async Task A_deadline_that_the_measured_costs_cannot_meet_is_rejected_immediately()
     {
         using var batcher = Batcher(new BatchingPolicy { MaxBatchSize = 1 });
         _session.OnRun = () => _time.Advance(TimeSpan.FromMilliseconds(10));
@@ -297,7 +297,7 @@ public sealed class VersionBatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_whose_values_are_rejected_does_not_fail_its_neighbours()
+    public async Task A_call_whose_values_are_rejected_does_not_fail_its_neighbors()
     {
         using var batcher = Batcher();
         _session.Gated = true;

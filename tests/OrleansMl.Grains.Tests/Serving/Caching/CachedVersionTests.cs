@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Tests.Serving.Caching;
 public sealed class CachedVersionTests
 {
     [Fact]
-    public async Task A_version_that_an_operator_unloaded_is_not_answered_for_from_any_silos_cache()
+    public async Task A_version_that_an_operator_unloaded_is_not_served_from_any_silos_cache()
     {
         await using var cluster = await GrainCluster.StartAsync(
             null,

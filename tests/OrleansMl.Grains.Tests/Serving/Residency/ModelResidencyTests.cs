@@ -40,7 +40,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task Calls_from_elsewhere_go_where_the_version_is_warm_and_are_counted_there()
+    public async Task Forwarded_calls_go_to_a_silo_with_the_version_loaded_and_are_counted_there()
     {
         await using var cluster = await StartAsync("gateway", "serve", "serve", "serve");
         for (var i = 0; i < 20; i++)
@@ -65,7 +65,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task A_model_larger_than_the_budget_is_rejected_with_the_figures()
+    public async Task A_model_larger_than_the_budget_is_rejected_with_both_sizes()
     {
         await using var cluster = await StartAsync(
             options => (options.MaxSessionBytes, options.SessionOverheadBytes) = (1 << 20, 2 << 20),
@@ -102,7 +102,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task The_memory_budget_holds_for_versions_that_are_asked_for_together()
+    public async Task The_memory_budget_holds_for_concurrently_requested_versions()
     {
         await using var cluster = await StartAsync(
             options =>
@@ -132,7 +132,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task Versions_whose_files_do_not_come_hold_up_no_other()
+    public async Task Versions_with_stalled_downloads_do_not_block_others()
     {
         await using var cluster = await StartAsync("serve,gateway");
         var arrival = new TaskCompletionSource();
@@ -159,7 +159,7 @@ public sealed class ModelResidencyTests
     }
 
     [Fact]
-    public async Task When_the_silo_that_has_it_goes_down_another_one_loads_it_and_answers()
+    public async Task When_the_silo_with_a_version_goes_down_another_one_loads_and_serves_it()
     {
         await using var cluster = await StartAsync("gateway", "serve", "serve");
         await PredictAsync(cluster);

@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Tests.Serving.Sequences;
 public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<SharedSequences>
 {
     [Fact]
-    public async Task A_sequence_continues_wherever_its_calls_come_in_and_shows_no_state()
+    public async Task A_sequence_continues_on_any_silo_and_does_not_expose_its_state()
     {
         var world = shared.World;
 
@@ -27,7 +27,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Only_a_sequence_that_runs_continues()
+    public async Task Only_an_active_sequence_continues()
     {
         var world = shared.World;
 
@@ -61,7 +61,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Callers_do_not_meet_in_a_sequence_and_neither_do_named_versions()
+    public async Task Sequences_are_isolated_by_caller_and_by_named_version()
     {
         var world = shared.World;
         await world.CallAsync(Request("callers", 1, start: true), caller: "one");
@@ -75,7 +75,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_repeated_call_gets_its_answer_again_and_is_not_applied_twice()
+    public async Task A_repeated_call_gets_the_same_response_and_is_not_applied_twice()
     {
         var world = shared.World;
         var runs = world.Model.Runs;
@@ -100,7 +100,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Ids_may_be_used_again_in_a_sequence_of_the_same_name_after_the_end_of_the_one_before()
+    public async Task Request_ids_can_be_reused_in_a_later_sequence_of_the_same_name()
     {
         var world = shared.World;
         var runs = world.Model.Runs;
@@ -117,7 +117,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_numbered_call_is_applied_in_its_place_once_or_not_at_all()
+    public async Task A_numbered_call_is_applied_in_order_once_or_not_at_all()
     {
         await using var world = await SequenceWorld.StartAsync(
             Accumulator.Policy with
@@ -188,7 +188,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Whatever_a_caller_does_a_sequence_answers_as_a_fold_on_his_own_machine_would()
+    public async Task Any_series_of_calls_gives_the_same_results_as_a_local_fold()
     {
         var world = shared.World;
         var sequence = 0;
@@ -284,7 +284,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task More_sequences_than_may_run_are_rejected_until_one_ends()
+    public async Task Sequences_beyond_the_limit_are_rejected_until_one_ends()
     {
         await using var world = await SequenceWorld.StartAsync(
             Accumulator.Policy with
@@ -311,7 +311,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_first_call_that_fails_takes_no_seat()
+    public async Task A_failed_first_call_does_not_count_towards_the_limit()
     {
         await using var world = await SequenceWorld.StartAsync(
             Accumulator.Policy with
@@ -327,7 +327,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Calls_of_one_sequence_run_one_by_one_in_their_order_and_few_wait()
+    public async Task Calls_of_one_sequence_run_one_at_a_time_in_order_with_a_bounded_queue()
     {
         await using var world = await SequenceWorld.StartAsync(
             Accumulator.Policy with
@@ -391,7 +391,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_call_without_a_sequence_is_a_plain_one_and_brings_the_state_itself()
+    public async Task A_call_without_a_sequence_is_stateless_and_supplies_the_state_itself()
     {
         var world = shared.World;
         var plain = new InferenceRequest

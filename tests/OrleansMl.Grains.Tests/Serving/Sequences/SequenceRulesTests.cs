@@ -21,7 +21,7 @@ public sealed class SequenceRulesTests
     };
 
     [Fact]
-    public void State_larger_than_may_be_kept_is_rejected_with_the_figures()
+    public void State_above_the_size_limit_is_rejected_with_both_sizes()
     {
         var error = Assert.Throws<InvalidInputException>(() =>
             Next(Accumulator.Policy with { MaxStateBytes = 3 }, Answer(1))
@@ -47,7 +47,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void An_answer_that_cannot_be_kept_for_a_repeat_is_rejected_only_where_there_may_be_one()
+    public void A_response_too_large_to_store_is_rejected_only_if_the_call_can_be_retried()
     {
         var policy = Accumulator.Policy with { MaxAnswerBytes = 3 };
 
@@ -57,7 +57,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void The_oldest_answers_go_when_there_are_too_many_or_too_large_ones()
+    public void The_oldest_responses_are_dropped_when_there_are_too_many_or_they_are_too_large()
     {
         var byCount = Accumulator.Policy with { KeptAnswers = 3 };
         var byBytes = Accumulator.Policy with { MaxAnswerBytes = 9 };
@@ -76,7 +76,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void What_is_kept_is_a_copy()
+    public void Stored_values_are_copies()
     {
         var data = BitConverter.GetBytes(7f);
         var answer = Answer(7) with
@@ -106,7 +106,7 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void An_end_keeps_no_state()
+    public void An_ended_sequence_keeps_no_state()
     {
         var next = Next(Accumulator.Policy, Answer(1), id: "a", end: true);
 
@@ -116,9 +116,9 @@ public sealed class SequenceRulesTests
     }
 
     [Fact]
-    public void Seats_of_sequences_that_were_not_heard_of_are_free_again()
+    public void Silent_sequences_stop_counting_towards_the_limit()
     {
-        var seats = new SequenceSeats();
+        var seats = new ActiveSequenceTracker();
         var idle = TimeSpan.FromSeconds(60);
         Assert.True(seats.TryEnter("a", 2, idle, Now));
         Assert.True(seats.TryEnter("b", 2, idle, Now));

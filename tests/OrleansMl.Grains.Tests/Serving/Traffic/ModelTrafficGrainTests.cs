@@ -77,7 +77,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task A_policy_that_names_a_version_that_is_not_there_is_rejected()
+    public async Task A_policy_that_names_a_missing_version_is_rejected()
     {
         var cluster = await StartAsync();
 
@@ -157,7 +157,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
-    public async Task A_watched_version_that_turns_bad_gives_the_alias_back()
+    public async Task A_monitored_version_that_degrades_gives_the_alias_back()
     {
         var cluster = await StartAsync();
         var traffic = await BeginAsync(cluster, Canary with { WatchSeconds = 3600 });

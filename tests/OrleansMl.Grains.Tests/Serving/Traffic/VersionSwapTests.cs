@@ -71,7 +71,7 @@ public sealed class VersionSwapTests
     }
 
     [Fact]
-    public async Task Every_serving_silo_compares_its_answers_with_the_golden_ones()
+    public async Task Every_serving_silo_compares_its_outputs_with_the_golden_ones()
     {
         await using var cluster = await GrainCluster.StartAsync(
             null,
@@ -96,7 +96,7 @@ public sealed class VersionSwapTests
     }
 
     [Fact]
-    public async Task Calls_by_split_reach_the_models_grain_as_counts()
+    public async Task Calls_routed_by_a_split_are_reported_to_the_models_grain_as_counts()
     {
         await using var cluster = await GrainCluster.StartAsync();
         await RegisterAsync(cluster, "c1");

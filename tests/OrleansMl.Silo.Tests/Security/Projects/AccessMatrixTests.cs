@@ -59,7 +59,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
     [InlineData(AccessRole.Trainer)]
     [InlineData(AccessRole.Operator)]
     [InlineData(AccessRole.Admin)]
-    public async Task Every_entrance_follows_the_table_for_own_other_and_shared_resources(
+    public async Task Every_entry_point_follows_the_table_for_own_other_and_shared_resources(
         AccessRole role
     )
     {
@@ -80,7 +80,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
     }
 
     [Fact]
-    public async Task Every_entrance_treats_a_key_that_is_limited_to_some_models_alike()
+    public async Task Every_entry_point_treats_a_key_that_is_limited_to_some_models_alike()
     {
         var key = await silo.CreateKeyAsync("a", AccessRole.Admin, $"{ProjectSilo.Own}*");
         var caller = await EntranceCaller.CreateAsync(silo, key);

@@ -38,7 +38,7 @@ public sealed class FuzzTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_once_failed_and_what_is_right_is_answered_as_the_protocol_says()
+    public async Task Past_failures_and_valid_requests_get_the_responses_that_the_protocol_specifies()
     {
         var run = new FuzzRun(Silo, Seed, _said.Add);
         foreach (var target in FuzzTarget.All)

@@ -12,7 +12,7 @@ internal static class TargetChooser
     private const int MaxNumberedClasses = 10;
 
     /// <summary>The minimum average number of training rows per integer class.</summary>
-    private const int RowsAClass = 5;
+    private const int MinRowsPerClass = 5;
 
     /// <summary>Returns one output per target column.</summary>
     /// <param name="dataset">The dataset, including training statistics.</param>
@@ -58,7 +58,8 @@ internal static class TargetChooser
             {
                 { ValuesTruncated: false, Minimum: 0, Maximum: 1 } => FeatureType.Binary,
                 { ValuesTruncated: false, Values.Count: > 1 and <= MaxNumberedClasses }
-                    when train.Count >= RowsAClass * train.Values.Count => FeatureType.Category,
+                    when train.Count >= MinRowsPerClass * train.Values.Count =>
+                    FeatureType.Category,
                 _ => FeatureType.Number,
             },
             var kind => throw new InvalidInputException(

@@ -43,7 +43,8 @@ internal sealed class CellReader(
     public string? RoundedNumber { get; private set; }
 
     /// <summary>Whether a text column turned out to be mostly numeric.</summary>
-    public bool IsOfNumbers => reading.MayBecomeNumbers && _values > 0 && _digits * 5 > _values * 4;
+    public bool IsMostlyNumeric =>
+        reading.MayBecomeNumbers && _values > 0 && _digits * 5 > _values * 4;
 
     /// <summary>Stores a cell. If it does not match the column's kind, stores it as missing and returns false.</summary>
     public bool TryStore(ReadOnlySpan<char> cell, bool isQuoted, ColumnBatch values, int row)

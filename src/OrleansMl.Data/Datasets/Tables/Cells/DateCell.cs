@@ -6,5 +6,5 @@ namespace OrleansMl.Data.Datasets.Tables.Cells;
 internal readonly record struct DateCell(long? DayFirst, long? MonthFirst)
 {
     /// <summary>Whether the date is ambiguous, like 03/04/2025.</summary>
-    public bool IsUnclear => DayFirst is { } day && MonthFirst is { } month && day != month;
+    public bool IsAmbiguous => DayFirst is { } day && MonthFirst is { } month && day != month;
 }

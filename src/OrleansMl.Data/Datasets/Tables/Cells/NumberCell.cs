@@ -5,5 +5,6 @@ namespace OrleansMl.Data.Datasets.Tables.Cells;
 internal readonly record struct NumberCell(NumberShape Point, NumberShape Comma, string? Sign)
 {
     /// <summary>Whether the number is ambiguous, like 1.250.</summary>
-    public bool IsUnclear => Point.IsNumber && Comma.IsNumber && Point.HasGroups != Comma.HasGroups;
+    public bool IsAmbiguous =>
+        Point.IsNumber && Comma.IsNumber && Point.HasGroups != Comma.HasGroups;
 }

@@ -18,7 +18,7 @@ public sealed class ClusterStartsTests : IDisposable
     [Theory]
     [InlineData(2)]
     [InlineData(5)]
-    public void The_models_differ_by_little_and_their_mean_is_the_start(int clusters)
+    public void The_initial_models_differ_slightly_and_their_mean_is_the_start_model(int clusters)
     {
         var start = Start(i => MathF.Sin(i + 1));
 
@@ -63,7 +63,7 @@ public sealed class ClusterStartsTests : IDisposable
     }
 
     [Fact]
-    public void Each_model_is_written_by_its_plain_names()
+    public void Each_model_is_written_with_its_original_tensor_names()
     {
         var all = Write(Start(i => i + 1), 3, seed: 7);
         var made = SafetensorsFile.Read(all);

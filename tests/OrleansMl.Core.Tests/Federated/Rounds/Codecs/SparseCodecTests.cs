@@ -43,7 +43,7 @@ public sealed class SparseCodecTests
     [InlineData(0, 7, 5, 9)]
     [InlineData(-1, 2, 3, 4)]
     [InlineData(0, 2, 3, 10)]
-    public void Places_that_dont_rise_or_lie_outside_are_rejected(params int[] places)
+    public void Indices_that_are_not_ascending_or_out_of_range_are_rejected(params int[] places)
     {
         var layout = EncodedUpdate.Layout(10);
         var codec = new TopKCodec(0.4);
@@ -68,7 +68,7 @@ public sealed class SparseCodecTests
     }
 
     [Fact]
-    public void A_mask_has_the_places_that_other_languages_draw_for_its_seed() =>
+    public void A_mask_has_the_same_indices_as_in_other_languages_for_its_seed() =>
         // Computed in Python from the algorithm in the class's remarks.
         Assert.Equal(
             (int[])[3, 15, 21, 26, 33, 68, 80, 85],
@@ -76,7 +76,7 @@ public sealed class SparseCodecTests
         );
 
     [Fact]
-    public void A_mask_rises_and_has_every_place_equally_often()
+    public void A_mask_is_ascending_and_samples_every_index_equally_often()
     {
         var layout = EncodedUpdate.Layout(40);
         var counts = new int[40];

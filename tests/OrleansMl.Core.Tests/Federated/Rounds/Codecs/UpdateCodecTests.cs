@@ -12,7 +12,7 @@ public sealed class UpdateCodecTests
 
     [Theory]
     [MemberData(nameof(Encodings))]
-    public void What_is_sent_and_what_is_carried_on_are_the_whole_update(UpdateEncoding encoding) =>
+    public void The_sent_values_and_the_residual_sum_to_the_whole_update(UpdateEncoding encoding) =>
         Gen.Select(EncodedUpdate.Layouts, Gen.Int, Gen.Double[0.001, 1])
             .Seeded()
             .Sample(
@@ -38,7 +38,7 @@ public sealed class UpdateCodecTests
 
     [Theory]
     [MemberData(nameof(Encodings))]
-    public void Any_window_is_that_part_of_the_whole(UpdateEncoding encoding) =>
+    public void Any_window_equals_that_slice_of_the_whole_update(UpdateEncoding encoding) =>
         Gen.Select(EncodedUpdate.Layouts, Gen.Int, Gen.Double[0, 1], Gen.Double[0, 1])
             .Seeded()
             .Sample(
@@ -60,7 +60,7 @@ public sealed class UpdateCodecTests
             );
 
     [Fact]
-    public void A_share_must_be_above_0_and_at_most_1()
+    public void A_fraction_must_be_above_0_and_at_most_1()
     {
         foreach (var share in (double[])[0, -1, 1.01, double.NaN])
         {

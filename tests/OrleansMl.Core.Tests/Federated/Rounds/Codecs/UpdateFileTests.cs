@@ -40,7 +40,7 @@ public sealed class UpdateFileTests
     }
 
     [Fact]
-    public void What_was_left_out_before_is_added_and_nothing_is_left_out_again()
+    public void The_previous_residual_is_added_and_no_residual_remains()
     {
         var builder = new SafetensorsBuilder();
         var random = new SplitMix64(0);
@@ -58,7 +58,7 @@ public sealed class UpdateFileTests
     [InlineData("weight:3,2 bias:2", "'weight' is F32 [3, 2]", "expected F32 [2, 3]")]
     [InlineData("weight:2,3 bias:2 more:1", "'more'", "unexpected array")]
     [InlineData("weight:2,3 bias:2 control/weight:2,3", "'control/weight'", "unexpected array")]
-    public void A_file_that_isn_t_the_plan_s_is_rejected_by_name(
+    public void A_file_that_does_not_match_the_plan_is_rejected_by_name(
         string arrays,
         string what,
         string expected
@@ -98,7 +98,7 @@ public sealed class UpdateFileTests
     }
 
     [Fact]
-    public void Cut_and_swollen_files_are_rejected_and_a_right_one_is_never_longer_than_foretold()
+    public void Truncated_and_oversized_files_are_rejected_and_a_valid_one_stays_within_the_predicted_size()
     {
         var builder = new SafetensorsBuilder();
         var random = new SplitMix64(0);

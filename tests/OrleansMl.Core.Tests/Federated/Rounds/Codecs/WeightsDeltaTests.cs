@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tests.Federated.Rounds.Codecs;
 public sealed class WeightsDeltaTests
 {
     [Fact]
-    public void The_new_file_comes_out_byte_for_byte() =>
+    public void The_new_file_is_reconstructed_byte_for_byte() =>
         Gen.Select(Gen.Int[0, 150_000], Gen.Int, Gen.Int[0, 3])
             .Seeded()
             .Sample(
@@ -45,7 +45,7 @@ public sealed class WeightsDeltaTests
     }
 
     [Fact]
-    public void A_damaged_or_cut_delta_never_passes()
+    public void A_damaged_or_truncated_delta_is_always_rejected()
     {
         var before = Weights(2_000, 1);
         var delta = Delta(before, Weights(2_000, 2));

@@ -52,7 +52,7 @@ public sealed class FixedPointSumTests
     }
 
     [Fact]
-    public void Vectors_give_the_bits_of_plain_code() =>
+    public void Vectorized_code_matches_scalar_code_bit_for_bit() =>
         Updates
             .Seeded()
             .Sample(
@@ -73,7 +73,7 @@ public sealed class FixedPointSumTests
             );
 
     [Fact]
-    public void Plain_code_rounds_each_contribution_half_to_even()
+    public void Scalar_code_rounds_each_contribution_half_to_even()
     {
         float[] values = [0.5f, 1.5f, -0.5f, -1.5f, 2.5f, 0.4999f, 1_000_000f, -3f];
         var sums = new long[values.Length];
@@ -97,7 +97,7 @@ public sealed class FixedPointSumTests
     }
 
     [Fact]
-    public void A_sum_of_nothing_is_zero_and_one_past_its_end_is_rejected()
+    public void An_empty_sum_is_zero_and_a_window_past_the_end_is_rejected()
     {
         using var sum = new FixedPointSum(5);
         Assert.Equal(new long[5], Read(sum));
@@ -164,7 +164,7 @@ public sealed class FixedPointSumTests
             );
 
     [Fact]
-    public void A_scalar_that_is_no_number_is_rejected()
+    public void A_non_finite_scalar_is_rejected()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => ExactScalar.Of(double.NaN));
         Assert.Throws<ArgumentOutOfRangeException>(() => ExactScalar.Of(1e15));

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Tests.Federated.Rounds.FixedPoint;
 public sealed class UpdateStatisticsTests
 {
     [Fact]
-    public void Vectors_measure_what_plain_code_measures_to_the_last_bit() =>
+    public void Vectorized_statistics_match_scalar_code_bit_for_bit() =>
         Gen.Float[-1e6f, 1e6f]
             .Array[0, 500]
             .Seeded()

@@ -10,7 +10,7 @@ public sealed class GramMatrixTests
     [InlineData(5, 513)]
     [InlineData(24, 700)]
     [InlineData(61, 1_100)]
-    public void Every_product_and_distance_is_the_plain_one(int count, int elements)
+    public void Every_product_and_distance_matches_a_naive_implementation(int count, int elements)
     {
         var updates = SampleUpdates.Normal(count, elements, count);
 

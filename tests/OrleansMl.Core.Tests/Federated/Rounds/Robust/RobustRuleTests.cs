@@ -8,11 +8,11 @@ public sealed class RobustRuleTests
     private const int Runs = 150;
 
     [Fact]
-    public void The_median_is_the_plain_one() =>
+    public void The_median_matches_a_naive_implementation() =>
         Compare(1, 40, static _ => new Median(), static (updates, _) => PlainRules.Median(updates));
 
     [Fact]
-    public void The_trimmed_mean_is_the_plain_one() =>
+    public void The_trimmed_mean_matches_a_naive_implementation() =>
         Compare(
             1,
             40,
@@ -21,7 +21,7 @@ public sealed class RobustRuleTests
         );
 
     [Fact]
-    public void Krum_and_multi_krum_are_the_plain_ones()
+    public void Krum_and_Multi_Krum_match_a_naive_implementation()
     {
         Compare(15, 30, static f => new Krum(f), static (u, f) => PlainRules.MultiKrum(u, f, 1));
         Compare(
@@ -33,7 +33,7 @@ public sealed class RobustRuleTests
     }
 
     [Fact]
-    public void Bulyan_is_the_plain_one() =>
+    public void Bulyan_matches_a_naive_implementation() =>
         Compare(27, 35, static f => new Bulyan(f), PlainRules.Bulyan);
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class RobustRuleTests
         AssertSmallestSumOfDistances(count: 4, elements: 2, seed: 80);
 
     [Fact]
-    public void The_geometric_median_is_the_plain_one()
+    public void The_geometric_median_matches_a_naive_implementation()
     {
         var updates = SampleUpdates.Normal(25, 30, 3);
 
@@ -100,7 +100,7 @@ public sealed class RobustRuleTests
     [InlineData(-10f, 2)]
     [InlineData(1e6f, 1e5)]
     [InlineData(1e20f, 1e19)]
-    public void A_fifth_of_flipped_or_scaled_updates_moves_the_mean_alone(float factor, double far)
+    public void A_fifth_of_flipped_or_scaled_updates_moves_only_the_mean(float factor, double far)
     {
         const int honest = 40;
         var updates = SampleUpdates.Attacked(honest, attackers: 10, factor, elements: 500);
@@ -160,8 +160,11 @@ public sealed class RobustRuleTests
     [InlineData(0.3, 1, 4)]
     [InlineData(0, 0, 1)]
     [InlineData(0, 1, int.MaxValue)]
-    public void A_trimmed_mean_needs_updates_by_its_share(double share, int byzantine, int least) =>
-        Assert.Equal(least, new TrimmedMean(share).MinUpdates(byzantine));
+    public void The_updates_that_a_trimmed_mean_needs_depend_on_its_trim_fraction(
+        double share,
+        int byzantine,
+        int least
+    ) => Assert.Equal(least, new TrimmedMean(share).MinUpdates(byzantine));
 
     public static TheoryData<string> Rules { get; } =
     ["median", "trimmed_mean", "krum", "multi_krum", "bulyan", "geometric_median"];

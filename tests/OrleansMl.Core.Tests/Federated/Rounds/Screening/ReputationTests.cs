@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Tests.Federated.Rounds.Screening;
 public sealed class ReputationTests
 {
     [Fact]
-    public void As_many_refusals_within_30_days_as_allowed_bar_a_device_and_no_fewer() =>
+    public void A_device_is_barred_at_exactly_the_allowed_number_of_rejections_within_30_days() =>
         Gen.Select(Gen.Int[1, 10], Gen.Int[0, 29].Array[9])
             .Seeded()
             .Sample(
@@ -39,7 +39,7 @@ public sealed class ReputationTests
     }
 
     [Fact]
-    public void A_reputation_comes_back_with_time()
+    public void A_reputation_recovers_over_time()
     {
         var reputation = Reputation.After(1, 0, 2);
 

@@ -10,7 +10,7 @@ public sealed class UpdateScreenTests
     private static readonly UpdateMetadata Facts = new() { Examples = 10, Steps = 3 };
 
     [Fact]
-    public void Without_limits_any_finite_update_counts_as_it_is()
+    public void Without_limits_any_finite_update_is_accepted_unchanged()
     {
         var verdict = new UpdateScreen(new ScreeningSpec()).Screen(
             Facts,
@@ -37,7 +37,7 @@ public sealed class UpdateScreenTests
     }
 
     [Fact]
-    public void Each_limit_rejects_what_is_past_it_alone()
+    public void Each_limit_rejects_only_the_updates_that_exceed_it()
     {
         var screen = new UpdateScreen(
             new ScreeningSpec
@@ -60,7 +60,7 @@ public sealed class UpdateScreenTests
     }
 
     [Fact]
-    public void Impossible_updates_and_facts_are_rejected()
+    public void Impossible_updates_and_metadata_are_rejected()
     {
         var screen = new UpdateScreen(new ScreeningSpec());
 

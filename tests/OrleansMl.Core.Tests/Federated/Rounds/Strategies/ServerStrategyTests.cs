@@ -15,7 +15,7 @@ public sealed class ServerStrategyTests
     [Theory]
     [InlineData("fedavg")]
     [InlineData("fedprox")]
-    public void The_mean_by_examples_is_added(string type) =>
+    public void The_mean_weighted_by_examples_is_added(string type) =>
         Compare(
             RoundWorld.Strategy(type, null, ("learning_rate", 0.7)),
             (w, sent, _) =>
@@ -100,7 +100,7 @@ public sealed class ServerStrategyTests
     }
 
     [Fact]
-    public void FedNova_takes_updates_per_step() =>
+    public void FedNova_normalizes_updates_by_their_steps() =>
         Compare(
             RoundWorld.Strategy("fednova"),
             (w, sent, _) =>
@@ -152,7 +152,7 @@ public sealed class ServerStrategyTests
         );
 
     [Fact]
-    public void Scaffold_moves_its_control_by_the_share_of_devices_and_sends_it_with_the_weights()
+    public void Scaffold_moves_its_control_variate_by_the_fraction_of_devices_and_sends_it_with_the_weights()
     {
         var c = new double[Elements];
         using var world = Compare(
@@ -173,7 +173,7 @@ public sealed class ServerStrategyTests
     }
 
     [Fact]
-    public void Scaffold_with_true_devices_reaches_the_optimum_that_drift_keeps_fedavg_from()
+    public void Scaffold_reaches_the_optimum_that_FedAvg_misses_because_of_client_drift()
     {
         // Two devices with f(x) = a/2 (x − b)²: the global optimum is not the mean of the local optima.
         (double A, double B)[] devices = [(1, 0), (10, 1)];
@@ -216,7 +216,7 @@ public sealed class ServerStrategyTests
     }
 
     [Fact]
-    public void Examples_count_up_to_the_most_that_the_work_allows()
+    public void Example_counts_are_capped_by_the_local_training_settings()
     {
         var strategy = RoundWorld.Strategy("fedavg", new LocalWork { MaxExamples = 50 });
         Assert.Equal(
@@ -231,7 +231,7 @@ public sealed class ServerStrategyTests
     [InlineData("fednova", 10, 0, 1.0)]
     [InlineData("qfedavg", 10, 1, double.NaN)]
     [InlineData("qfedavg", 10, 1, -1.0)]
-    public void Facts_that_cannot_be_are_rejected(
+    public void Impossible_update_metadata_is_rejected(
         string type,
         long examples,
         int steps,

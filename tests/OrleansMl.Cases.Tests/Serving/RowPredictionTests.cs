@@ -5,12 +5,12 @@ using System.Text.Json;
 namespace OrleansMl.Cases.Tests.Serving;
 
 /// <summary>Scores realistic files with a model trained on other rows.</summary>
-public sealed class RowsToAnswersTests(CasesSilo silo)
+public sealed class RowPredictionTests(CasesSilo silo)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Inputs_of_0_and_1_are_truth_values_wherever_rows_come_in()
+    public async Task Inputs_of_0_and_1_are_accepted_as_booleans_by_every_API()
     {
         await TrainAsync("inputs-0-1");
 
@@ -71,7 +71,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Codes_stay_texts_an_empty_cell_is_imputed_and_an_unseen_code_is_named()
+    public async Task Codes_stay_strings_an_empty_cell_is_imputed_and_an_unseen_code_is_reported()
     {
         await TrainAsync("codes");
 
@@ -106,7 +106,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task A_file_is_answered_in_one_step_with_its_columns_beside_the_answers()
+    public async Task A_file_is_scored_in_one_step_and_keeps_its_columns_next_to_the_predictions()
     {
         (
             await silo.Oml("dataset", "import", "file-codes", CasesSilo.File("data/codes.csv"))
@@ -197,7 +197,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Integers_as_data_frames_write_them_are_the_categories_they_were()
+    public async Task Integers_written_by_data_frames_match_their_original_categories()
     {
         (await silo.Oml("dataset", "import", "store", CasesSilo.File("more/store.csv"))).Done();
         (await silo.Oml("train", CasesSilo.File("more/store.yaml"), "--follow")).Done();

@@ -1,7 +1,7 @@
 namespace OrleansMl.Grains.Serving.Sequences;
 
 /// <summary>Tracks a model's active sequences until they end or time out. Not thread-safe.</summary>
-internal sealed class SequenceSeats
+internal sealed class ActiveSequenceTracker
 {
     // Throttle pruning, so that a flood of rejected requests does not scan all seats each time.
     private static readonly TimeSpan PrunePeriod = TimeSpan.FromSeconds(1);

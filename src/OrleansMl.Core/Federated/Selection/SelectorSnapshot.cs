@@ -3,7 +3,7 @@ namespace OrleansMl.Core.Federated.Selection;
 /// <summary>A selector's snapshot of open rounds and of recently closed ones whose devices may still call. Always replaced as a whole.</summary>
 /// <param name="Revision">The <see cref="OfferBook"/> revision, or −1 if none has arrived.</param>
 /// <param name="Closed">Rounds that closed, newest first.</param>
-internal sealed record SelectorBook(
+internal sealed record SelectorSnapshot(
     long Revision,
     IReadOnlyList<OpenRound> Open,
     IReadOnlyList<OpenRound> Closed
@@ -13,10 +13,10 @@ internal sealed record SelectorBook(
     private const int KeptOfJob = 3;
     private const int Kept = 300;
 
-    public static SelectorBook Empty { get; } = new(-1, [], []);
+    public static SelectorSnapshot Empty { get; } = new(-1, [], []);
 
     /// <summary>Builds the next book, preserving the counts of known rounds.</summary>
-    public SelectorBook With(OfferBook book, DateTimeOffset now)
+    public SelectorSnapshot With(OfferBook book, DateTimeOffset now)
     {
         var open = new List<OpenRound>(book.Offers.Count);
         foreach (var share in book.Offers)
@@ -46,7 +46,7 @@ internal sealed record SelectorBook(
             .SelectMany(job => job.OrderByDescending(round => round.Plan.Round).Take(KeptOfJob))
             .OrderByDescending(round => round.Plan.OpenedAt)
             .Take(Kept);
-        return new SelectorBook(book.Revision, open, [.. closed]);
+        return new SelectorSnapshot(book.Revision, open, [.. closed]);
     }
 
     /// <summary>Finds an open or closed round.</summary>

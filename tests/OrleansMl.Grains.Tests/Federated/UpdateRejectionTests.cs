@@ -3,7 +3,7 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;
 
-public sealed class UpdateRefusalTests
+public sealed class UpdateRejectionTests
 {
     private static readonly SafetensorsFile Start = new([
         SafetensorsTensor.Of("w", [2, 3], [1, 2, 3, 4, 5, 6]),
@@ -63,7 +63,7 @@ public sealed class UpdateRefusalTests
     }
 
     [Fact]
-    public async Task After_a_round_a_repeat_gets_its_first_answer_and_a_new_update_is_late()
+    public async Task After_a_round_a_retry_gets_its_first_response_and_a_new_update_is_late()
     {
         await using var world = await RoundsWorld.StartAsync(2, Start);
         await world.OpenAsync(leaves: 2);

@@ -2,14 +2,14 @@ using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Core.Tests.Validation;
 
-public sealed class ChanceTests
+public sealed class TwoSampleTestsTests
 {
     // scipy.stats.hypergeom.sf(there - 1, rows + rowsBefore, there + before, rows)
     [Theory]
     [InlineData(4, 4, 0, 4, 0.01428571429)]
     [InlineData(14, 87, 17, 348, 0.0008564511862)]
     [InlineData(5300, 10000, 100000, 200000, 2.503520567e-09)]
-    public void Counts_have_the_chances_that_SciPy_gives(
+    public void P_values_of_counts_match_SciPy(
         int there,
         int rows,
         int before,
@@ -18,7 +18,7 @@ public sealed class ChanceTests
     ) => Assert.Equal(1, TwoSampleTests.Of(there, rows, before, rowsBefore) / expected, 1e-6);
 
     [Fact]
-    public void Scores_with_a_long_tail_stand_out_as_seldom_as_is_said()
+    public void Heavy_tailed_scores_are_flagged_at_the_stated_rate()
     {
         var random = new Random(1);
         double[] Scores(int rows) =>

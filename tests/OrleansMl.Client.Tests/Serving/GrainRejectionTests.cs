@@ -7,10 +7,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Tests.Serving;
 
-public sealed class GrainRefusalTests
+public sealed class GrainRejectionTests
 {
     [Fact]
-    public async Task A_rejected_token_is_told_as_forbidden_and_not_asked_again()
+    public async Task A_rejected_token_is_reported_as_forbidden_and_not_retried()
     {
         var grain = new RejectingGrain(new AccessRefusedException("may not"));
 
@@ -22,7 +22,7 @@ public sealed class GrainRefusalTests
     }
 
     [Fact]
-    public async Task A_gateway_that_gave_no_token_is_told_as_it_answered_not_as_a_defect()
+    public async Task A_gateway_that_issues_no_token_is_reported_with_its_own_error()
     {
         var rejection = new OrleansMlException(
             HttpStatusCode.Unauthorized,

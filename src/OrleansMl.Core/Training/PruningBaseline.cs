@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Training;
 /// <summary>The fold scores of the model to beat. Both models are scored on the same folds, so they are compared fold by fold.</summary>
 /// <param name="Metric">The metric.</param>
 /// <param name="Scores">The rival's score on each fold.</param>
-public sealed record FoldRival(string Metric, IReadOnlyList<double> Scores)
+public sealed record PruningBaseline(string Metric, IReadOnlyList<double> Scores)
 {
     private const double StandardErrors = 2;
 

@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Metrics;
 namespace OrleansMl.Core.Tests.Training.Metrics;
 
 /// <summary>Small cases with ties, whose expected figures scikit-learn 1.2.1 gave (1.9.1 for average precision).</summary>
-public sealed class SklearnFiguresTests
+public sealed class SklearnMetricsTests
 {
     private const double Tolerance = 1e-12;
 

@@ -4,7 +4,7 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Grains.Tests.Work;
 
 /// <summary>Fails as if a silo were down, until the attempt number reaches the count target.</summary>
-internal sealed class CallsTheDead : IWork<CountWork.Request, CountWork.Progress>
+internal sealed class DeadSiloCallWork : IWork<CountWork.Request, CountWork.Progress>
 {
     public Task<CountWork.Progress> RunAsync(
         WorkContext<CountWork.Request, CountWork.Progress> work,

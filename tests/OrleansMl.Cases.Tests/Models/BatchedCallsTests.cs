@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace OrleansMl.Cases.Tests.Models;
 
 /// <summary>Batched requests get the same results as unbatched ones.</summary>
-public sealed class JoinedCallsTests(CasesSilo silo)
+public sealed class BatchedCallsTests(CasesSilo silo)
 {
     private const int Callers = 16;
     private const int Rounds = 25;
@@ -17,7 +17,7 @@ public sealed class JoinedCallsTests(CasesSilo silo)
     [InlineData("graph-edges")]
     [InlineData("blur")]
     [InlineData("quantised-linear")]
-    public async Task Callers_of_a_model_whose_rows_depend_on_each_other_get_their_own_answers(
+    public async Task Callers_of_a_model_whose_rows_depend_on_each_other_get_their_own_predictions(
         string model
     )
     {

@@ -10,12 +10,12 @@ using OrleansMl.Services.Serving.Rollout;
 namespace OrleansMl.Grains.Tests.Serving;
 
 /// <summary>A version is loaded while a silo that holds one of its model's grains goes down.</summary>
-public sealed class LoadBesideDeadSiloTests
+public sealed class LoadWithDeadSiloTests
 {
     private static readonly ModelVersionId Version = new("churn", 1);
 
     [Fact]
-    public async Task A_silo_that_goes_down_while_it_is_asked_about_a_version_does_not_fail_the_load()
+    public async Task A_silo_that_goes_down_during_a_version_lookup_does_not_fail_the_load()
     {
         var lost = new LostCalls(1);
         await using var cluster = await ServingAsync(lost);
@@ -28,7 +28,7 @@ public sealed class LoadBesideDeadSiloTests
     }
 
     [Fact]
-    public async Task A_load_that_met_dead_silos_alone_says_so_and_is_tried_again_by_the_next_call()
+    public async Task A_load_that_reached_only_dead_silos_says_so_and_is_retried_by_the_next_call()
     {
         var lost = new LostCalls(2);
         await using var cluster = await ServingAsync(lost);

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Training;
 namespace OrleansMl.Cluster.Tests.Training;
 
 [Trait("category", "cluster")]
-public sealed class LearningOnTests(ClusterFixture cluster, ITestOutputHelper output)
+public sealed class ContinuedTrainingFaultTests(ClusterFixture cluster, ITestOutputHelper output)
 {
     private const int Events = 6_000;
 

@@ -3,12 +3,12 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Core.Tests.Federated.Secure;
 
 /// <summary>Tests a device's defenses against a malicious server.</summary>
-public sealed class LyingServerTests : IDisposable
+public sealed class MaliciousServerTests : IDisposable
 {
     private readonly Authority _authority = new();
 
     [Fact]
-    public void A_device_never_tells_both_kinds_of_share()
+    public void A_device_never_reveals_both_kinds_of_share()
     {
         using var round = Masked(active: false);
         var device = round.Fleet.Devices[0];
@@ -24,7 +24,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void A_device_that_is_told_of_one_neighbour_in_both_lists_tells_nothing()
+    public void A_device_reveals_nothing_if_a_neighbor_is_in_both_lists()
     {
         using var round = Masked(active: false);
         long[] others = [.. round.Fleet.Devices.Skip(1)];
@@ -34,7 +34,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void A_device_tells_nothing_when_fewer_neighbours_survived_than_the_threshold()
+    public void A_device_reveals_nothing_if_fewer_neighbors_survived_than_the_threshold()
     {
         using var round = Masked(active: false);
         long[] others = [.. round.Fleet.Devices.Skip(1)];
@@ -44,7 +44,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void A_device_keeps_its_update_when_too_few_neighbours_sealed_their_shares()
+    public void A_device_withholds_its_update_when_too_few_neighbors_sealed_their_shares()
     {
         using var round = new SecureRound(Group(active: false), 10, _authority);
         round.Run(SecureStep.Keys, 9);
@@ -60,7 +60,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void Keys_that_the_server_made_up_are_rejected_in_the_active_mode()
+    public void Keys_forged_by_the_server_are_rejected_in_active_mode()
     {
         using var round = new SecureRound(Group(active: true), 10, _authority);
         round.Run(SecureStep.Keys, 9);
@@ -90,7 +90,7 @@ public sealed class LyingServerTests : IDisposable
     }
 
     [Fact]
-    public void A_server_that_tells_devices_different_survivors_gets_no_share_in_the_active_mode()
+    public void A_server_that_sends_inconsistent_survivor_lists_gets_no_share_in_active_mode()
     {
         using var round = Masked(active: true);
         // Half the devices are told that the last one is gone: each half has its signatures, and neither has the threshold of six others.

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace OrleansMl.Cases.Tests.Documentation;
 
 /// <summary>Every document type reports an unknown key and suggests the intended one.</summary>
-public sealed class MisspeltDocumentsTests(CasesSilo silo)
+public sealed class MisspelledDocumentsTests(CasesSilo silo)
 {
     [Theory]
     [InlineData("tables/iris-linear.yaml", "trainer", "train")]

@@ -7,7 +7,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
-public sealed class WorkbookRefusalTests : IDisposable
+public sealed class WorkbookRejectionTests : IDisposable
 {
     private readonly Import _import = new();
 
@@ -26,7 +26,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_text_longer_than_any_record_is_rejected_before_it_is_held()
+    public async Task A_string_longer_than_the_record_limit_is_rejected_before_it_is_buffered()
     {
         _import.Options.MaxRecordLength = 100_000;
         Assert.Contains(
@@ -98,7 +98,10 @@ public sealed class WorkbookRefusalTests : IDisposable
     [Theory]
     [InlineData("EncryptedPackage", "got a password-protected Office document; open it")]
     [InlineData("Workbook", "got a legacy Excel workbook (.xls); open it")]
-    public async Task Documents_of_the_old_container_are_named(string stream, string message)
+    public async Task Documents_in_the_legacy_Office_format_are_identified(
+        string stream,
+        string message
+    )
     {
         var content = new byte[2048];
         new byte[] { 0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1 }.CopyTo(content, 0);
@@ -113,7 +116,7 @@ public sealed class WorkbookRefusalTests : IDisposable
     [InlineData("xl/workbook.bin", "got a binary Excel workbook (.xlsb)")]
     [InlineData("word/document.xml", "got a ZIP archive; unpack it first")]
     [InlineData("Index/Document.iwa", "got an Apple Numbers, Pages or Keynote document")]
-    public async Task Archives_are_named_by_what_is_in_them(string entry, string message)
+    public async Task Archives_are_identified_by_their_contents(string entry, string message)
     {
         using var content = new MemoryStream();
         await using (var archive = new ZipArchive(content, ZipArchiveMode.Create, leaveOpen: true))
