@@ -122,7 +122,7 @@ internal sealed partial class KafkaSources(
             route,
             source,
             record,
-            record.Message.Timestamp.UtcDateTime
+            DateTimeOffset.FromUnixTimeMilliseconds(record.Message.Timestamp.UnixTimestampMs)
         );
         if (await events.FindAsync(route.Topic, message.Id, cancellationToken) is not { } stored)
             return null;

@@ -50,7 +50,7 @@ internal sealed class AutoEncoders(CliSession session)
         return [.. found.Values.Select(version => $"{version}")];
     }
 
-    private async Task<Dictionary<ColumnKind, ModelVersionId>> FindAsync(
+    private async Task<IReadOnlyDictionary<ColumnKind, ModelVersionId>> FindAsync(
         HashSet<ColumnKind> kinds,
         string model
     )

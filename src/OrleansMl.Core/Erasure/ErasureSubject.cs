@@ -17,7 +17,7 @@ public sealed class ErasureSubject
 
     /// <summary>Parses a request's values.</summary>
     /// <exception cref="InvalidInputException">A value stands for two numbers or dates, and the request does not say which.</exception>
-    public static List<ErasureSubject> Of(ErasureRequest request, ICellParser parser)
+    public static IReadOnlyList<ErasureSubject> Of(ErasureRequest request, ICellParser parser)
     {
         var values = request.Values.Select(value => value.Trim()).ToList();
         List<ErasureSubject> subjects = [];

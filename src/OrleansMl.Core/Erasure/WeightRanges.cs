@@ -24,7 +24,7 @@ public static class WeightRanges
     }
 
     /// <summary>Returns the tensors' positions in ascending order; none for a damaged file or another format. Blocks.</summary>
-    public static List<(long Start, long End)> Find(Stream file)
+    public static IReadOnlyList<(long Start, long End)> Find(Stream file)
     {
         Span<byte> head = stackalloc byte[sizeof(long) + 1];
         file.Position = 0;

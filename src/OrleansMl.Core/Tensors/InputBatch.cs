@@ -30,15 +30,19 @@ public sealed class InputBatch
         _mapping.Split(_columns, rows, maxRows, Images);
 
     /// <summary>Converts rows like <see cref="Read"/>, but reads image files outside the thread pool.</summary>
-    public Task<InputRows> ReadAsync(int[] rows, CancellationToken cancellationToken) =>
-        _mapping.ReadsImageFiles
+    public Task<InputRows> ReadAsync(int[] rows, CancellationToken cancellationToken)
+    {
+        return _mapping.ReadsImageFiles
             ? Task.Factory.StartNew(
-                () => Read(rows),
+                ReadRows,
                 cancellationToken,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             )
-            : Task.FromResult(Read(rows));
+            : Task.FromResult(ReadRows());
+
+        InputRows ReadRows() => Read(rows);
+    }
 
     /// <summary>Converts some rows, given by their positions in the batch, to tensors.</summary>
     public InputRows Read(int[] rows)

@@ -28,7 +28,7 @@ public static class EncoderChooser
     /// <param name="kinds">The kinds of the columns.</param>
     /// <param name="models">The models that the run may use.</param>
     /// <param name="read">Returns a version by its model and number; null if it was deleted or may not be read.</param>
-    public static async Task<Dictionary<ColumnKind, ModelVersionId>> ChooseAsync(
+    public static async Task<IReadOnlyDictionary<ColumnKind, ModelVersionId>> ChooseAsync(
         IEnumerable<ColumnKind> kinds,
         IEnumerable<ModelSummary> models,
         Func<string, int, Task<ModelVersionSnapshot?>> read
