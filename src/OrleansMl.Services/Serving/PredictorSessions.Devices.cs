@@ -59,7 +59,7 @@ internal sealed partial class PredictorSessions
     }
 
     /// <summary>Unloads the versions that a failure affects. Their next request loads them elsewhere.</summary>
-    private void OnGpuFailed(object? sender, (ServingGpu Gpu, ModelVersionId? Version) failure)
+    private void OnGpuFailed(object? sender, GpuFailureEventArgs failure)
     {
         List<LoadedModel> affected;
         lock (_gate)

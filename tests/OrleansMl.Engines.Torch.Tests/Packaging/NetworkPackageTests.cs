@@ -264,7 +264,8 @@ public sealed class NetworkPackageTests : IDisposable
             path
         );
 
-    private StartInput StartOf(TrainingOutcome outcome) => TrainingBench.StartOf(outcome, _data);
+    private WarmStartInput StartOf(TrainingOutcome outcome) =>
+        TrainingBench.StartOf(outcome, _data);
 
     private TrainingOutcome Train(
         string inputs,

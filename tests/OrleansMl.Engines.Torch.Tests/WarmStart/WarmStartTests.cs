@@ -126,6 +126,6 @@ public sealed class WarmStartTests : IDisposable
         int ClusterOf(int row) => row < 300 ? row / 10 % classes : classes;
     }
 
-    private StartInput Start(MemoryDataset dataset, string config) =>
+    private WarmStartInput Start(MemoryDataset dataset, string config) =>
         TrainingBench.StartOf(_bench.Train(dataset, config, _observer), dataset);
 }

@@ -3,8 +3,11 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>The ONNX graphs that a device runs, and how its examples become their inputs. Each graph takes exactly the tensors that it declares.</summary>
 public sealed record DeviceManifest
 {
-    /// <summary>The newest <see cref="Format"/> that this release reads.</summary>
-    public const int CurrentFormat = 2;
+    /// <summary>The <see cref="Format"/> of a job whose inputs need no prompt or stripping.</summary>
+    public const int CurrentFormat = 1;
+
+    /// <summary>The format that adds <see cref="DeviceInput.Prompt"/> and <see cref="DeviceInput.Strip"/>; the newest that this release reads.</summary>
+    public const int PromptFormat = 2;
 
     /// <summary>The name of the output that holds the batch's mean loss.</summary>
     public const string Loss = "loss";
@@ -19,7 +22,7 @@ public sealed record DeviceManifest
     public const string StatisticPrefix = "statistic/";
 
     /// <summary>The version of the manifest's format.</summary>
-    public int Format { get; init; } = 1;
+    public int Format { get; init; } = CurrentFormat;
 
     /// <summary>The graph that computes the loss, the gradients and the new statistics.</summary>
     public required DeviceFile Training { get; init; }
@@ -60,5 +63,7 @@ public sealed record DeviceManifest
 
     /// <summary>Returns the oldest format that can describe the inputs. Apps that would ignore a prompt must decline the job, but others need no update.</summary>
     public static int FormatOf(IEnumerable<DeviceInput> inputs) =>
-        inputs.Any(input => input.Prompt is not null || input.Strip == true) ? 2 : 1;
+        inputs.Any(input => input.Prompt is not null || input.Strip == true)
+            ? PromptFormat
+            : CurrentFormat;
 }

@@ -26,7 +26,7 @@ internal sealed partial class ServingGpus(
     private readonly Dictionary<ModelVersionId, History> _versions = [];
 
     /// <summary>Raised when a version must leave a GPU, or with no version, when all must.</summary>
-    public event EventHandler<(ServingGpu Gpu, ModelVersionId? Version)>? Failed;
+    public event EventHandler<GpuFailureEventArgs>? Failed;
 
     public IReadOnlyList<ServingGpu> All { get; } =
     [.. (settings?.Devices ?? []).Select(budget => new ServingGpu(budget, time))];
@@ -109,7 +109,7 @@ internal sealed partial class ServingGpus(
         if (error.Fault == DeviceFault.Failed)
             gpu.CountFailure();
         LogFailed(version, gpu.Name, error.Message);
-        Failed?.Invoke(this, (gpu, version));
+        Failed?.Invoke(this, new(gpu, version));
     }
 
     /// <summary>Takes a GPU out of use until the retry delay has passed.</summary>
@@ -128,7 +128,7 @@ internal sealed partial class ServingGpus(
         }
         if (isNews)
             LogOutage(error.Message);
-        Failed?.Invoke(this, (gpu, null));
+        Failed?.Invoke(this, new(gpu, null));
     }
 
     /// <summary>Forgets a version's failures, so that its next load tries every GPU again.</summary>

@@ -492,10 +492,5 @@ internal static class AccessTable
         POST /api/v1/upgrade/finish
         """;
 
-    public static IReadOnlyList<Entrance> Entrances { get; } =
-    [
-        .. Text.Split("\n\n")
-            .Select(block => block.Split('\n'))
-            .SelectMany(lines => lines.Skip(1).Select(line => Entrance.Parse(lines[0], line))),
-    ];
+    public static IReadOnlyList<Entrance> Entrances { get; } = Entrance.ParseTable(Text);
 }

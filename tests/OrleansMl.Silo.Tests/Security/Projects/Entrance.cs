@@ -12,6 +12,14 @@ internal sealed record Entrance(
 {
     public bool IsGrain => !Name.Contains(' ', StringComparison.Ordinal);
 
+    /// <summary>Parses blocks that each have a heading and one entrance per line.</summary>
+    public static IReadOnlyList<Entrance> ParseTable(string text) =>
+        [
+            .. text.Split("\n\n")
+                .Select(block => block.Split('\n'))
+                .SelectMany(lines => lines.Skip(1).Select(line => Parse(lines[0], line))),
+        ];
+
     public static Entrance Parse(string heading, string line)
     {
         var rule = heading.Split(" | ");
