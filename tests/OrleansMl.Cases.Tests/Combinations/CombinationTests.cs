@@ -129,12 +129,13 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         ("flow from-run", TrainingConsumers.FlowAsync, true),
     ];
 
-    // docs/reference/model-inputs.md lists the same cells.
+    // docs/reference/model-inputs.md lists the unsupported cells. The photos exceed one request's explanations, and SQL has none.
     private static readonly Dictionary<string, string> Rejected = new()
     {
         ["ensemble × rows: new"] = "model_type: ensemble",
         ["kernel × rows: new"] = "kernel model",
-        ["photos × synced rows"] = "photo",
+        ["photos × explanations"] = "Use fewer rows",
+        ["photos × synced rows"] = "has no matching column",
         ["imported × explanations"] = "watch.reference",
         ["imported × predict --file --explain"] = "watch.reference",
         ["converted-classifier × rows: new"] = "because the operator",
