@@ -22,7 +22,7 @@ public sealed class AcceleratorTests
         "src/OrleansMl.Hosting/OrleansMl.Hosting.csproj",
         "cpu",
         "Microsoft.ML.OnnxRuntime",
-        "Gpu"
+        ".Gpu"
     )]
     [InlineData(
         "src/OrleansMl.Hosting/OrleansMl.Hosting.csproj",
