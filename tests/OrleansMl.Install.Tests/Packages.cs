@@ -7,12 +7,15 @@ namespace OrleansMl.Install.Tests;
 /// <summary>This tree's packages, made once, and the machines that they are installed on.</summary>
 public sealed class Packages : IAsyncLifetime
 {
+    // The machines have no network, so their image holds the packages that they install.
+    private const string Downloads = "systemd-sysv ca-certificates libgomp1 libicu72 libssl3";
+
     // Downloaded once per checkout. The image includes everything that tests install, since their machines have no network.
     private static readonly string Image = Path.Combine(
         SourceTree.Root,
         "artifacts",
         "install",
-        "bookworm.tar"
+        $"bookworm-{Downloads.Replace(' ', '-')}.tar"
     );
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-install-").FullName;
@@ -50,7 +53,7 @@ public sealed class Packages : IAsyncLifetime
             "--skip=cleanup/apt",
             "--dpkgopt=force-unsafe-io",
             "--customize-hook=chroot \"$1\" apt-get clean",
-            "--customize-hook=chroot \"$1\" apt-get install -y --no-install-recommends --download-only systemd-sysv ca-certificates libgomp1 libssl3",
+            $"--customize-hook=chroot \"$1\" apt-get install -y --no-install-recommends --download-only {Downloads}",
             "bookworm",
             started
         );
