@@ -12,7 +12,8 @@ internal static class SiloFailures
             is OrleansMessageRejectionException
                 or ConnectionFailedException
                 or TimeoutException
-                or UnavailableException { IsOutage: true };
+                or UnavailableException { IsOutage: true }
+        || IsPlacementOnDeadSilo(error);
 
     /// <summary>Makes a call and retries once if the target silo went down. For idempotent calls only.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> operation)
@@ -26,4 +27,9 @@ internal static class SiloFailures
             return await operation();
         }
     }
+
+    // Orleans' grain directory has no exception type for this.
+    private static bool IsPlacementOnDeadSilo(Exception error) =>
+        error is OrleansException
+        && error.Message.Contains(" on invalid silo: ", StringComparison.Ordinal);
 }
