@@ -1,5 +1,4 @@
-import { type Checkpoint, cancellationCheckpoint, Mutex } from "./common/async.js";
-import { ClusterError, DeclinedError, OfflineError, PausedError } from "./common/errors.js";
+import { ClusterError, DeclinedError, OfflineError, PausedError } from "./errors.js";
 import { Dataset } from "./model/dataset.js";
 import { countExamples, type Examples, type Prediction } from "./model/examples.js";
 import { predict } from "./model/prediction.js";
@@ -16,6 +15,7 @@ import { LocalRound } from "./rounds/local-round.js";
 import { ModelCache } from "./rounds/model-cache.js";
 import { Pacing } from "./rounds/pacing.js";
 import { PendingRound } from "./rounds/pending-round.js";
+import { type Checkpoint, cancellationCheckpoint, Mutex } from "./scheduling.js";
 
 const RETRY_SECONDS = 30;
 const PAUSE_SECONDS = 5;

@@ -1,7 +1,7 @@
 import { disableTelemetry } from "./model/telemetry.js";
 
-export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./common/errors.js";
 export { Device } from "./device.js";
+export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./errors.js";
 export type { Example, Examples, Prediction, Value } from "./model/examples.js";
 export type { DecodedImage } from "./model/images.js";
 export type { OnnxRuntime } from "./model/runtime.js";

@@ -1,4 +1,4 @@
-import { describe } from "./common/errors.js";
+import { describe } from "./errors.js";
 import type { OnnxRuntime } from "./model/runtime.js";
 import type { DeviceIdentity } from "./secure/identity.js";
 import type { Store } from "./storage/store.js";

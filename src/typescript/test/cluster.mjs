@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import * as runtime from "onnxruntime-node";
-import { Safetensors } from "../dist/common/safetensors.js";
+import { Safetensors } from "../dist/encoding/safetensors.js";
 import { Device, MemoryStore } from "../dist/index.js";
 
 export const { OML_URL: url, OML_API_KEY: key } = process.env;

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { suite, test } from "node:test";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import * as runtime from "onnxruntime-node";
-import { concat, fromJson, int64Bytes, toJson, toUtf8 } from "../dist/common/bytes.js";
+import { concat, fromJson, int64Bytes, toJson, toUtf8 } from "../dist/encoding/bytes.js";
 import { MemoryStore } from "../dist/index.js";
 import {
     assertClose,

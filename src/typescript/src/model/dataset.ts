@@ -1,5 +1,5 @@
-import type { Checkpoint } from "../common/async.js";
 import type { FileInfo } from "../protocol/messages.js";
+import type { Checkpoint } from "../scheduling.js";
 import { countExamples, type Examples } from "./examples.js";
 import type { Model } from "./model.js";
 import { RowCache } from "./row-cache.js";

@@ -1,5 +1,5 @@
-import { describe } from "../common/errors.js";
-import { elementCount } from "../common/safetensors.js";
+import { elementCount } from "../encoding/safetensors.js";
+import { describe } from "../errors.js";
 import type { Target, TensorInput } from "../protocol/messages.js";
 import type { DecodedImage } from "./images.js";
 import { createTensor, type Element, type Tensor } from "./tensors.js";

@@ -1,5 +1,5 @@
-import { concat, fromUtf8, toUtf8 } from "../common/bytes.js";
-import { DeclinedError } from "../common/errors.js";
+import { concat, fromUtf8, toUtf8 } from "../encoding/bytes.js";
+import { DeclinedError } from "../errors.js";
 
 // Field numbers of onnx.proto.
 const MODEL_GRAPH = 7;

@@ -1,4 +1,4 @@
-import { describe } from "../common/errors.js";
+import { describe } from "../errors.js";
 import type { ImageResize } from "../protocol/messages.js";
 
 /** Pixels row by row, each with 1 (gray), 3 (RGB) or 4 (RGBA) values from 0 to 255. A canvas's ImageData is one. */

@@ -1,4 +1,4 @@
-import type { Safetensors } from "../common/safetensors.js";
+import type { Safetensors } from "../encoding/safetensors.js";
 import type { Manifest, PlanModel } from "../protocol/messages.js";
 import type { Tensors } from "./tensors.js";
 

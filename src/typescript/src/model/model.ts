@@ -1,5 +1,5 @@
-import { bytesOf, concat, fromJson, hashOf, toJson } from "../common/bytes.js";
-import { describe, ExampleError } from "../common/errors.js";
+import { bytesOf, concat, fromJson, hashOf, toJson } from "../encoding/bytes.js";
+import { describe, ExampleError } from "../errors.js";
 import type { Manifest, TextInput } from "../protocol/messages.js";
 import type { FileCache } from "../storage/file-cache.js";
 import { strip } from "../text/config.js";

@@ -1,4 +1,4 @@
-import { DeclinedError } from "../common/errors.js";
+import { DeclinedError } from "../errors.js";
 import { type Dataset, DEFAULT_BATCH } from "./dataset.js";
 import type { Output, Prediction } from "./examples.js";
 import type { Tensor, Tensors } from "./tensors.js";

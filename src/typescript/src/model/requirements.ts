@@ -1,4 +1,4 @@
-import { DeclinedError } from "../common/errors.js";
+import { DeclinedError } from "../errors.js";
 import type { GraphInfo, Manifest, PlanModel } from "../protocol/messages.js";
 import { type OnnxRuntime, supportsSessionOptions, supportsStrings } from "./runtime.js";
 import { DATATYPES } from "./tensors.js";

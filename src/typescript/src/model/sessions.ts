@@ -1,6 +1,6 @@
-import { Mutex } from "../common/async.js";
-import { DeclinedError, messageOf } from "../common/errors.js";
+import { DeclinedError, messageOf } from "../errors.js";
 import type { FileInfo, Manifest } from "../protocol/messages.js";
+import { Mutex } from "../scheduling.js";
 import type { FileCache } from "../storage/file-cache.js";
 import { containsText, inlineExternalData, takeOverLowercasing } from "./graph-file.js";
 import { type OnnxRuntime, type RuntimeSession, supportsSessionOptions, supportsStrings } from "./runtime.js";

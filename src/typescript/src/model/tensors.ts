@@ -1,4 +1,4 @@
-import { elementCount } from "../common/safetensors.js";
+import { elementCount } from "../encoding/safetensors.js";
 
 export type Element = number | bigint | string;
 

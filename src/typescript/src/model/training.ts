@@ -1,5 +1,5 @@
-import { SplitMix64 } from "../common/random.js";
 import type { FileInfo, Work } from "../protocol/messages.js";
+import { SplitMix64 } from "../random.js";
 import { type Dataset, DEFAULT_BATCH } from "./dataset.js";
 import type { ModelWeights } from "./model-weights.js";
 import { type Tensors, tensorOf } from "./tensors.js";

@@ -1,8 +1,8 @@
-import type { Checkpoint } from "../common/async.js";
-import { fromJson, hashOf, toJson } from "../common/bytes.js";
-import { ClusterError, OfflineError } from "../common/errors.js";
-import { randomBytes } from "../common/random.js";
+import { fromJson, hashOf, toJson } from "../encoding/bytes.js";
+import { ClusterError, OfflineError } from "../errors.js";
 import type { DeviceOptions } from "../options.js";
+import { randomBytes } from "../random.js";
+import type { Checkpoint } from "../scheduling.js";
 import type { CurrentModel, FileInfo, NoTask, Task } from "./messages.js";
 import type { HttpRequest, HttpResponse, Transport } from "./transport.js";
 

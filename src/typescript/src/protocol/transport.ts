@@ -1,6 +1,6 @@
-import { sleep, throwIfAborted } from "../common/async.js";
-import { fromJson } from "../common/bytes.js";
-import { ClusterError, messageOf, OfflineError } from "../common/errors.js";
+import { fromJson } from "../encoding/bytes.js";
+import { ClusterError, messageOf, OfflineError } from "../errors.js";
+import { sleep, throwIfAborted } from "../scheduling.js";
 
 const TIMEOUT_SECONDS = 15;
 const MIN_BYTES_PER_SECOND = 10_000;

@@ -1,6 +1,6 @@
 import { unzlibSync } from "fflate";
-import { fromUtf8 } from "../common/bytes.js";
-import { headerLength } from "../common/safetensors.js";
+import { fromUtf8 } from "../encoding/bytes.js";
+import { headerLength } from "../encoding/safetensors.js";
 
 const PREAMBLE_BYTES = 8 + 2 * 32;
 const BLOCK_BYTES = 4 * 65_536;

@@ -1,10 +1,10 @@
-import { bufferOf } from "../common/bytes.js";
-import { ClusterError, DeclinedError } from "../common/errors.js";
-import { randomBytes } from "../common/random.js";
-import { Safetensors } from "../common/safetensors.js";
+import { bufferOf } from "../encoding/bytes.js";
+import { Safetensors } from "../encoding/safetensors.js";
+import { ClusterError, DeclinedError } from "../errors.js";
 import type { DeviceOptions } from "../options.js";
 import type { Connection } from "../protocol/connection.js";
 import type { SecureSettings } from "../protocol/messages.js";
+import { randomBytes } from "../random.js";
 import { ensure } from "../secure/packets.js";
 import { type Mask, Ring } from "../secure/ring.js";
 import { SecureClient } from "../secure/secure-client.js";

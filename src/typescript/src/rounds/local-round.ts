@@ -1,12 +1,12 @@
-import type { Checkpoint } from "../common/async.js";
-import { bytesOf } from "../common/bytes.js";
-import { DeclinedError } from "../common/errors.js";
-import { elementCount, Safetensors } from "../common/safetensors.js";
+import { bytesOf } from "../encoding/bytes.js";
+import { elementCount, Safetensors } from "../encoding/safetensors.js";
+import { DeclinedError } from "../errors.js";
 import type { Dataset } from "../model/dataset.js";
 import { clusterPrefix, type ModelWeights } from "../model/model-weights.js";
 import type { Tensors } from "../model/tensors.js";
 import { chooseCluster, type Scores, train } from "../model/training.js";
 import type { Plan } from "../protocol/messages.js";
+import type { Checkpoint } from "../scheduling.js";
 import { encode, randomMask, unflatten } from "../updates/encodings.js";
 import { addNoise, clip } from "../updates/privacy.js";
 

@@ -1,7 +1,6 @@
-import { Mutex } from "../common/async.js";
-import { fromJson, hashOf, toJson } from "../common/bytes.js";
-import { ClusterError, DeclinedError } from "../common/errors.js";
-import { Safetensors } from "../common/safetensors.js";
+import { fromJson, hashOf, toJson } from "../encoding/bytes.js";
+import { Safetensors } from "../encoding/safetensors.js";
+import { ClusterError, DeclinedError } from "../errors.js";
 import { Model } from "../model/model.js";
 import { ModelWeights } from "../model/model-weights.js";
 import { checkManifest, graphOf } from "../model/requirements.js";
@@ -9,6 +8,7 @@ import type { DeviceOptions } from "../options.js";
 import type { Connection } from "../protocol/connection.js";
 import { type CurrentModel, type FileInfo, filesOf, type Manifest, type Task } from "../protocol/messages.js";
 import { applyDelta } from "../protocol/weights-delta.js";
+import { Mutex } from "../scheduling.js";
 import { FileCache } from "../storage/file-cache.js";
 
 const ENTRY = "model";

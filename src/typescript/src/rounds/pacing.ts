@@ -1,6 +1,6 @@
-import { sleep } from "../common/async.js";
-import { fromJson, toJson } from "../common/bytes.js";
+import { fromJson, toJson } from "../encoding/bytes.js";
 import type { CurrentModel, NoTask, Task } from "../protocol/messages.js";
+import { sleep } from "../scheduling.js";
 import type { Store } from "../storage/store.js";
 
 const ENTRY = "last-task";

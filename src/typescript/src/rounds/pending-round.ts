@@ -1,4 +1,4 @@
-import { Safetensors } from "../common/safetensors.js";
+import { Safetensors } from "../encoding/safetensors.js";
 import type { Task } from "../protocol/messages.js";
 import type { Store } from "../storage/store.js";
 

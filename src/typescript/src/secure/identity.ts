@@ -1,5 +1,5 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
-import { concat, int64Bytes, toUtf8 } from "../common/bytes.js";
+import { concat, int64Bytes, toUtf8 } from "../encoding/bytes.js";
 
 export const PROOF_BYTES = 160;
 

@@ -1,6 +1,6 @@
-import { bufferOf, concat } from "../common/bytes.js";
-import { DeclinedError } from "../common/errors.js";
-import type { Safetensors } from "../common/safetensors.js";
+import { bufferOf, concat } from "../encoding/bytes.js";
+import type { Safetensors } from "../encoding/safetensors.js";
+import { DeclinedError } from "../errors.js";
 
 /** Leaves the round if continuing could reveal an update. */
 export function ensure(condition: unknown, violation: string): asserts condition {

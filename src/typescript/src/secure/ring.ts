@@ -1,6 +1,6 @@
 import { ctr } from "@noble/ciphers/aes.js";
-import type { Checkpoint } from "../common/async.js";
 import type { Privacy, SecureSettings } from "../protocol/messages.js";
+import type { Checkpoint } from "../scheduling.js";
 import { DiscreteGaussian, powerOfTwoAtMost } from "../updates/privacy.js";
 
 const WINDOW_WORDS = 65_536;

@@ -1,4 +1,4 @@
-import { bufferOf, bytesOf } from "../common/bytes.js";
+import { bufferOf, bytesOf } from "../encoding/bytes.js";
 
 const POLYNOMIAL = 0x1100b;
 

@@ -1,5 +1,5 @@
-import { hashOf, hasNativeHash } from "../common/bytes.js";
-import { OfflineError, PausedError } from "../common/errors.js";
+import { hashOf, hasNativeHash } from "../encoding/bytes.js";
+import { OfflineError, PausedError } from "../errors.js";
 import type { FileInfo } from "../protocol/messages.js";
 import type { Store } from "./store.js";
 

@@ -1,5 +1,5 @@
 import { ReplaceNormalizer } from "@huggingface/tokenizers";
-import { DeclinedError } from "../common/errors.js";
+import { DeclinedError } from "../errors.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: the fields of a tokenizer.json component depend on its type, and the cluster has validated them.
 export type Config = Record<string, any>;

@@ -1,4 +1,4 @@
-import { bufferOf, fromUtf8, toUtf8 } from "../common/bytes.js";
+import { bufferOf, fromUtf8, toUtf8 } from "../encoding/bytes.js";
 import { type Config, compilePattern, stepsOf, trim, unsupported } from "./config.js";
 
 export type Normalizer = (text: string) => string;

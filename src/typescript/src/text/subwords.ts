@@ -1,5 +1,5 @@
 import { BPE, Unigram, WordPiece } from "@huggingface/tokenizers";
-import { toUtf8 } from "../common/bytes.js";
+import { toUtf8 } from "../encoding/bytes.js";
 import { type Config, unsupported } from "./config.js";
 
 /** Returns a function from a word to its token IDs. */

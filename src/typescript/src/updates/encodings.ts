@@ -1,7 +1,7 @@
-import { DeclinedError } from "../common/errors.js";
-import { SplitMix64 } from "../common/random.js";
-import { elementCount, type Safetensors } from "../common/safetensors.js";
+import { elementCount, type Safetensors } from "../encoding/safetensors.js";
+import { DeclinedError } from "../errors.js";
 import type { Encoding, Plan, TensorInfo } from "../protocol/messages.js";
+import { SplitMix64 } from "../random.js";
 
 const BLOCK = 1024;
 

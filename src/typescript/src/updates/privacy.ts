@@ -1,6 +1,6 @@
-import type { Checkpoint } from "../common/async.js";
-import { randomBytes } from "../common/random.js";
 import type { Privacy } from "../protocol/messages.js";
+import { randomBytes } from "../random.js";
+import type { Checkpoint } from "../scheduling.js";
 
 // Fine enough to be smooth, while every sum stays an exact integer in a double.
 const NOISE_BITS = 40;
