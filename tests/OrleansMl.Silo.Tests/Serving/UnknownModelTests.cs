@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace OrleansMl.Silo.Tests.Serving;
 
@@ -13,8 +14,9 @@ public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<Hosti
     [Fact]
     public async Task Unknown_model_names_do_not_stay_in_memory()
     {
-        var before = 0L;
-        for (var round = 0; round < 3; round++)
+        var growth = new long[3];
+        var before = await MemoryAsync();
+        for (var round = 0; round < growth.Length; round++)
         {
             for (var i = 0; i < 1000; i++)
             {
@@ -29,24 +31,34 @@ public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<Hosti
                 await request.EndAsync();
                 Assert.Equal(404, request.StatusCode);
             }
+
             var memory = await MemoryAsync();
-            if (round == 0)
-                before = memory;
-            else
-                Assert.InRange(memory, 0, before + (3 << 20));
+            growth[round] = memory - before;
+            before = memory;
         }
+
+        // A leak grows in every round. Pools, and whatever earlier tests left running, grow only now and then.
+        Assert.True(
+            growth.Order().ElementAt(growth.Length / 2) < 1 << 20,
+            $"Memory grew by these bytes per 1,000 names: {string.Join(", ", growth)}"
+        );
     }
 
-    private static async Task<long> MemoryAsync()
+    /// <summary>Returns the memory in use once the activations for the unknown names, which linger briefly, have ended.</summary>
+    private async Task<long> MemoryAsync()
     {
-        var least = long.MaxValue;
-        // Activations end shortly after the response.
-        for (var i = 0; i < 5; i++)
+        var management = hostile
+            .Silo.Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<IManagementGrain>(0);
+        var cancellationToken = TestContext.Current.CancellationToken;
+        for (var poll = 0; await management.GetTotalActivationCount() > 100; poll++)
         {
-            await Task.Yield();
-            GC.WaitForPendingFinalizers();
-            least = Math.Min(least, GC.GetTotalMemory(forceFullCollection: true));
+            Assert.True(poll < 600, "The activations for unknown model names did not end.");
+            await Task.Delay(100, cancellationToken);
         }
-        return least;
+
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        return GC.GetTotalMemory(forceFullCollection: true);
     }
 }
