@@ -26,8 +26,10 @@ dependencies:
   - onnxmltools=1.16
   - onnxruntime=1.24
   - onnxscript=0.5
+  - peft=0.18
   - pytorch=2.10=cpu*
   - scikit-learn=1.9
+  - seqeval=1.2
   - skl2onnx=1.20
   - torchvision=0.25=cpu*
   - transformers=5.9
