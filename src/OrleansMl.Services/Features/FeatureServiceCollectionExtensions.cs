@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Work;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Work;
 
@@ -9,10 +9,10 @@ namespace OrleansMl.Services.Features;
 public static class FeatureServiceCollectionExtensions
 {
     /// <summary>Registers feature views, their publishing and join tasks, and feature lookup for predictions.</summary>
-    /// <param name="work">Configures the tasks.</param>
+    /// <param name="roles">The silo's roles.</param>
     public static IServiceCollection AddOrleansMlFeatures(
         this IServiceCollection services,
-        Action<WorkKindRules>? work = null
+        IReadOnlyList<string> roles
     ) =>
         services
             .AddSingleton<FeatureViews>()
@@ -30,8 +30,11 @@ public static class FeatureServiceCollectionExtensions
                 rules =>
                 {
                     rules.Version = TrainingSetWork.Version;
-                    work?.Invoke(rules);
+                    rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0;
                 }
             )
-            .AddWork<PublishWork>(PublishWork.Kind, work);
+            .AddWork<PublishWork>(
+                PublishWork.Kind,
+                rules => rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0
+            );
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -8,10 +9,10 @@ namespace OrleansMl.Services.Labeling;
 public static class LabelingServiceCollectionExtensions
 {
     /// <summary>Adds labelings and the tasks that analyze and apply them.</summary>
-    /// <param name="work">Configures how the tasks run.</param>
+    /// <param name="roles">The silo's roles.</param>
     public static IServiceCollection AddOrleansMlLabeling(
         this IServiceCollection services,
-        Action<WorkKindRules>? work = null
+        IReadOnlyList<string> roles
     )
     {
         Manual.ManualLabelingServices.AddTo(services);
@@ -25,7 +26,10 @@ public static class LabelingServiceCollectionExtensions
             .AddSingleton<HumanLabelReader>()
             .AddSingleton<LabelingAnalyzer>()
             .AddSingleton<LabeledDatasetWriter>()
-            .AddWork<LabelWork>(LabelWork.Kind, work)
-            .AddWork<LabelAnalysisWork>(LabelAnalysisWork.Kind, work);
+            .AddWork<LabelWork>(LabelWork.Kind, Configure)
+            .AddWork<LabelAnalysisWork>(LabelAnalysisWork.Kind, Configure);
+
+        void Configure(WorkKindRules rules) =>
+            rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 2 : 0;
     }
 }

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Reports.Privacy;
 using OrleansMl.Core.Reports.Robustness;
-using OrleansMl.Core.Work;
 using OrleansMl.Services.Reports.Automatic;
 using OrleansMl.Services.Work;
 
@@ -15,10 +15,10 @@ namespace OrleansMl.Services.Reports;
 public static class ReportServiceCollectionExtensions
 {
     /// <summary>Adds the report task and its sections.</summary>
-    /// <param name="work">Configures the task.</param>
+    /// <param name="roles">The silo's roles.</param>
     public static IServiceCollection AddOrleansMlReports(
         this IServiceCollection services,
-        Action<WorkKindRules>? work = null
+        IReadOnlyList<string> roles
     )
     {
         // Performance
@@ -45,7 +45,7 @@ public static class ReportServiceCollectionExtensions
             rules =>
             {
                 rules.WaitsForComputeSlots = true;
-                work?.Invoke(rules);
+                rules.Slots = _ => roles.Contains(SiloRoles.Serve) ? 4 : 0;
             }
         );
     }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;
@@ -8,10 +8,10 @@ namespace OrleansMl.Services.Search;
 public static class SearchServiceCollectionExtensions
 {
     /// <summary>Registers the hyperparameter search tasks.</summary>
-    /// <param name="work">Configures the tasks.</param>
+    /// <param name="roles">The silo's roles.</param>
     public static IServiceCollection AddOrleansMlSearch(
         this IServiceCollection services,
-        Action<WorkKindRules>? work = null
+        IReadOnlyList<string> roles
     ) =>
         services
             .AddSingleton<PastSearches>()
@@ -25,7 +25,9 @@ public static class SearchServiceCollectionExtensions
                     // The longest suffix of a trial.
                     rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
                     rules.WaitsForComputeSlots = true;
-                    work?.Invoke(rules);
+
+                    // A search only waits for its trials, which use the training slots.
+                    rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 4 : 0;
                 }
             );
 }

@@ -1,0 +1,14 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Services.Tracking.Mirroring;
+
+namespace OrleansMl.Services.Tracking;
+
+internal static class TrackingServiceCollectionExtensions
+{
+    /// <summary>Adds the service that copies the cluster's runs into experiment tracking.</summary>
+    public static void AddOrleansMlTracking(this IServiceCollection services)
+    {
+        services.AddSingleton<RunCopier>().AddSingleton<RunMirror>();
+        services.AddHostedService(provider => provider.GetRequiredService<RunMirror>());
+    }
+}
