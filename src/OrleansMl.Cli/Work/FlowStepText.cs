@@ -1,12 +1,22 @@
 using System.Text.Json;
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Flows;
+
+[assembly: ResultText<FlowStepText, FlowRun>(FlowRunDocument.Kind, ShowsCheckpoint = true)]
 
 namespace OrleansMl.Cli.Work;
 
 /// <summary>Formats the steps of a flow run.</summary>
-internal static class FlowStepText
+internal sealed class FlowStepText : IResultText<FlowRun>
 {
+    public static void Show(CliSession session, FlowRun result)
+    {
+        foreach (var step in result.Steps)
+            session.Line(Describe(step));
+    }
+
     public static string Describe(FlowStep step) =>
         $"{step.Name}: {Phase(step.Phase)}"
         + (

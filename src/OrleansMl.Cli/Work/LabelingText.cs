@@ -1,10 +1,14 @@
 using System.Globalization;
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Labeling;
+
+[assembly: ResultText<LabelingText, LabelingResult>("label")]
+[assembly: ResultText<LabelingText, LabelingAnalysis>("label-analysis")]
 
 namespace OrleansMl.Cli.Work;
 
 /// <summary>Prints labelings, their analyses and their results.</summary>
-internal static class LabelingText
+internal sealed class LabelingText : IResultText<LabelingResult>, IResultText<LabelingAnalysis>
 {
     private const int MaxNames = 8;
 
@@ -28,16 +32,16 @@ internal static class LabelingText
             );
     }
 
-    public static void Show(CliSession session, LabelingAnalysis analysis)
+    public static void Show(CliSession session, LabelingAnalysis result)
     {
         session.Line(
-            $"{analysis.Labeling} on {analysis.Dataset}: {TextFormat.Count(analysis.Rows)} rows, {Percent((double)analysis.CoveredRows / analysis.Rows)} with a vote, {TextFormat.Count(analysis.LabeledRows)} labeled by people"
+            $"{result.Labeling} on {result.Dataset}: {TextFormat.Count(result.Rows)} rows, {Percent((double)result.CoveredRows / result.Rows)} with a vote, {TextFormat.Count(result.LabeledRows)} labeled by people"
         );
-        if (analysis.Functions.Count > 0)
+        if (result.Functions.Count > 0)
         {
-            ShowComputed(session, analysis.Computed, analysis.Functions.Count);
+            ShowComputed(session, result.Computed, result.Functions.Count);
             session.Table(
-                analysis.Functions,
+                result.Functions,
                 ("function", each => each.Name),
                 ("votes for", each => Names(each.Classes)),
                 ("coverage", each => Percent(each.Coverage)),
@@ -54,8 +58,8 @@ internal static class LabelingText
             );
         }
 
-        ShowExamples(session, analysis.Functions);
-        ShowRemarks(session, analysis.Correlated, analysis.Notes);
+        ShowExamples(session, result.Functions);
+        ShowRemarks(session, result.Correlated, result.Notes);
     }
 
     public static void Show(CliSession session, LabelingResult result)

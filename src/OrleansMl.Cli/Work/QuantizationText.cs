@@ -1,10 +1,13 @@
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Quantization;
+
+[assembly: ResultText<QuantizationText, QuantizationResult>(QuantizeDocument.Kind)]
 
 namespace OrleansMl.Cli.Work;
 
 /// <summary>Shows an INT8 version next to its original.</summary>
-internal static class QuantizationText
+internal sealed class QuantizationText : IResultText<QuantizationResult>
 {
     public static void Show(CliSession session, QuantizationResult result)
     {

@@ -1,9 +1,13 @@
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Core.Screening;
+
+[assembly: ResultText<ScreeningText, ScreeningResult>(ScreeningDocument.Kind)]
 
 namespace OrleansMl.Cli.Work;
 
 /// <summary>Prints the result of a screening.</summary>
-internal static class ScreeningText
+internal sealed class ScreeningText : IResultText<ScreeningResult>
 {
     private const int ShownRows = 10;
 

@@ -6,6 +6,8 @@ namespace OrleansMl.Cli.Work;
 
 internal static class WorkText
 {
+    private const int MaxJsonLength = 500;
+
     public static string Line(WorkSnapshot work) =>
         $"task {work.Id} {PhaseText.WithVerb(work.Phase)}"
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
@@ -32,9 +34,7 @@ internal static class WorkText
             session.Line(
                 $"reused the result of identical task {same}; pass --again to run it again"
             );
-        // The steps of a flow run that is active or has failed are in its checkpoint.
-        if ((work.Result ?? (work.Spec.Kind == "flow" ? work.Checkpoint : null)) is { } result)
-            ResultText.Show(session, work.Spec.Kind, result);
+        ShowResult(session, work);
         foreach (var file in work.Files)
             session.Line($"file {file.Name}, {TextFormat.Bytes(file.Bytes)}");
         if (work.ExpiresAt is { } expires)
@@ -45,4 +45,26 @@ internal static class WorkText
         progress is null ? "" : ProgressText.Of(progress, TextFormat.Bytes);
 
     public static string Phase(WorkPhase phase) => phase.ToString().ToLowerInvariant();
+
+    public static void ShowJson(CliSession session, string result) =>
+        session.Line(
+            result.Length <= MaxJsonLength
+                ? $"result {result}"
+                : "the result is too long to display; use --json to see it"
+        );
+
+    private static void ShowResult(CliSession session, WorkSnapshot work)
+    {
+        var text = ResultTextAttribute.Find(work.Spec.Kind);
+        if (
+            (work.Result ?? (text is { ShowsCheckpoint: true } ? work.Checkpoint : null))
+            is not { } result
+        )
+            return;
+
+        if (text is null)
+            ShowJson(session, result);
+        else
+            text.Show(session, result);
+    }
 }

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Find;
 
@@ -45,7 +46,11 @@ internal sealed record CatalogSource(
     public bool IsNamedInSummary => CatalogKind is CatalogKinds.TrainingRun or CatalogKinds.Work;
 
     /// <summary>Returns a row as a result, with the model that a limited key must cover to see it; null if there is none.</summary>
-    public (NameMatch Match, string? Model) Describe(CatalogEntry row, Caller viewer)
+    public (NameMatch Match, string? Model) Describe(
+        CatalogEntry row,
+        Caller viewer,
+        WorkKinds kinds
+    )
     {
         var match = new NameMatch(Noun, row.Key, $"{List}/{Uri.EscapeDataString(row.Key)}")
         {
@@ -72,7 +77,7 @@ internal sealed record CatalogSource(
                 return (
                     match with
                     {
-                        Name = TaskNames.Title(task.Kind, task.Subject),
+                        Name = kinds.Title(task.Kind, task.Subject),
                         Detail = row.Key,
                     },
                     null

@@ -11,6 +11,7 @@ using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Tracking.Search;
 using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Find;
 
@@ -28,6 +29,7 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
 
     private readonly Caller _viewer = Caller.Of(context);
     private readonly SiteMap _site = context.RequestServices.GetRequiredService<SiteMap>();
+    private readonly WorkKinds _kinds = context.RequestServices.GetRequiredService<WorkKinds>();
 
     /// <summary>Whether a kind had more candidates than were read.</summary>
     public bool IsTruncated { get; private set; }
@@ -84,7 +86,7 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
             );
         IsTruncated |= rows.Count == MaxCatalogRows;
         return rows.OrderByDescending(row => row.CreatedAt)
-            .Select(row => source.Describe(row, _viewer))
+            .Select(row => source.Describe(row, _viewer, _kinds))
             .Where(row => row.Model is null || _viewer.Models.Permit(row.Model))
             .Select(row => row.Match);
     }

@@ -11,6 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Home;
 
@@ -19,6 +20,7 @@ internal sealed class WorkloadReader(
     IGrainFactory grains,
     ICatalog catalog,
     AccessPolicy policy,
+    WorkKinds kinds,
     WorkReader tasks
 )
 {
@@ -134,11 +136,11 @@ internal sealed class WorkloadReader(
             : row;
     }
 
-    private static ActiveWork Describe(TaskRow described)
+    private ActiveWork Describe(TaskRow described)
     {
         var task = described.Task;
         var row = new ActiveWork(
-            TaskNames.Title(task.Kind, task.Subject),
+            kinds.Title(task.Kind, task.Subject),
             $"work/{task.Id}",
             IsRunning: true,
             task.StartedAt ?? task.SubmittedAt

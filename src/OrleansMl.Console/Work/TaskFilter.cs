@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Work;
 
@@ -41,14 +42,14 @@ internal sealed record TaskFilter(string Text, string Kind, string State)
         string Value(string name) => request.Query[name].ToString().Trim();
     }
 
-    public bool Matches(WorkSummary task)
+    public bool Matches(WorkSummary task, WorkKinds kinds)
     {
-        if (Kind.Length == 0 ? TaskNames.IsPart(task.Kind) : task.Kind != Kind)
+        if (Kind.Length == 0 ? kinds.TraitsOf(task.Kind).IsPart : task.Kind != Kind)
             return false;
         if (State.Length > 0 && task.IsRejected != (State == Rejected))
             return false;
 
-        return Has(TaskNames.Title(task.Kind, task.Subject))
+        return Has(kinds.Title(task.Kind, task.Subject))
             || Has(task.Id)
             || Has(task.SubmittedBy)
             || Has(task.Error);

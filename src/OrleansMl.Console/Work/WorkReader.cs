@@ -2,22 +2,21 @@ using System.Text.Json;
 using Orleans;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Work;
 
 /// <summary>Reads and changes tasks. Their pages require access to all models.</summary>
-internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
+internal sealed class WorkReader(IGrainFactory grains, WorkKinds kinds, AccessPolicy policy)
 {
     private const int MaxStepLogs = 20;
 
@@ -100,7 +99,7 @@ internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
     public bool MayResume(Caller viewer, string id, string kind) =>
         policy.Allows(viewer.Grant, OperationAccess.ControlTask.Any, ResourceKind.Task, id)
         && (
-            kind is not (ScriptDocument.Kind or NotebookTasks.Kind or CodeSearchState.Kind)
+            kinds.Find(kind) is not { Options.RunsCode: true }
             || policy.Allows(viewer.Grant, OperationAccess.RunCode.Any, ResourceKind.Task, id)
         );
 

@@ -1,14 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Flows;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
-using OrleansMl.Services.Comparisons;
-using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
@@ -35,18 +31,19 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
         "start",
     ];
 
-    public static TaskDescription Of(WorkState task) =>
-        task.Spec is { } spec
-            ? new(
-                FindSubject(task),
-                task.Result is null ? null : FindRejection(spec.Kind, task.Result)
-            )
-            : new(null, null);
+    public static TaskDescription Of(WorkState task, WorkKinds kinds)
+    {
+        if (task.Spec is not { } spec)
+            return new(null, null);
+
+        var outcome = task.Result is null
+            ? null
+            : kinds.TraitsOf(spec.Kind).ReadOutcome(task.Result);
+        return new(outcome?.Subject ?? FindSubject(task), outcome?.Rejection);
+    }
 
     private static string? FindSubject(WorkState task)
     {
-        if (task is { Spec.Kind: ImportWork.Kind, Result: { } result })
-            return Read<ImportedDataset>(result)?.Dataset.ToString();
         if (
             FindName(Parse(task.Spec!.Document)) is not { Length: > 0 and <= MaxSubjectLength } name
         )
@@ -71,19 +68,6 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
             _ => null,
         };
 
-    private static string? FindRejection(string kind, string result) =>
-        kind switch
-        {
-            ValidateWork.Kind => Read<DataReport>(result)?.Refusal,
-            PromoteWork.Kind when Read<PromotedVersion>(result) is { IsPromoted: false } declined =>
-                declined.Reason,
-            FlowRunDocument.Kind => Read<FlowRun>(result)
-                ?.Steps.Where(step => step.Phase is FlowStepPhase.Refused)
-                .Select(step => $"step '{step.Name}': {step.Reason}")
-                .FirstOrDefault(),
-            _ => null,
-        };
-
     private static JsonNode? Parse(string document)
     {
         try
@@ -93,20 +77,6 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
         catch (Exception error) when (error is InvalidInputException or JsonException)
         {
             // The task's kind accepts larger documents than this parser. Such a task is listed by its ID.
-            return null;
-        }
-    }
-
-    private static T? Read<T>(string result)
-        where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<T>(result, ContractsJson.Options);
-        }
-        catch (JsonException)
-        {
-            // A result of an earlier release must not keep its task from loading.
             return null;
         }
     }

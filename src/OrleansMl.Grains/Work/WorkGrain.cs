@@ -98,7 +98,7 @@ internal sealed partial class WorkGrain(
                 || !ReferenceEquals(spec, State.Spec)
                 || !ReferenceEquals(result, State.Result)
             )
-                _described = (State.Spec, State.Result, TaskDescription.Of(State));
+                _described = (State.Spec, State.Result, TaskDescription.Of(State, kinds));
             return _described.Value.Description;
         }
     }

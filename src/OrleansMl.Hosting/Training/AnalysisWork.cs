@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Work;
 
@@ -13,6 +14,8 @@ namespace OrleansMl.Hosting.Training;
 internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory grains)
     : IWork<AnalysisDocument, AnalysisWork.Result>
 {
+    public static WorkTraits Traits => new() { IsPart = true };
+
     /// <inheritdoc/>
     public async Task<Result> RunAsync(
         WorkContext<AnalysisDocument, Result> work,

@@ -1,9 +1,11 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Work;
@@ -14,6 +16,8 @@ namespace OrleansMl.Hosting.Training;
 internal sealed class PackageWork(SupervisorServices services, PackageStarts starts)
     : IWork<PackageRequest, DeviceFile>
 {
+    public static WorkTraits Traits => new() { DeletedWith = DeletionKinds.Model };
+
     public async Task<DeviceFile> RunAsync(
         WorkContext<PackageRequest, DeviceFile> work,
         CancellationToken stop

@@ -15,6 +15,8 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
     : IWork<ScreeningJob, ScreeningResult>,
         IDerivedWork<ScreeningJob, ScreeningResult>
 {
+    public static WorkTraits Traits => new() { IsPart = true };
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
         ScreeningJob document,

@@ -8,6 +8,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Training.Devices;
 using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Work;
@@ -24,6 +25,8 @@ internal sealed partial class SharedPartWork(
 {
     private const string Rounds = "rounds";
     private static readonly TimeSpan AttemptCheckInterval = TimeSpan.FromSeconds(2);
+
+    public static WorkTraits Traits => new() { IsPart = true };
 
     /// <inheritdoc/>
     public async Task<SharedRounds> RunAsync(

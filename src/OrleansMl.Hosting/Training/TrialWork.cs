@@ -36,6 +36,14 @@ internal sealed class TrialWork(
 
     private readonly SupervisorServices _services = slots.Share(supervision);
 
+    public static WorkTraits Traits =>
+        new()
+        {
+            IsPart = true,
+            // A trial uses what its search uses.
+            ProtectsResources = false,
+        };
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
         TrialDocument document,

@@ -10,6 +10,8 @@ public sealed class ScriptWork(CodeRunner runner, CodeInputs inputs)
     : IWork<ScriptDocument, CodeResult>,
         IDerivedWork<ScriptDocument, CodeResult>
 {
+    public static WorkTraits Traits => new() { HasLog = true };
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
         ScriptDocument document,

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Work;
@@ -18,6 +19,16 @@ public sealed class EvaluateWork(
         IAcceleratedWork<EvaluateTaskDocument>
 {
     public const string Kind = "evaluate";
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            SubjectPage = "models/{subject}",
+            DeletedWith = DeletionKinds.Model,
+            ReadOutcome = WorkOutcome.From<ModelComparison>(result =>
+                new(Warnings: result.Warnings)
+            ),
+        };
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -32,6 +33,20 @@ public sealed class PromoteWork(
 
     private const int MaxReason = 500;
     private const int MaxNewerVersions = 3;
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            SubjectPage = "models/{subject}",
+            DeletedWith = DeletionKinds.Model,
+            RejectedStatus = ("not promoted", IsError: false),
+            ReadOutcome = WorkOutcome.From<PromotedVersion>(result =>
+                new(
+                    Rejection: result.IsPromoted ? null : result.Reason,
+                    Warnings: result.Comparison?.Warnings
+                )
+            ),
+        };
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
@@ -39,6 +40,16 @@ public sealed class ImportWork(
     public const string Rows = "rows";
 
     private readonly ImportStages _stages = new(grains, importer, validation, suppression, time);
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            SubjectPage = "datasets/{subject}",
+            CreatesSubject = true,
+            DeletedWith = DeletionKinds.Dataset,
+            IsLeftover = true,
+            ReadOutcome = WorkOutcome.From<ImportedDataset>(result => new($"{result.Dataset}")),
+        };
 
     /// <inheritdoc/>
     public async Task<ImportedDataset> RunAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Validation;
 using OrleansMl.Core.Work;
@@ -21,6 +22,16 @@ public sealed class ValidateWork(
     public const string Kind = "validate";
 
     private const string Data = "data/";
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            SubjectPage = "datasets/{subject}",
+            DeletedWith = DeletionKinds.Dataset,
+            IsLeftover = true,
+            RejectedStatus = ("data rejected", IsError: true),
+            ReadOutcome = WorkOutcome.From<DataReport>(report => new(Rejection: report.Refusal)),
+        };
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(

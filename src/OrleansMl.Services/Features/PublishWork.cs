@@ -10,6 +10,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
@@ -26,6 +27,16 @@ public sealed class PublishWork(
 ) : IWork<PublishDocument, PublishResult>
 {
     public const string Kind = "features";
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            Title = "Publish features",
+            SubjectPage = "features/{subject}",
+            IsLeftover = true,
+            // Publishing runs in the background and skips deleted views.
+            ProtectsResources = false,
+        };
 
     /// <inheritdoc/>
     public async Task<PublishResult> RunAsync(

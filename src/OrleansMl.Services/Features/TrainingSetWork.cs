@@ -29,6 +29,9 @@ public sealed class TrainingSetWork(
     // The bytes of a shard's rows joined at a time.
     private const int TogetherBytes = 64 << 20;
 
+    public static WorkTraits Traits =>
+        new() { Title = "Join features to", SubjectPage = "datasets/{subject}" };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         TrainingSetDocument document,

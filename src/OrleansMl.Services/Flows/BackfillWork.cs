@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
@@ -11,6 +12,8 @@ namespace OrleansMl.Services.Flows;
 public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
     : IWork<BackfillDocument, BackfillState>
 {
+    public static WorkTraits Traits => new() { SubjectPage = "flows/{subject}" };
+
     /// <inheritdoc/>
     public async Task<BackfillState> RunAsync(
         WorkContext<BackfillDocument, BackfillState> work,

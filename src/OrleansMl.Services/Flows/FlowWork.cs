@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Threading.Channels;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
@@ -23,6 +24,21 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
     private const int StepsPerPeriod = 250;
 
     private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromMilliseconds(250);
+
+    public static WorkTraits Traits =>
+        new()
+        {
+            SubjectPage = "flows/{subject}?run={task}",
+            DeletedWith = DeletionKinds.Flow,
+            RejectedStatus = ("step rejected", IsError: false),
+            ReadOutcome = WorkOutcome.From<FlowRun>(run =>
+                new(
+                    Rejection: run.Steps.Where(step => step.Phase is FlowStepPhase.Refused)
+                        .Select(step => $"step '{step.Name}': {step.Reason}")
+                        .FirstOrDefault()
+                )
+            ),
+        };
 
     /// <inheritdoc/>
     public async Task<FlowRun> RunAsync(

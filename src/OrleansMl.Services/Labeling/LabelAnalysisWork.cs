@@ -17,6 +17,9 @@ public sealed class LabelAnalysisWork(
     /// <summary>The task's kind.</summary>
     public const string Kind = "label-analysis";
 
+    public static WorkTraits Traits =>
+        new() { Title = "Analyze labeling", SubjectPage = "labelings/{subject}" };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         LabelAnalysisDocument document,

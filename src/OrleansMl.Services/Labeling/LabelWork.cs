@@ -30,6 +30,8 @@ public sealed class LabelWork(
     /// <summary>The task's kind.</summary>
     public const string Kind = "label";
 
+    public static WorkTraits Traits => new() { SubjectPage = "labelings/{subject}" };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         LabelTaskDocument document,

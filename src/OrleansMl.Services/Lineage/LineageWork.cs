@@ -15,6 +15,8 @@ public sealed class LineageWork(ICatalog catalog, IGrainFactory grains, Derivati
 
     private const int Page = 500;
 
+    public static WorkTraits Traits => new() { Title = "Index lineage" };
+
     /// <inheritdoc/>
     public async Task<Count> RunAsync(WorkContext<EmptyRequest, Count> work, CancellationToken stop)
     {

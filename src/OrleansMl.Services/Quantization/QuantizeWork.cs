@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
@@ -27,6 +28,9 @@ public sealed class QuantizeWork(
     TimeProvider time
 ) : IWork<QuantizeDocument, QuantizationResult>, IDerivedWork<QuantizeDocument, QuantizationResult>
 {
+    public static WorkTraits Traits =>
+        new() { SubjectPage = "models/{subject}", DeletedWith = DeletionKinds.Model };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         QuantizeDocument document,

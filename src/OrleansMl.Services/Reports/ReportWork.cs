@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Reports;
@@ -23,6 +24,9 @@ internal sealed class ReportWork(
     TimeProvider time
 ) : IWork<ReportDocument, ReportSummary>, IDerivedWork<ReportDocument, ReportSummary>
 {
+    public static WorkTraits Traits =>
+        new() { SubjectPage = "models/{subject}", DeletedWith = DeletionKinds.Model };
+
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         ReportDocument document,
         CancellationToken cancellationToken

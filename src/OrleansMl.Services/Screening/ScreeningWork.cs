@@ -28,6 +28,8 @@ public sealed class ScreeningWork(
     TimeProvider time
 ) : IWork<ScreeningDocument, ScreeningResult>, IDerivedWork<ScreeningDocument, ScreeningResult>
 {
+    public static WorkTraits Traits => new() { SubjectPage = "datasets/{subject}" };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         ScreeningDocument document,

@@ -12,6 +12,9 @@ public interface IWork<TDocument, TResult>
     where TDocument : class
     where TResult : class
 {
+    /// <summary>How the tasks are shown and deleted.</summary>
+    static virtual WorkTraits Traits => WorkTraits.Default;
+
     /// <summary>
     /// Runs the task, resuming from any checkpoint. An exception ends the attempt. Throw <see cref="Contracts.InvalidInputException"/> for
     /// unusable input, which is never retried.

@@ -17,6 +17,8 @@ public abstract class WorkKind(string name, WorkKindRules options)
 
     public WorkKindRules Options => options;
 
+    public virtual WorkTraits Traits => WorkTraits.Default;
+
     /// <summary>Whether users may submit this kind, whose documents then declare their keys. Otherwise only silos can.</summary>
     public abstract bool IsOpen { get; }
 
@@ -81,6 +83,8 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
     where TResult : class
 {
     private static readonly DocumentLimits Limits = new() { MaxDocumentBytes = 256 << 10 };
+
+    public override WorkTraits Traits { get; } = TWork.Traits;
 
     public override bool IsOpen { get; } =
         typeof(TDocument).GetProperties().Any(p => p.IsDefined(typeof(KeyAttribute)));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Extensibility;
+using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work.Custom;
 
@@ -35,4 +36,8 @@ public sealed class WorkKinds(IEnumerable<WorkKind> local, SiloExtensions extens
 
     /// <summary>Returns null if no active silo has the type.</summary>
     public WorkKind? Find(string name) => All.FirstOrDefault(kind => kind.Name == name);
+
+    /// <summary>Returns the default traits for a custom or unknown type.</summary>
+    public WorkTraits TraitsOf(string name) =>
+        local.FirstOrDefault(kind => kind.Name == name)?.Traits ?? WorkTraits.Default;
 }

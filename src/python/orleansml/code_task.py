@@ -10,7 +10,7 @@ from .task import Task
 EXECUTED_NOTEBOOK = "outputs/executed.ipynb"
 
 
-class CodeTask(Task):
+class CodeTask(Task, kinds=("script", "notebook")):
     """A script or notebook that runs on the cluster. Its output files are in `files`, under `outputs/`."""
 
     def __init__(self, transport: Transport, raw: Json) -> None:

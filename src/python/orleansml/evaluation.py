@@ -12,7 +12,7 @@ from .task import Task
 _ABBREVIATIONS = {"meanAbsoluteError": "mae", "rootMeanSquareError": "rmse"}
 
 
-class Evaluation(Task):
+class Evaluation(Task, kinds=("evaluate",)):
     """A version's scores on labeled rows, compared with a baseline and with another version."""
 
     @property
@@ -79,7 +79,7 @@ class Evaluation(Task):
         return [*self._failure(), *positives, *self._data_warnings()]
 
 
-class Promotion(Evaluation):
+class Promotion(Evaluation, kinds=("promote",)):
     """The decision whether a version gets an alias."""
 
     @property

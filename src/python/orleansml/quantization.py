@@ -14,7 +14,7 @@ _COSTS = {
 }
 
 
-class Quantization(Evaluation):
+class Quantization(Evaluation, kinds=("quantize",)):
     """An INT8 version, compared with its original."""
 
     @property

@@ -10,7 +10,7 @@ from .errors import DataWarning
 from .task import Task
 
 
-class Screening(Task):
+class Screening(Task, kinds=("screen",)):
     """The rows of a dataset version, ranked by how likely they are mislabeled or poisoned."""
 
     @property

@@ -7,7 +7,7 @@ from ._transport import Json
 from .task import Task
 
 
-class Search(Task):
+class Search(Task, kinds=("search",)):
     """An AutoML or hyperparameter search."""
 
     @property

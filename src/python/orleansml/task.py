@@ -13,11 +13,18 @@ from .errors import NotFoundError, OrleansMlError, TaskFailedError, UnavailableE
 # Tasks survive a restart of the cluster, so waiting for one does too.
 _LONGEST_OUTAGE = 300.0
 
+_HANDLES: dict[str, type["Task"]] = {}
+
 
 class Task(Displayed):
     """A background task. Its properties show the state that was last read: see `refresh` and `wait`."""
 
     _route = "work"
+
+    def __init_subclass__(cls, kinds: tuple[str, ...] = ()) -> None:
+        """Makes the subclass the handle of the tasks of these kinds."""
+        super().__init_subclass__()
+        _HANDLES.update(dict.fromkeys(kinds, cls))
 
     def __init__(self, transport: Transport, raw: Json) -> None:
         self._transport = transport
@@ -142,3 +149,8 @@ class Task(Displayed):
 
     def _remarks(self) -> list[str]:
         return [*self._failure(), *(f"file: {name}" for name in self.files)]
+
+
+def handle_of(transport: Transport, raw: Json) -> Task:
+    """Wraps a task in the class of its kind."""
+    return _HANDLES.get(raw["spec"]["kind"], Task)(transport, raw)

@@ -7,6 +7,7 @@ using OrleansMl.Console.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Comparisons;
 
 namespace OrleansMl.Console.Tests.Work;
 
@@ -34,8 +35,9 @@ public sealed class ComparisonWarningsTests
         };
         var parameters = new Dictionary<string, object?>
         {
-            [nameof(ComparisonWarnings.Kind)] = kind,
-            [nameof(ComparisonWarnings.Result)] =
+            [nameof(TaskWarnings.Traits)] =
+                kind == "promote" ? PromoteWork.Traits : EvaluateWork.Traits,
+            [nameof(TaskWarnings.Result)] =
                 kind == "promote"
                     ? JsonSerializer.Serialize(promotion, ContractsJson.Options)
                     : JsonSerializer.Serialize(comparison, ContractsJson.Options),
@@ -45,7 +47,7 @@ public sealed class ComparisonWarningsTests
 
         var html = await renderer.Dispatcher.InvokeAsync(async () =>
             (
-                await renderer.RenderComponentAsync<ComparisonWarnings>(
+                await renderer.RenderComponentAsync<TaskWarnings>(
                     ParameterView.FromDictionary(parameters)
                 )
             ).ToHtmlString()

@@ -7,11 +7,17 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Home.Attention;
 
 /// <summary>Finds what has failed and was neither retried nor replaced by a later submission.</summary>
-internal sealed class FailureChecks(ICatalog catalog, IProjects projects, TimeProvider time)
+internal sealed class FailureChecks(
+    ICatalog catalog,
+    IProjects projects,
+    WorkKinds kinds,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
 
@@ -51,7 +57,7 @@ internal sealed class FailureChecks(ICatalog catalog, IProjects projects, TimePr
         return tasks.Select(task => new Concern(
             "bad",
             "Failed",
-            $"The task “{TaskNames.Title(task.Kind, task.Subject)}” failed.",
+            $"The task “{kinds.Title(task.Kind, task.Subject)}” failed.",
             $"work/{task.Id}"
         )
         {
@@ -135,8 +141,8 @@ internal sealed class FailureChecks(ICatalog catalog, IProjects projects, TimePr
         };
 
     // A flow, search or screening reports the failures of its own tasks.
-    private static bool IsPartOfAnother(WorkSummary task) =>
-        TaskNames.IsPart(task.Kind)
+    private bool IsPartOfAnother(WorkSummary task) =>
+        kinds.TraitsOf(task.Kind).IsPart
         || task.SubmittedBy.Split('/') is ["flow" or "search" or "screen", _];
 
     /// <summary>Returns the recent failures that are the latest submission for their subject.</summary>

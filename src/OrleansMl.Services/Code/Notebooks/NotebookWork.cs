@@ -10,6 +10,8 @@ public sealed class NotebookWork(CodeRunner runner, CodeInputs inputs)
     : IWork<NotebookDocument, CodeResult>,
         IDerivedWork<NotebookDocument, CodeResult>
 {
+    public static WorkTraits Traits => new() { HasLog = true };
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         NotebookDocument document,

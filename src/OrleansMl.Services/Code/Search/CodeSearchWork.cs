@@ -27,6 +27,8 @@ public sealed class CodeSearchWork(
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(500);
 
+    public static WorkTraits Traits => new() { Title = "Tune" };
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(
         CodeSearchDocument document,

@@ -3,11 +3,16 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Planning;
 
 /// <summary>Caches what one operation reads about the cluster, so that planning many resources reads each list once. Not thread-safe.</summary>
-internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellationToken)
+internal sealed class ClusterScan(
+    ICatalog catalog,
+    WorkKinds kinds,
+    CancellationToken cancellationToken
+)
 {
     // For more models than this, reading all versions in pages takes fewer statements than a query for each model.
     private const int MaxSeparateReads = 10;
@@ -65,8 +70,8 @@ internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellati
             row.CreatedAt
         ));
 
-    /// <summary>Lists the tasks of some kinds that are about a model or dataset, or about one version.</summary>
-    public async Task<IEnumerable<ResourceRef>> FindTasksAsync(ResourceRef subject, string[] kinds)
+    /// <summary>Lists the tasks that are deleted with a model or dataset, or with one version.</summary>
+    public async Task<IEnumerable<ResourceRef>> FindTasksAsync(ResourceRef subject)
     {
         var tasks = await OnceAsync(
             "subjects",
@@ -74,7 +79,7 @@ internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellati
                 (await ReadAsync<WorkSummary>(CatalogKinds.Work)).ToLookup(task => task.Subject)
         );
         return tasks[subject.Name]
-            .Where(task => kinds.Contains(task.Kind))
+            .Where(task => kinds.TraitsOf(task.Kind).DeletedWith == subject.Kind)
             .Select(task => new ResourceRef(DeletionKinds.Task, task.Id));
     }
 }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Planning;
 
@@ -9,6 +10,7 @@ namespace OrleansMl.Services.Deletion.Planning;
 internal sealed class DeletionPlanner(
     IEnumerable<DeletionRule> rules,
     ICatalog catalog,
+    WorkKinds kinds,
     IProjects projects
 )
 {
@@ -19,7 +21,7 @@ internal sealed class DeletionPlanner(
     public DeletionRule RuleOf(ResourceRef resource) => _rules[resource.Kind];
 
     public ClusterScan BeginScan(CancellationToken cancellationToken) =>
-        new(catalog, cancellationToken);
+        new(catalog, kinds, cancellationToken);
 
     /// <summary>Returns the plan; null if the resource does not exist.</summary>
     public async Task<DeletionPlan?> PlanAsync(ResourceRef resource, ClusterScan scan)

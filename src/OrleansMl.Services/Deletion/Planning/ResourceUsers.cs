@@ -370,20 +370,16 @@ internal sealed class ResourceUsers(
     {
         foreach (var summary in await scan.ReadActiveAsync<WorkSummary>(CatalogKinds.Work))
         {
-            // Publishing runs in the background and skips deleted views. A trial uses what its search uses.
             if (
-                summary.Kind is PublishWork.Kind or TrialDocument.Kind
+                kinds.FirstOrDefault(each => each.Name == summary.Kind)
+                    is not { Traits.ProtectsResources: true } kind
                 || await grains.GetGrain<IWorkGrain>(summary.Id).GetAsync(scan.Token)
                     is not { EndedAt: null } task
             )
                 continue;
 
             var user = UserOf(DeletionKinds.Task, task.Id);
-            foreach (
-                var use in kinds
-                    .Where(kind => kind.Name == summary.Kind)
-                    .SelectMany(kind => kind.GetUses(task.Spec.Document, []))
-            )
+            foreach (var use in kind.GetUses(task.Spec.Document, []))
                 yield return new(user, use.Kind, use.Name) { IsWrite = use.IsWrite };
 
             // A flow's run continues with the definition that it started with.

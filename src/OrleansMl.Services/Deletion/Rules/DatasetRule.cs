@@ -17,9 +17,6 @@ internal sealed class DatasetRule(
     LineageStubs stubs
 ) : GrainRule<IDatasetGrain>(DeletionKinds.Dataset, grains)
 {
-    /// <summary>The kinds of tasks that are deleted with the dataset version that they are about.</summary>
-    public static readonly string[] TaskKinds = [ImportWork.Kind, ValidateWork.Kind];
-
     // Listing a dataset's versions takes a query for each, so a list is kept until the dataset changes.
     private readonly ConcurrentDictionary<string, KnownVersions> _known = new();
 
@@ -71,7 +68,7 @@ internal sealed class DatasetRule(
 
         var description = new ResourceDescription
         {
-            Attachments = [.. await scan.FindTasksAsync(resource, TaskKinds)],
+            Attachments = [.. await scan.FindTasksAsync(resource)],
             Dependents =
             [
                 .. await users.FindAsync(

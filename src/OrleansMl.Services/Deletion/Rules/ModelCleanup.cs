@@ -11,6 +11,7 @@ using OrleansMl.Core.Tracking;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
@@ -18,6 +19,7 @@ namespace OrleansMl.Services.Deletion.Rules;
 internal sealed class ModelCleanup(
     IGrainFactory grains,
     ICatalog catalog,
+    WorkKinds kinds,
     ResourceUsers users,
     ServingSilos silos,
     RoutePush push,
@@ -43,9 +45,9 @@ internal sealed class ModelCleanup(
             current.Policy.Traffic is not { } traffic
             || await grains.GetGrain<IModelGrain>(version.Name).GetAsync(cancellationToken)
                 is not { } model
-            || !(await users.ListRoutedAsync(model, new(catalog, cancellationToken))).Contains(
-                version.Version
-            )
+            || !(
+                await users.ListRoutedAsync(model, new(catalog, kinds, cancellationToken))
+            ).Contains(version.Version)
         )
             return;
 

@@ -26,16 +26,6 @@ internal sealed class ModelRule(
     ModelCleanup cleanup
 ) : GrainRule<IModelGrain>(DeletionKinds.Model, grains)
 {
-    /// <summary>The kinds of tasks that are deleted with the model version that they are about.</summary>
-    public static readonly string[] TaskKinds =
-    [
-        ReportDocument.Kind,
-        EvaluateWork.Kind,
-        PromoteWork.Kind,
-        QuantizeDocument.Kind,
-        PackageRequest.Kind,
-    ];
-
     // A model that an MLflow client created has no catalogue row until it has a version.
     public override async Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
         (await scan.ListAsync(CatalogKinds.Model, Kind)).UnionBy(
@@ -107,7 +97,7 @@ internal sealed class ModelRule(
             Attachments =
             [
                 .. runs.Select(run => new ResourceRef(DeletionKinds.Run, run.Id.Value)),
-                .. await scan.FindTasksAsync(resource, TaskKinds),
+                .. await scan.FindTasksAsync(resource),
             ],
             Dependents = [.. await users.FindAsync(resource, scan)],
             Notes = (await users.ListRoutedAsync(model, scan)).Exists(model.HasVersion)
@@ -217,7 +207,7 @@ internal sealed class ModelRule(
                     : $"Without {resource.Name}, the model serves no requests."
             );
 
-        List<ResourceRef> attachments = [.. await scan.FindTasksAsync(resource, TaskKinds)];
+        List<ResourceRef> attachments = [.. await scan.FindTasksAsync(resource)];
         if (
             (await ListServedAsync(resource, scan))
                 .FirstOrDefault(each => each.Id.Version == version)

@@ -8,6 +8,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
@@ -16,6 +17,7 @@ internal sealed class ProjectRule(
     IGrainFactory grains,
     IServiceProvider services,
     ICatalog catalog,
+    WorkKinds kinds,
     TrashRows trash,
     RetentionSettings settings,
     LineageStubs stubs,
@@ -85,7 +87,7 @@ internal sealed class ProjectRule(
     {
         // A project that got new resources or keys while it was in the trash stays.
         if (
-            await DescribeAsync(resource, new(catalog, cancellationToken)) is not null
+            await DescribeAsync(resource, new(catalog, kinds, cancellationToken)) is not null
             || (await trash.ListAsync("", cancellationToken)).Any(row =>
                 row.Resource.Name.StartsWith($"{resource.Name}.", StringComparison.Ordinal)
             )

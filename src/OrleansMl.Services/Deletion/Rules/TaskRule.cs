@@ -13,11 +13,12 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Search;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
 /// <summary>A task takes its trials and steps along, but not the models and datasets that it produced. Retention keeps a task as long as the version that cites it.</summary>
-internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
+internal sealed class TaskRule(IGrainFactory grains, WorkKinds kinds, TimeProvider time)
     : CancellableRule<IWorkGrain>(DeletionKinds.Task, grains, time)
 {
     public override async Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
@@ -35,12 +36,7 @@ internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
 
         List<ResourceRef> cited = [];
         foreach (var version in await scan.ReadVersionsAsync(models))
-            cited.AddRange(
-                await scan.FindTasksAsync(
-                    new(DeletionKinds.Model, $"{version.Id}"),
-                    ModelRule.TaskKinds
-                )
-            );
+            cited.AddRange(await scan.FindTasksAsync(new(DeletionKinds.Model, $"{version.Id}")));
         return cited;
     }
 
@@ -129,14 +125,8 @@ internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
         return exists == true ? [new(version) { IsBlocking = false, Retains = true }] : [];
     }
 
-    private static ResourceRef? SubjectOf(string kind, string subject) =>
-        kind switch
-        {
-            FlowRunDocument.Kind => new(DeletionKinds.Flow, subject),
-            _ when ModelRule.TaskKinds.Contains(kind) => new(DeletionKinds.Model, subject),
-            _ when DatasetRule.TaskKinds.Contains(kind) => new(DeletionKinds.Dataset, subject),
-            _ => null,
-        };
+    private ResourceRef? SubjectOf(string kind, string subject) =>
+        kinds.TraitsOf(kind).DeletedWith is { } owner ? new(owner, subject) : null;
 
     private ListedResource ToListed(WorkSummary task)
     {
@@ -144,7 +134,7 @@ internal sealed class TaskRule(IGrainFactory grains, TimeProvider time)
         var scope = SubjectOf(task.Kind, subject);
         return new(new(Kind, task.Id), task.SubmittedAt, $"{task.Kind} {subject}", scope)
         {
-            IsLeftover = task.Kind is PublishWork.Kind or ImportWork.Kind or ValidateWork.Kind,
+            IsLeftover = kinds.TraitsOf(task.Kind).IsLeftover,
         };
     }
 }

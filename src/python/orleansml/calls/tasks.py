@@ -1,21 +1,6 @@
 from .._bodies import Document, document_body
 from .._transport import Json, Transport, api, new_id
-from ..code_task import CodeTask
-from ..evaluation import Evaluation, Promotion
-from ..quantization import Quantization
-from ..screening import Screening
-from ..search import Search
-from ..task import Task
-
-_HANDLES: dict[str, type[Task]] = {
-    "screen": Screening,
-    "search": Search,
-    "evaluate": Evaluation,
-    "promote": Promotion,
-    "quantize": Quantization,
-    "script": CodeTask,
-    "notebook": CodeTask,
-}
+from ..task import Task, handle_of
 
 
 class TaskCalls:
@@ -51,4 +36,4 @@ class TaskCalls:
         return submitted
 
     def _handle(self, raw: Json) -> Task:
-        return _HANDLES.get(raw["spec"]["kind"], Task)(self._transport, raw)
+        return handle_of(self._transport, raw)
