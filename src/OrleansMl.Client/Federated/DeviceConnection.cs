@@ -7,7 +7,11 @@ using OrleansMl.Updates.Codecs;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>Implements docs/reference/device-protocol.md for one device. The device registers again when its token has expired.</summary>
-internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistration registration)
+internal sealed class DeviceConnection(
+    GatewayTransport transport,
+    DeviceRegistration registration,
+    DeviceRegistered? registered = null
+)
 {
     private const string Root = "fl/v1";
     private const string FullContentType = "application/octet-stream";
@@ -19,7 +23,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     // The longest a gateway takes to respond for a step that is still open.
     private static readonly TimeSpan StepWait = TimeSpan.FromSeconds(15);
 
-    private DeviceRegistered? _device;
+    private DeviceRegistered? _device = registered;
 
     /// <summary>The device's number.</summary>
     public long Number => _device?.Device ?? 0;

@@ -106,6 +106,17 @@ public sealed class DeviceSession
         return new DeviceSession(options, connection);
     }
 
+    /// <summary>Acts as a device that the cluster simulates. Such a device has no secret, so it cannot renew its token.</summary>
+    internal static DeviceSession Attach(
+        GatewayTransport transport,
+        DeviceRegistered device,
+        IDeviceStore store
+    ) =>
+        new(
+            new DeviceSessionOptions { Store = store, KeepWeights = false },
+            new DeviceConnection(transport, new DeviceRegistration { Secret = "" }, device)
+        );
+
     /// <summary>Asks the cluster for work once. If there is work, the device trains and sends its weight update.</summary>
     /// <param name="training">The delegate that trains on the device's examples.</param>
     /// <param name="cancellationToken">Cancels the operation, but an update that was already sent may still be included in the round.</param>
@@ -155,7 +166,7 @@ public sealed class DeviceSession
             },
             cancellationToken
         );
-        if (response is not { Task: not null, Plan: { } plan, Base: not null })
+        if (response is not { Task: not null, Plan: not null, Base: not null })
             return new RoundOutcome
             {
                 Reason = X25519Agreement.IsAvailable
@@ -166,11 +177,22 @@ public sealed class DeviceSession
                     : Pause,
             };
 
+        return await RunTaskAsync(response, getWeights, training, cancellationToken);
+    }
+
+    /// <summary>Trains for a task that the device has been given, and sends the update.</summary>
+    internal async Task<RoundOutcome> RunTaskAsync(
+        CheckInAnswer response,
+        Func<CheckInAnswer, Task<byte[]>> getWeights,
+        LocalTraining training,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
             var work = await RoundWork.BeginAsync(
                 response,
-                plan,
+                response.Plan!,
                 await getWeights(response),
                 _memory,
                 Device,

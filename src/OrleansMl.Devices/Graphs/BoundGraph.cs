@@ -15,6 +15,7 @@ internal sealed class BoundGraph : IDisposable
     private const int WeightsPerToken = 50_000;
 
     private readonly InferenceSession _session;
+    private readonly (IGraphBackend? Engine, DeviceFile Graph) _backend;
     private readonly Column[] _columns;
     private readonly int[] _padded;
     private readonly int[] _unpadded;
@@ -37,6 +38,7 @@ internal sealed class BoundGraph : IDisposable
     {
         interruption.Check();
         _session = model.Load(graph);
+        _backend = (model.Backend, graph);
         _columns =
         [
             .. model.Columns.Where(column =>
@@ -108,7 +110,15 @@ internal sealed class BoundGraph : IDisposable
                         : _columns[column]
                             .CreateTensor(name, Array.ConvertAll(rows, row => row.Cells[column]));
             }
-            return _session.Run(_options, _session.InputNames, _inputs, outputs);
+            return _backend is ({ } backend, var graph)
+                ? BackendOutputs.Run(
+                    backend,
+                    graph,
+                    _session.InputNames.Zip(_inputs),
+                    outputs,
+                    () => RunSession(outputs)
+                )
+                : RunSession(outputs);
         }
         catch (OnnxRuntimeException error)
         {
@@ -141,6 +151,9 @@ internal sealed class BoundGraph : IDisposable
             [.. weights.ShapeOf(name)]
         );
     }
+
+    private IDisposableReadOnlyCollection<OrtValue> RunSession(IReadOnlyList<string> outputs) =>
+        _session.Run(_options, _session.InputNames, _inputs, outputs);
 
     private bool HaveEqualShapes(EncodedRow first, EncodedRow second) =>
         Array.TrueForAll(_unpadded, i => first.Cells[i].Shape.SequenceEqual(second.Cells[i].Shape));

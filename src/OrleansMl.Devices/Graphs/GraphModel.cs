@@ -39,6 +39,9 @@ internal sealed class GraphModel : IDisposable
 
     public FeatureCache Features { get; }
 
+    /// <summary>Runs the graphs instead of their sessions, or null.</summary>
+    public IGraphBackend? Backend { get; init; }
+
     /// <summary>Returns a graph's session, and loads it on first use.</summary>
     /// <exception cref="NotSupportedException">The runtime cannot load the graph.</exception>
     public InferenceSession Load(DeviceFile graph)

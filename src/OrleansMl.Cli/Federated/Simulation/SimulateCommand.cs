@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using OrleansMl.Cli.Federated.Simulation.Learning;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Simulation;
 
@@ -52,8 +53,8 @@ internal static class SimulateCommand
         var folder = Path.GetDirectoryName(Path.GetFullPath(config))!;
         var secret = await SecretAsync(secretFile, session.Stopping);
         var source = spec.Data.Dataset is null
-            ? await SimulationSource.ReadFilesAsync(spec.Data, folder, session.Stopping)
-            : await SimulationSource.ReadDatasetAsync(session, spec.Data);
+            ? await LocalSources.ReadFilesAsync(spec.Data, folder, session.Stopping)
+            : await LocalSources.ReadDatasetAsync(session, spec.Data);
         var definition = spec.Job is null
             ? ""
             : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), session.Stopping);

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using OrleansMl.Cli.Federated.Simulation.Learning;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Devices.Graphs;
-using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 
@@ -14,7 +15,7 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// same rounds if there is no over-provisioning and the quorum equals the cohort size. When the cluster samples the cohort, all devices stay
 /// connected and wait to be selected.
 /// </summary>
-internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatistics statistics)
+internal sealed class SimulatedPopulation(SimulationSpec spec)
 {
     // Long-poll duration for task requests; the gateway allows up to 60 s.
     private static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(30);
@@ -26,16 +27,12 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         TaskCreationOptions.RunContinuationsAsynchronously
     );
 
+    private readonly Lock _lock = new();
+    private readonly HashSet<int> _attackers = spec.Attackers();
+    private readonly HashSet<int> _participants = [];
     private SimulatedDevice[] _devices = [];
 
-    public HashSet<int> Attackers { get; } =
-        spec.Attack.Kind == AttackKind.None
-            ? []
-            :
-            [
-                .. Order(spec, SimulationDraw.Attackers, 0)
-                    .Take((int)(spec.Devices * spec.Attack.Share)),
-            ];
+    public SimulationStatistics Statistics { get; private set; } = new();
 
     /// <summary>Creates the store with one device's secret, which is derived from the simulation's secret.</summary>
     public static async Task<MemoryDeviceStore> CreateStoreAsync(
@@ -89,27 +86,19 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         return sessions;
     }
 
-    /// <summary>Gives each registered device its training. Honest devices also run the backdoor's probe, if there is one.</summary>
-    public void Equip(DeviceSession[] sessions, LocalTraining[] trainings, LocalTraining? probe)
-    {
-        var processors = new SemaphoreSlim(System.Environment.ProcessorCount);
-        _devices =
-        [
+    /// <summary>Gives each registered device its training.</summary>
+    public void Equip(DeviceSession[] sessions, DeviceTrainings trainings) =>
+        _devices = [
             .. sessions.Select(
                 (session, i) =>
                     new SimulatedDevice(
-                        spec,
                         i,
-                        trainings[i],
-                        Attackers.Contains(i),
-                        Attackers.Contains(i) ? null : probe,
                         session,
-                        processors,
-                        statistics
+                        trainings,
+                        (outcome, round) => Record(i, outcome, round)
                     )
             ),
         ];
-    }
 
     /// <summary>Participates in rounds until cancelled or a device fails.</summary>
     public async Task RunAsync(
@@ -145,15 +134,12 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
     {
         var room = (int)Math.Ceiling(cohort.Size * cohort.Overprovision);
         var (round, taken) = (0, 0);
-        var random = SplitMix64.For(spec.Seed, (RandomPurpose)SimulationDraw.Availability, 0);
-        for (var pass = 0; ; pass++)
+        foreach (var pass in spec.Passes())
         {
             cancellationToken.ThrowIfCancellationRequested();
             var arrived = false;
-            foreach (var number in Order(spec, SimulationDraw.Visits, pass))
+            foreach (var number in pass)
             {
-                if (random.NextDouble() >= spec.Availability)
-                    continue;
                 // A device participates once per round. A second request would wait for the next round and block the devices behind it.
                 if (round > 0 && _devices[number].LastRound == round && taken < room)
                     continue;
@@ -224,15 +210,14 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
             )
             : Task.CompletedTask;
 
-    private static int[] Order(SimulationSpec spec, SimulationDraw purpose, int pass)
+    private void Record(int device, DeviceOutcome outcome, int round)
     {
-        var random = SplitMix64.For(spec.Seed, (RandomPurpose)purpose, pass);
-        int[] order = [.. Enumerable.Range(0, spec.Devices)];
-        for (var i = order.Length - 1; i > 0; i--)
-        {
-            var other = (int)random.NextBelow(i + 1);
-            (order[i], order[other]) = (order[other], order[i]);
-        }
-        return order;
+        lock (_lock)
+            Statistics = Statistics.Add(
+                outcome,
+                round,
+                _attackers.Contains(device),
+                isFirst: !outcome.DroppedOut && _participants.Add(device)
+            );
     }
 }

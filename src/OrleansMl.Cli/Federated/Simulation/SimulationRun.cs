@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Federated.Simulation.Learning;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Simulation;
@@ -13,8 +14,6 @@ internal sealed class SimulationRun(
     string? enrolment
 )
 {
-    private readonly SimulationStatistics _statistics = new();
-
     public async Task<int> JoinAsync(string name)
     {
         var job = await session.Client.Federated.GetAsync(name, session.Stopping);
@@ -55,7 +54,7 @@ internal sealed class SimulationRun(
             return await ShowEndedAsync(name);
 
         WarnAboutJob(job);
-        var population = new SimulatedPopulation(spec, _statistics);
+        var population = new SimulatedPopulation(spec);
         var sessions = await population.RegisterAsync(
             session.Client,
             name,
@@ -70,27 +69,43 @@ internal sealed class SimulationRun(
         if (job.Phase >= FederatedJobPhase.Succeeded)
             return await FollowAsync(name, session.Stopping);
 
-        using var graphs = new GraphSimulation(session, source);
-        var model =
-            await graphs.PrepareAsync(sessions[0], name)
-            ?? await DenseSimulation.PrepareAsync(session, job, source);
-        var examples = new SimulationExamples(spec, source, model);
-        population.Equip(
-            sessions,
-            [.. examples.AssignToDevices(population.Attackers).Select(model.CreateTraining)],
-            spec.Attack.Backdoor is { } trigger
-                ? model.CreateTraining(examples.Probe(trigger))
-                : null
-        );
+        using var trainings = new DeviceTrainings(CreateHost(job), spec, source);
+        await trainings.PrepareAsync(sessions[0], name);
+        population.Equip(sessions, trainings);
         if (!session.Json)
             session.Line(
                 $"{TextFormat.Count(spec.Devices)} devices with {TextFormat.Count(source.Rows.Count)} examples are participating in job {name}"
             );
 
         var code = await TrainAsync(population, job);
-        session.Result(_statistics, () => _statistics.Show(session));
+        session.Result(
+            population.Statistics,
+            () => SimulationText.Show(session, population.Statistics)
+        );
         return code;
     }
+
+    private SimulationHost CreateHost(FederatedJobSnapshot job) =>
+        new(session.Note, System.Environment.ProcessorCount, session.Stopping)
+        {
+            ReadImage = (hash, token) =>
+                session.Client.Datasets.GetImageAsync(
+                    source.Dataset!.Value.Name,
+                    source.Dataset.Value.Version,
+                    hash,
+                    token
+                ),
+            ReadSignature = async () =>
+                job.Spec.Model.Start is { } start
+                    ? (
+                        await session.Client.Models.GetVersionAsync(
+                            start.Name,
+                            $"{start.Version}",
+                            session.Stopping
+                        )
+                    ).Signature
+                    : null,
+        };
 
     private async Task<int> TrainAsync(SimulatedPopulation population, FederatedJobSnapshot job)
     {
@@ -135,7 +150,7 @@ internal sealed class SimulationRun(
     private async Task<int> ShowEndedAsync(string job)
     {
         var code = await FlFollower.FollowAsync(session, job, eachChange: false, session.Stopping);
-        session.Result(_statistics, () => { });
+        session.Result(new SimulationStatistics(), () => { });
         session.Note(
             $"warning: nothing was simulated, because job '{job}' had already ended. These results are from its earlier run. To simulate again, change 'name' in the job's file."
         );

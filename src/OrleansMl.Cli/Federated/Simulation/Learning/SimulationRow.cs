@@ -1,4 +1,4 @@
-namespace OrleansMl.Cli.Federated.Simulation;
+namespace OrleansMl.Cli.Federated.Simulation.Learning;
 
 /// <summary>One example of a simulation.</summary>
 /// <param name="Number">Its position in the split or file, from 0.</param>

@@ -1,15 +1,12 @@
 using System.Numerics.Tensors;
 using System.Text.Json;
-using OrleansMl.Cli.Datasets;
-using OrleansMl.Cli.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Devices;
-using DatasetReference = OrleansMl.Cli.Datasets.DatasetReference;
 
-namespace OrleansMl.Cli.Federated.Simulation;
+namespace OrleansMl.Cli.Federated.Simulation.Learning;
 
 /// <summary>The raw examples of a simulation, which are read before the job is submitted.</summary>
 /// <param name="Columns">The inputs, then the target, then the dataset's other scalar columns, which may be further targets.</param>
@@ -23,54 +20,15 @@ internal sealed record SimulationSource(
     DatasetVersionId? Dataset
 )
 {
-    /// <exception cref="InvalidInputException">A file is damaged, or the two do not belong together.</exception>
-    public static async Task<SimulationSource> ReadFilesAsync(
-        SimulationData data,
-        string folder,
-        CancellationToken cancellationToken
-    )
-    {
-        var images = await IdxFile.ReadAsync(Path.Combine(folder, data.Images!), cancellationToken);
-        var classes = await IdxFile.ReadAsync(
-            Path.Combine(folder, data.Classes!),
-            cancellationToken
-        );
-        if (classes.ItemSize != 1 || classes.Count != images.Count || images.Count == 0)
-            throw new InvalidInputException(
-                $"'{data.Images}' contains {images.Count} images, but the labels in '{data.Classes}' have shape [{string.Join(',', classes.Shape)}]. There must be at least one image, and exactly one label per image."
-            );
-
-        int[] shape = [.. images.Shape.Skip(1)];
-        var rows = Enumerable
-            .Range(0, data.Most == 0 ? images.Count : Math.Min(data.Most, images.Count))
-            .Select(i => new SimulationRow(
-                i,
-                [ToImage(images.Items(i, 1), shape), (long)classes.Items(i, 1).Span[0]]
-            ));
-        return new SimulationSource(
-            [
-                new() { Name = "image", Kind = ColumnKind.Image },
-                new() { Name = "label", Kind = ColumnKind.Integer },
-            ],
-            Inputs: 1,
-            [.. rows],
-            Dataset: null
-        );
-    }
-
     /// <summary>Reads a split's labeled rows, and notes how many others it skipped.</summary>
     /// <exception cref="InvalidInputException">A column is missing, or the split has no labeled rows.</exception>
-    public static async Task<SimulationSource> ReadDatasetAsync(
-        CliSession session,
-        SimulationData data
+    public static async Task<SimulationSource> ReadAsync(
+        SimulationData data,
+        DatasetManifest dataset,
+        IAsyncEnumerable<DatasetPreviewRow> split,
+        Action<string> note
     )
     {
-        var reference = DatasetReference.Parse(data.Dataset!);
-        var dataset = await session.Client.Datasets.GetVersionAsync(
-            reference.Name,
-            reference.Version,
-            session.Stopping
-        );
         List<DatasetColumn> columns =
         [
             .. data
@@ -84,7 +42,7 @@ internal sealed record SimulationSource(
             .. dataset.Schema.Where(column => column.Shape.Count == 0).Except(columns),
         ]);
 
-        var rows = await ReadLabeledAsync(session, data, dataset.Id, columns);
+        var rows = await ReadLabeledAsync(data, dataset.Id, columns, split, note);
         return rows.Count > 0
             ? new SimulationSource(columns, data.Inputs.Count, rows, dataset.Id)
             : throw new InvalidInputException(
@@ -101,6 +59,12 @@ internal sealed record SimulationSource(
             bool or long or double => [((IConvertible)value).ToSingle(null)],
             _ => null,
         };
+
+    /// <summary>Returns pixels as an image, or as numbers if their shape is not an image's.</summary>
+    public static object ToImage(ReadOnlyMemory<byte> pixels, IReadOnlyList<int> shape) =>
+        shape is [_, _] or [_, _, 1 or 3 or 4]
+            ? new DecodedImage(pixels, shape[1], shape[0])
+            : Widen(pixels.Span);
 
     public int IndexOf(string name) =>
         Columns.FindIndex(column => column.Name == name) is >= 0 and var index
@@ -120,38 +84,28 @@ internal sealed record SimulationSource(
             : null;
 
     /// <summary>Returns the input columns in their own order, with a note.</summary>
-    public int[] MatchByPosition(CliSession session, IReadOnlyList<string> names)
+    public int[] MatchByPosition(SimulationHost host, IReadOnlyList<string> names)
     {
         if (Dataset is not null && names.Count > 0)
-            session.Note(
+            host.Note(
                 $"note: the column names in 'data.inputs' differ from the model's input names, so the columns are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
             );
         return [.. Enumerable.Range(0, Inputs)];
     }
 
     private static async Task<List<SimulationRow>> ReadLabeledAsync(
-        CliSession session,
         SimulationData data,
         DatasetVersionId dataset,
-        List<DatasetColumn> columns
+        List<DatasetColumn> columns,
+        IAsyncEnumerable<DatasetPreviewRow> split,
+        Action<string> note
     )
     {
         List<SimulationRow> rows = [];
         var skipped = 0;
-        var reference = new DatasetReference(dataset.Name, dataset.Version);
-        await foreach (
-            var row in DatasetRows.ReadAsync(
-                session.Client,
-                reference,
-                data.Split,
-                session.Stopping
-            )
-        )
+        await foreach (var row in split)
         {
-            object?[] values =
-            [
-                .. columns.Select(column => Read(DatasetRows.Value(row, column.Name), column)),
-            ];
+            object?[] values = [.. columns.Select(column => Read(row.Values[column.Name], column))];
             if (values[data.Inputs.Count] is null)
             {
                 skipped++;
@@ -164,8 +118,8 @@ internal sealed record SimulationSource(
         }
 
         if (skipped > 0)
-            session.Note(
-                $"note: skipped {TextFormat.Count(skipped)} row(s) of {dataset} without a value for '{data.Target}'."
+            note(
+                $"note: skipped {skipped:N0} row(s) of {dataset} without a value for '{data.Target}'."
             );
         return rows;
     }
@@ -191,11 +145,6 @@ internal sealed record SimulationSource(
             ),
             _ => Example.FromJson(value),
         };
-
-    private static object ToImage(ReadOnlyMemory<byte> pixels, IReadOnlyList<int> shape) =>
-        shape is [_, _] or [_, _, 1 or 3 or 4]
-            ? new DecodedImage(pixels, shape[1], shape[0])
-            : Widen(pixels.Span);
 
     private static float[] Widen(ReadOnlySpan<byte> pixels)
     {

@@ -1,29 +1,19 @@
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Federated;
 
-namespace OrleansMl.Cli.Federated.Simulation;
+namespace OrleansMl.Cli.Federated.Simulation.Learning;
 
 /// <summary>Trains dense layers in managed code, where the job has no training graph or this machine has no ONNX Runtime.</summary>
 internal static class DenseSimulation
 {
     public static async Task<SimulationModel> PrepareAsync(
-        CliSession session,
-        FederatedJobSnapshot job,
+        SimulationHost host,
         SimulationSource source
     )
     {
-        var signature = job.Spec.Model.Start is { } start
-            ? (
-                await session.Client.Models.GetVersionAsync(
-                    start.Name,
-                    $"{start.Version}",
-                    session.Stopping
-                )
-            ).Signature
-            : null;
+        var signature = await host.ReadSignature();
         string[] names = [.. signature?.Inputs.Select(input => input.Column ?? input.Name) ?? []];
-        var order = source.MatchByName(names) ?? source.MatchByPosition(session, names);
+        var order = source.MatchByName(names) ?? source.MatchByPosition(host, names);
         return new SimulationModel(
             signature?.ClassLabels ?? [],
             order,

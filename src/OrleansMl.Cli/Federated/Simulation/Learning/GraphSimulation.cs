@@ -10,15 +10,17 @@ using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
 using OrleansMl.Devices.Inputs;
 
-namespace OrleansMl.Cli.Federated.Simulation;
+namespace OrleansMl.Cli.Federated.Simulation.Learning;
 
 /// <summary>Trains with the device SDK's trainer. All devices share one download, one session per graph and the frozen encoder's outputs.</summary>
-internal sealed class GraphSimulation(CliSession session, SimulationSource source) : IDisposable
+internal sealed class GraphSimulation(SimulationHost host, SimulationSource source) : IDisposable
 {
     private const long FeatureBytes = 2L << 30;
     private const long MaxPhotoBytes = 2L << 30;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-simulate-");
+    private readonly DirectoryInfo _folder = host.Folder is { } folder
+        ? Directory.CreateDirectory(folder)
+        : Directory.CreateTempSubdirectory("oml-simulate-");
     private GraphModel? _model;
 
     /// <summary>Downloads and loads the job's graph. Returns null if the job must be trained as a dense network instead.</summary>
@@ -28,7 +30,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
             device,
             job,
             new FileCache(_folder.FullName),
-            new Interruption(session.Stopping)
+            new Interruption(host.Stopping)
         );
         if (await FindModelAsync(downloads) is not { Graph: { } graph } plan)
             return null;
@@ -40,12 +42,15 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
                 _folder.FullName,
                 threads: 1,
                 FeatureBytes
-            );
+            )
+            {
+                Backend = host.Backend,
+            };
             _model.LoadTraining();
         }
         catch (NotSupportedException error) when (plan.Network is not null)
         {
-            session.Note($"note: training without ONNX Runtime. {error.Message}");
+            host.Note($"note: training without ONNX Runtime. {error.Message}");
             return null;
         }
         catch (NotSupportedException error)
@@ -83,7 +88,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
         catch (OrleansMlException error) when (error.Status is HttpStatusCode.NotFound)
         {
             // Clusters before release 0.4.0 lack the route.
-            session.Note(
+            host.Note(
                 $"warning: the devices cannot download the job's training graph, so they can train only dense layers. Check that 'labels' and the enrolment token's project match the job. {error.Message}"
             );
             return null;
@@ -93,7 +98,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
     /// <summary>Connects the source's columns to the model's inputs and targets.</summary>
     private async Task<SimulationModel> ConnectAsync(GraphModel model, string[] names)
     {
-        var order = source.MatchByName(names) ?? source.MatchByPosition(session, names);
+        var order = source.MatchByName(names) ?? source.MatchByPosition(host, names);
         var columns = names.Zip(order).ToDictionary();
         var targets = model.Manifest.Targets;
         var target =
@@ -119,7 +124,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
 
         LocalTraining CreateTraining(SimulationRow[] rows)
         {
-            session.Stopping.ThrowIfCancellationRequested();
+            host.Stopping.ThrowIfCancellationRequested();
             var examples = Array.ConvertAll(rows, row => Encode(row, readers, columns, target));
             return (task, token) =>
                 Task.Run(
@@ -167,21 +172,15 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
                 $"data: {source.Rows.Count:N0} images of {size.Width} × {size.Height} pixels exceed a simulation's limit of {MaxPhotoBytes >> 30} GiB. Set data.most to at most {MaxPhotoBytes / size.Length()}."
             );
 
-        var dataset = source.Dataset!.Value;
         return Parallel.ForEachAsync(
             source.Rows,
-            session.Stopping,
+            host.Stopping,
             async (row, token) =>
             {
                 if (row.Values[column] is not string hash)
                     return;
 
-                var file = await session.Client.Datasets.GetImageAsync(
-                    dataset.Name,
-                    dataset.Version,
-                    hash,
-                    token
-                );
+                var file = await host.ReadImage(hash, token);
                 row.Values[column] = new DecodedImage(
                     ModelPixels.Decode(file, $"The image of example {row.Number}", size),
                     size.Width,

@@ -1,0 +1,125 @@
+using OrleansMl.Client.Federated;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Core.Training.Jobs.Simulation;
+
+namespace OrleansMl.Cli.Federated.Simulation.Learning;
+
+/// <summary>
+/// What each simulated device does with a task: it drops out, or trains on its own examples and attacks if it is malicious. That depends
+/// only on the seed, the device and the task. All devices share one model. Thread-safe until disposal.
+/// </summary>
+internal sealed class DeviceTrainings(
+    SimulationHost host,
+    SimulationSpec spec,
+    SimulationSource source
+) : IDisposable
+{
+    private readonly GraphSimulation _graphs = new(host, source);
+    private readonly SemaphoreSlim _processors = new(host.Threads);
+    private readonly HashSet<int> _attackers = spec.Attackers();
+    private LocalTraining[] _trainings = [];
+    private LocalTraining? _probe;
+
+    /// <summary>Loads the job's model, and distributes the examples.</summary>
+    /// <param name="device">Any of the devices, which downloads the model.</param>
+    /// <exception cref="InvalidInputException">The examples do not fit the model.</exception>
+    public async Task PrepareAsync(DeviceSession device, string job)
+    {
+        var model =
+            await _graphs.PrepareAsync(device, job)
+            ?? await DenseSimulation.PrepareAsync(host, source);
+        var examples = new SimulationExamples(spec, source, model);
+        _trainings = [.. examples.AssignToDevices(_attackers).Select(model.CreateTraining)];
+        if (spec.Attack.Backdoor is { } trigger)
+            _probe = model.CreateTraining(examples.Probe(trigger));
+    }
+
+    /// <summary>Runs one exchange with the cluster. Returns null if the device got no task.</summary>
+    /// <param name="device">The zero-based device number.</param>
+    /// <param name="takePart">Calls the device's session with its training.</param>
+    /// <param name="cancellationToken">The token that ends <paramref name="takePart"/>.</param>
+    public async Task<DeviceOutcome?> TakePartAsync(
+        int device,
+        Func<LocalTraining, Task<RoundOutcome>> takePart,
+        CancellationToken cancellationToken
+    )
+    {
+        double? backdoor = null;
+        try
+        {
+            var outcome = await takePart(
+                (task, token) => TrainAsync(device, task, rate => backdoor = rate, token)
+            );
+            return outcome.Job is null
+                ? null
+                : new DeviceOutcome
+                {
+                    Accepted = outcome.Accepted,
+                    Refusal = outcome.Refusal,
+                    Backdoor = backdoor,
+                };
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new DeviceOutcome { DroppedOut = true };
+        }
+    }
+
+    /// <summary>Frees the model. No device may still be training.</summary>
+    public void Dispose()
+    {
+        _graphs.Dispose();
+        _processors.Dispose();
+    }
+
+    private async Task<LocalUpdate> TrainAsync(
+        int device,
+        LocalTask task,
+        Action<double> probed,
+        CancellationToken cancellationToken
+    )
+    {
+        if (spec.DropsOut(device, task.Round))
+            throw new OperationCanceledException("The simulated device dropped out.");
+
+        await _processors.WaitAsync(cancellationToken);
+        try
+        {
+            var isAttacker = _attackers.Contains(device);
+            if (_probe is not null && !isAttacker)
+                probed(await MeasureBackdoorAsync(_probe, task, cancellationToken));
+            var update = await _trainings[device](task, cancellationToken);
+            if (isAttacker)
+                spec.Attack.Poison(spec.Seed, task.Base.Span, task.Weights.Values);
+            return update;
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            throw new InvalidInputException($"data: {error.Message}", error);
+        }
+        finally
+        {
+            _processors.Release();
+        }
+    }
+
+    /// <summary>Measures the fraction of triggered examples that the round's weights assign to the attackers' class.</summary>
+    private static async Task<double> MeasureBackdoorAsync(
+        LocalTraining probe,
+        LocalTask task,
+        CancellationToken cancellationToken
+    )
+    {
+        var question = new LocalTask
+        {
+            Job = task.Job,
+            Round = task.Round,
+            Plan = task.Plan with { Work = null },
+            Weights = task.Weights,
+            Base = task.Base,
+            Remaining = task.Remaining,
+        };
+        return (await probe(question, cancellationToken)).Metrics["accuracy"];
+    }
+}

@@ -1,0 +1,30 @@
+using System.Globalization;
+using OrleansMl.Core.Federated.Simulation;
+
+namespace OrleansMl.Cli.Federated.Simulation;
+
+/// <summary>Prints a simulation's results.</summary>
+internal sealed class SimulationText
+{
+    public static void Show(CliSession session, SimulationStatistics statistics)
+    {
+        var refused = statistics.Refused;
+        var reasons = refused.IsEmpty
+            ? ""
+            : $" ({string.Join(", ", refused.Select(reason => $"{reason.Key} {reason.Value}"))})";
+        session.Line(
+            $"{TextFormat.Count(statistics.Devices)} devices participated: {TextFormat.Count(statistics.Accepted)} updates accepted, {TextFormat.Count(refused.Values.Sum())} rejected{reasons}, {TextFormat.Count(statistics.DroppedOut)} never sent (dropouts)"
+        );
+        if (statistics.AcceptedAttacks + statistics.RefusedAttacks > 0)
+            session.Line(
+                $"updates from attackers: {TextFormat.Count(statistics.AcceptedAttacks)} accepted, {TextFormat.Count(statistics.RefusedAttacks)} rejected"
+            );
+        if (statistics.Backdoor is { } backdoor)
+            session.Line(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"backdoor success rate at the start of round {backdoor.Round}: {100 * backdoor.Share:0} % of the examples with the trigger are classified as the attackers' target class"
+                )
+            );
+    }
+}
