@@ -283,6 +283,7 @@ public sealed class TorchTrainingEngine
                 .. plan.Notes,
                 .. placement.Notes,
                 .. copies.Notes,
+                .. preflights.Select(preflight => preflight.PaddingWarning).OfType<string>(),
                 .. trainer.Notes,
                 .. batcher.IsValueCreated ? batcher.Value.Notes : [],
                 .. BaselineNotes.Of(
@@ -329,10 +330,13 @@ public sealed class TorchTrainingEngine
             return tables;
         }
 
-        // One check per run is enough, so resumed attempts and followers skip it.
+        // One check per run is enough, so resumed attempts and followers skip it, unless its warning would be lost.
         void CheckGraph(TrainingTables tables)
         {
-            if (job is not { ResumeFrom: null, Part.Follows: false })
+            var mayWarn = plan.Model.Inputs.Any(input =>
+                input.Transform is TensorTransform { IsPadValueSet: true }
+            );
+            if (job.Part.Follows || (job.ResumeFrom is not null && !mayWarn))
                 return;
 
             foreach (var preflight in preflights)

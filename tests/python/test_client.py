@@ -97,7 +97,7 @@ def test_every_lossy_conversion_is_reported(client):
     [
         (pd.DataFrame({"mixed": [1, "a"]}), "'mixed' holds values of type int, str"),
         (pd.DataFrame({"tags": [["a"], ["b"]]}), "'tags' holds values of type list"),
-        (pd.DataFrame({"ragged": [[1], [1, 2]]}), "equally long"),
+        (pd.DataFrame({"gaps": [[1, None], [1, 2]]}), "'gaps' holds values of type list"),
         (pd.DataFrame([[1, 2]], columns=[1, "1"]), "'1' is repeated"),
     ],
 )

@@ -26,7 +26,7 @@ internal sealed class MySqlTables : TableDialect
             ColumnKind.Number => "double",
             ColumnKind.Boolean => "boolean",
             ColumnKind.Date => "datetime(6)",
-            ColumnKind.Vector => "json",
+            ColumnKind.Vector or ColumnKind.Tensor => "json",
             _ => "longtext CHARACTER SET utf8mb4",
         };
 

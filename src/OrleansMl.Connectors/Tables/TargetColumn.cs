@@ -27,6 +27,9 @@ internal sealed record TargetColumn(DatasetColumn Source, string Name, string Ty
             ColumnKind.Vector => FormatVector(
                 new ArraySegment<float>(values.Vectors!, row * Source.Shape[0], Source.Shape[0])
             ),
+            ColumnKind.Tensor => IsArray
+                ? values.Tensors![row]?.ToString().Replace('[', '{').Replace(']', '}')
+                : values.Tensors![row]?.ToString(),
             _ => IsBinary && values.Texts![row] is { } hex ? ParseHex(hex) : values.Texts![row],
         };
 

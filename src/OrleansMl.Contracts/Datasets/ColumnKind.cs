@@ -37,4 +37,10 @@ public enum ColumnKind
     /// holds the file itself.
     /// </summary>
     ImageFile = 7,
+
+    /// <summary>
+    /// An array of any rank, whose elements are 64-bit integers or 32-bit floats (<see cref="DatasetColumn.Datatype"/>).
+    /// <see cref="DatasetColumn.Shape"/> gives its dimensions, with -1 for a length that varies by row.
+    /// </summary>
+    Tensor = 8,
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>Statistics of one column in one split. For an image column, the statistics are computed over all pixel values, scaled to [0, 1].</summary>
@@ -61,4 +63,19 @@ public sealed record ColumnStatistics
     /// <summary>The largest value of an integer or date column, as a string.</summary>
     [Id(11)]
     public string? MaximumText { get; init; }
+
+    /// <summary>The smallest length of each dimension of a tensor column; null for other columns.</summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? MinimumShape { get; init; }
+
+    /// <summary>The largest length of each dimension of a tensor column; null for other columns.</summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? MaximumShape { get; init; }
+
+    /// <summary>The number of elements in all rows of a tensor column; null for other columns.</summary>
+    [Id(14)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Elements { get; init; }
 }

@@ -16,8 +16,8 @@ public sealed record DatasetColumn
     public required ColumnKind Kind { get; init; }
 
     /// <summary>
-    /// The dimensions of each value: height, width and channels for an image, or the length for a vector. The shape is empty for all other
-    /// column types.
+    /// The dimensions of each value: height, width and channels for an image, the length for a vector, or a tensor's dimensions,
+    /// with -1 for a length that varies by row. The shape is empty for all other column types.
     /// </summary>
     [Id(2)]
     public IReadOnlyList<int> Shape { get; init; } = [];
@@ -45,4 +45,9 @@ public sealed record DatasetColumn
     [Id(6)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Unit { get; init; }
+
+    /// <summary>The type of a tensor's elements: <c>INT64</c> or <c>FP32</c>. <c>INT64</c> for a vector that was imported from integers, and otherwise null.</summary>
+    [Id(7)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datatype { get; init; }
 }

@@ -22,7 +22,7 @@ internal static class ColumnProfiler
         var measure = column.Kind switch
         {
             _ when categories is not null => ProfileMeasure.Category,
-            ColumnKind.Text => ProfileMeasure.Length,
+            ColumnKind.Text or ColumnKind.Tensor => ProfileMeasure.Length,
             ColumnKind.Image or ColumnKind.Vector => ProfileMeasure.Mean,
             _ => ProfileMeasure.Value,
         };
@@ -44,7 +44,7 @@ internal static class ColumnProfiler
         {
             ColumnKind.Text when IsFreeText(groups.MaxBy(group => group.Count)!) => null,
             ColumnKind.Text or ColumnKind.Boolean => CountTexts(groups),
-            ColumnKind.Image or ColumnKind.Vector => null,
+            ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor => null,
             ColumnKind.ImageFile => [],
             _ => CountFewNumbers(groups),
         };

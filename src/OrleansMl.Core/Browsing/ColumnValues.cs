@@ -27,7 +27,7 @@ internal sealed class ColumnValues(DatasetColumn column)
     /// <summary>Whether some values are absent from <see cref="Categories"/>.</summary>
     public bool IsTruncated { get; private set; }
 
-    /// <summary>One number per value, ascending: the value itself, the length of a text, or the mean of an image or vector.</summary>
+    /// <summary>One number per value, ascending: the value itself, the length of a text or tensor, or the mean of an image or vector.</summary>
     public ReadOnlySpan<double> Sorted
     {
         get
@@ -94,6 +94,7 @@ internal sealed class ColumnValues(DatasetColumn column)
             ColumnKind.Boolean => values.Booleans![row] ? 1 : 0,
             ColumnKind.Text => values.Texts![row]?.Length ?? double.NaN,
             ColumnKind.ImageFile => values.Texts![row] is null ? double.NaN : 0,
+            ColumnKind.Tensor => values.Tensors![row]?.Length ?? double.NaN,
             ColumnKind.Image => Mean(values.Pixels.AsSpan(row * _width, _width)),
             _ => Mean(values.Vectors.AsSpan(row * _width, _width)),
         };

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Core.Browsing;
@@ -21,6 +22,9 @@ public sealed record ShownCell(string? Text, string? Image = null)
         {
             ColumnKind.Image => OfImage(column.Shape, values.Pixels!, row),
             ColumnKind.Vector => OfVector(column.Shape[0], values.Vectors!, row),
+            ColumnKind.Tensor when values.Tensors![row] is { } cell => new(
+                TensorText.Format(cell, MaxElements)
+            ),
             ColumnKind.Number when double.IsNaN(values.Numbers![row]) => new(Text: null),
             ColumnKind.Number => new(values.Numbers![row].ToString(CultureInfo.InvariantCulture)),
             _ => new(Shorten(CategoryText.Of(column, values, row), MaxCharacters)),

@@ -13,6 +13,8 @@ public static class CategoryText
         ArgumentNullException.ThrowIfNull(values);
         if (values.Texts is { } texts)
             return texts[row];
+        if (values.Tensors is { } tensors)
+            return tensors[row]?.ToString();
         if (values.Missing?[row] ?? false)
             return null;
         if (values.Booleans is { } flags)

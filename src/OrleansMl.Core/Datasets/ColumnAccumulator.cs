@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -19,6 +20,8 @@ internal sealed class ColumnAccumulator(
     private readonly Dictionary<string, long> _texts = [];
     private readonly Dictionary<long, long> _integers = [];
     private readonly long[] _pixels = new long[column.Kind == ColumnKind.Image ? 256 : 0];
+    private readonly TensorExtents? _extents =
+        column.Kind is ColumnKind.Tensor ? new(column.Name) : null;
     private long _false;
     private long _true;
     private bool _truncated;
@@ -106,11 +109,35 @@ internal sealed class ColumnAccumulator(
             _sketch.Add(values[i]);
     }
 
+    public void AddTensor(TensorCell cell)
+    {
+        _extents!.Add(cell);
+        if (cell.Integers is not { } integers)
+        {
+            AddVector(cell.Floats);
+            return;
+        }
+
+        Count++;
+        var step = Math.Max(1, integers.Length / ElementsPerRow);
+        foreach (var (i, value) in integers.Index())
+        {
+            AddMoments(value, value);
+            (_minInteger, _maxInteger) = (
+                Math.Min(_minInteger, value),
+                Math.Max(_maxInteger, value)
+            );
+            if (i % step == Count % step)
+                _sketch?.Add(value);
+        }
+    }
+
     public ColumnStatistics ToStatistics()
     {
         var (moments, minimum, maximum) =
             column.Kind == ColumnKind.Image ? OfPixels() : (_moments, _minimum, _maximum);
         var known = moments.Count > 0;
+        var isInteger = _minInteger <= _maxInteger && _extents is not { HasFloats: true };
         return ValueCounts.Trim(
             new ColumnStatistics
             {
@@ -119,13 +146,16 @@ internal sealed class ColumnAccumulator(
                 Missing = Missing,
                 Minimum = known ? minimum : null,
                 Maximum = known ? maximum : null,
-                MinimumText = _minInteger <= _maxInteger ? Text(_minInteger) : null,
-                MaximumText = _minInteger <= _maxInteger ? Text(_maxInteger) : null,
+                MinimumText = isInteger ? Text(_minInteger) : null,
+                MaximumText = isInteger ? Text(_maxInteger) : null,
                 Mean = known ? _origin + moments.Mean : null,
                 StandardDeviation = known ? moments.StandardDeviation : null,
                 Values = [.. ValueCounts.Sort(Values())],
                 ValuesTruncated = _truncated,
                 Quantiles = Quantiles(),
+                MinimumShape = _extents?.Minimum,
+                MaximumShape = _extents?.Maximum,
+                Elements = _extents?.Elements,
             },
             limits
         );

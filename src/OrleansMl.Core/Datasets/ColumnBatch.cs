@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -23,6 +24,9 @@ public sealed record ColumnBatch
     /// <summary>Vector: a fixed number of floats per row, stored contiguously.</summary>
     public float[]? Vectors { get; init; }
 
+    /// <summary>Tensor: one value per row, null if missing.</summary>
+    public TensorCell?[]? Tensors { get; init; }
+
     /// <summary>The missing-value mask of a nullable Integer or Boolean column.</summary>
     public bool[]? Missing { get; init; }
 
@@ -32,6 +36,7 @@ public sealed record ColumnBatch
         {
             ColumnKind.Number => new() { Numbers = new double[rows] },
             ColumnKind.Text or ColumnKind.ImageFile => new() { Texts = new string?[rows] },
+            ColumnKind.Tensor => new() { Tensors = new TensorCell?[rows] },
             ColumnKind.Boolean => new() { Booleans = new bool[rows], Missing = new bool[rows] },
             ColumnKind.Integer or ColumnKind.Date => new()
             {
@@ -59,6 +64,7 @@ public sealed record ColumnBatch
                 Texts = Join(parts, part => part.Texts),
                 Pixels = Join(parts, part => part.Pixels),
                 Vectors = Join(parts, part => part.Vectors),
+                Tensors = Join(parts, part => part.Tensors),
                 Missing = Join(parts, part => part.Missing),
             };
     }

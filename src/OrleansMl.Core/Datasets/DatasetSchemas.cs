@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -9,7 +10,7 @@ public static class DatasetSchemas
     public static string Describe(DatasetColumn column) =>
         column.Shape.Count == 0
             ? $"{column.Kind}"
-            : $"{column.Kind} {string.Join('x', column.Shape)}";
+            : $"{column.Kind} {string.Join('x', column.Shape.Select(length => length < 0 ? "?" : $"{length}"))}{(column is { Kind: ColumnKind.Tensor, Datatype: { } datatype } ? $" {datatype}" : "")}";
 
     /// <summary>Returns the schema after appending rows with the schema <paramref name="added"/>: the parent's columns, nullable if either side is.</summary>
     /// <exception cref="InvalidInputException">A column is missing, extra, or of another kind or shape; the message names it.</exception>
@@ -37,11 +38,20 @@ public static class DatasetSchemas
                     {
                         Nullable = expected.Nullable || got.Nullable,
                     };
+                if (
+                    got.Kind is ColumnKind.Tensor
+                    && expected.Kind is ColumnKind.Tensor or ColumnKind.Vector
+                )
+                    return TensorColumns.Unmeasured(expected);
                 if (got.Kind != expected.Kind || !got.Shape.SequenceEqual(expected.Shape))
                     throw new InvalidInputException(
                         $"Cannot append to {parent.Id}: column '{expected.Name}' must be {Describe(expected)}, got {Describe(got)}."
                     );
-                return expected with { Nullable = expected.Nullable || got.Nullable };
+                return expected with
+                {
+                    Nullable = expected.Nullable || got.Nullable,
+                    Datatype = got.Datatype == expected.Datatype ? got.Datatype : null,
+                };
             }),
         ];
     }

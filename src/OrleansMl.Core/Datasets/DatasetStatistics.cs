@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -123,7 +124,6 @@ public sealed class DatasetStatistics
         StatisticsLimits limits
     )
     {
-        // Weighting by rows equals weighting by elements, since all rows of an image or vector column have the same size.
         var moments = MomentsOf(a).Combine(MomentsOf(b));
         var known = moments.Count > 0;
         // An Integer column widened to Number loses its value counts.
@@ -150,6 +150,9 @@ public sealed class DatasetStatistics
                 MaximumText = Extreme(a, b, c => c.MaximumText, 1),
                 Mean = known ? moments.Mean : null,
                 StandardDeviation = known ? moments.StandardDeviation : null,
+                MinimumShape = TensorExtents.Merge(a.MinimumShape, b.MinimumShape, Math.Min),
+                MaximumShape = TensorExtents.Merge(a.MaximumShape, b.MaximumShape, Math.Max),
+                Elements = a.Elements + b.Elements,
                 Values = counted ? ValueCounts.Combine(a.Values, b.Values) : [],
                 ValuesTruncated = counted && (a.ValuesTruncated || b.ValuesTruncated),
             },
@@ -168,8 +171,8 @@ public sealed class DatasetStatistics
         int sign
     )
     {
-        if (a.Count == 0 || b.Count == 0)
-            return of(a.Count == 0 ? b : a);
+        if (WeightOf(a) == 0 || WeightOf(b) == 0)
+            return of(WeightOf(a) == 0 ? b : a);
         if (of(a) is not { } x || of(b) is not { } y)
             return null;
         var order =
@@ -191,9 +194,12 @@ public sealed class DatasetStatistics
         return unknown || max == 0 ? [] : QuantilePoints.Combine(a.Quantiles, b.Quantiles, max);
     }
 
+    // Weighting by rows equals weighting by elements unless the rows differ in size.
+    private static long WeightOf(ColumnStatistics column) => column.Elements ?? column.Count;
+
     private static Moments MomentsOf(ColumnStatistics column) =>
         column.Mean is { } mean
-            ? Moments.Of(column.Count, mean, column.StandardDeviation ?? 0)
+            ? Moments.Of(WeightOf(column), mean, column.StandardDeviation ?? 0)
             : default;
 
     private void AddColumn(
@@ -233,6 +239,9 @@ public sealed class DatasetStatistics
                     break;
                 case ColumnKind.Vector:
                     sum.AddVector(values.Vectors.AsSpan(row * width, width));
+                    break;
+                case ColumnKind.Tensor when values.Tensors![row] is { } cell:
+                    sum.AddTensor(cell);
                     break;
                 default:
                     sum.AddMissing();

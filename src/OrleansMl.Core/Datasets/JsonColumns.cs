@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -76,6 +77,8 @@ public sealed class JsonColumns
                 };
             case ColumnKind.Text:
                 return new() { Texts = [.. values.Select(Text)] };
+            case ColumnKind.Tensor:
+                return new() { Tensors = [.. values.Select(value => ReadTensor(column, value))] };
             case ColumnKind.Boolean:
                 var flags = values
                     .Select(v => CountIfUnparsable(column, v, Flag(column, v)))
@@ -172,6 +175,14 @@ public sealed class JsonColumns
         : text is "true" or "1" || text == CategoryText.Of(column, true) ? true
         : text is "false" or "0" || text == CategoryText.Of(column, false) ? false
         : null;
+
+    private TensorCell? ReadTensor(DatasetColumn column, JsonElement? value)
+    {
+        var cell = TensorText.Parse(Text(value), new TensorBuilder());
+        if (cell is null)
+            CountIfUnparsable<double>(column, value, null);
+        return cell;
+    }
 
     /// <summary>Reads an image or vector from nested or flat arrays.</summary>
     private IEnumerable<double> Elements(

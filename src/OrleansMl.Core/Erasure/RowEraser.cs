@@ -24,7 +24,7 @@ public sealed class RowEraser(ErasedValues values, IReadOnlyList<DatasetColumn> 
 
     /// <summary>Returns whether a column's type can hold an identifier.</summary>
     public static bool IsSearchable(DatasetColumn column) =>
-        column.Kind is not (ColumnKind.Image or ColumnKind.Vector);
+        column.Kind is not (ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor);
 
     /// <summary>Marks the rows that belong to an erased entity.</summary>
     public bool[] FindRows(DatasetBatch batch)

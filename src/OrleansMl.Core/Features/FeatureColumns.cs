@@ -12,7 +12,13 @@ public static class FeatureColumns
 
     /// <summary>Checks whether a kind can represent missing values, as unseen keys require.</summary>
     public static bool Holds(ColumnKind kind) =>
-        kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
+        kind
+            is not (
+                ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+            );
 
     /// <summary>Finds a timestamp column.</summary>
     /// <exception cref="InvalidInputException">The column does not exist or has another kind.</exception>
@@ -43,6 +49,7 @@ public static class FeatureColumns
                     or ColumnKind.Image
                     or ColumnKind.ImageFile
                     or ColumnKind.Vector
+                    or ColumnKind.Tensor
             } other => throw new InvalidInputException(
                 $"Column '{name}' of {table} holds {Describe(other.Kind)}, which cannot be used as entity keys. Keys must be strings, integers, dates or booleans."
             ),

@@ -17,4 +17,22 @@ internal static class RowShapes
             _ => null,
         };
     }
+
+    /// <summary>Returns the dimensions of one row that hold a tensor; null if there are none. Only a flat tensor is reshaped, and only axes of length 1 are added or removed.</summary>
+    public static List<long>? Fit(IReadOnlyList<long> row, IReadOnlyList<int> shape)
+    {
+        List<long> given = [.. shape.Select(length => (long)length)];
+        if (row.Count == given.Count)
+            return row.Zip(given).All(size => size.First < 0 || size.First == size.Second)
+                ? given
+                : null;
+
+        var fitted = Fit(row, given.Aggregate(1L, (product, length) => product * length));
+        return
+            given.Count == 1
+            || fitted?.Where(size => size != 1).SequenceEqual(given.Where(size => size != 1))
+                is true
+            ? fitted
+            : null;
+    }
 }

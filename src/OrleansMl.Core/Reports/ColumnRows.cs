@@ -10,7 +10,7 @@ public static class ColumnRows
     public static int WidthOf(DatasetColumn column)
     {
         ArgumentNullException.ThrowIfNull(column);
-        return column.Shape.Aggregate(1, (product, length) => product * length);
+        return column.Shape.Aggregate(1, (product, length) => product * Math.Abs(length));
     }
 
     /// <summary>Copies some rows, given by their positions, which may repeat.</summary>
@@ -24,6 +24,7 @@ public static class ColumnRows
             Integers = Copy(values.Integers, 1),
             Booleans = Copy(values.Booleans, 1),
             Texts = Copy(values.Texts, 1),
+            Tensors = Copy(values.Tensors, 1),
             Missing = Copy(values.Missing, 1),
             Pixels = Copy(values.Pixels, width),
             Vectors = Copy(values.Vectors, width),

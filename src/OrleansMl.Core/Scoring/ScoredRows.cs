@@ -35,6 +35,7 @@ internal sealed record ScoredRows(
             Texts = Take(values.Texts, 1),
             Pixels = Take(values.Pixels, width),
             Vectors = Take(values.Vectors, width),
+            Tensors = Take(values.Tensors, 1),
             Missing = Take(values.Missing, 1),
         };
     }

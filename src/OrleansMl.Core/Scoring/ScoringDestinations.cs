@@ -65,7 +65,7 @@ public static class ScoringDestinations
         var key = destination.Key.Distinct().Select(name => Find(result, name, "key")).ToList();
         if (
             key.Count < destination.Key.Count
-            || key.Exists(column => column.Kind is ColumnKind.Vector)
+            || key.Exists(column => column.Kind is ColumnKind.Vector or ColumnKind.Tensor)
         )
             throw new InvalidInputException(
                 $"write_to.key: expected distinct columns of single values, got {string.Join(", ", destination.Key)}."

@@ -90,7 +90,7 @@ public sealed class DatasetInputs
         return new DatasetInputs(matched, columns) { Note = note };
     }
 
-    /// <summary>Splits rows into the parts for one call of the model each, with a bounded size of image files per part.</summary>
+    /// <summary>Splits rows into the parts for one call of the model each, with one shape per tensor column and a bounded size of image files per part.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
     /// <param name="rows">The rows' positions in the batch.</param>
     /// <param name="maxRows">The most rows per part. Models with preprocessing get fewer.</param>
@@ -100,6 +100,18 @@ public sealed class DatasetInputs
         int[] rows,
         int maxRows,
         IImageFiles? images = null
+    ) =>
+        Columns.Any(column => column.Kind is ColumnKind.Tensor)
+            ? TensorCells
+                .SplitByShape([.. columns.Take(Columns.Count)], rows)
+                .SelectMany(part => SplitByLimits(columns, part, maxRows, images))
+            : SplitByLimits(columns, rows, maxRows, images);
+
+    private IEnumerable<int[]> SplitByLimits(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        int maxRows,
+        IImageFiles? images
     )
     {
         if (_signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile))

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Tensors;
@@ -26,7 +27,7 @@ public static class GraphRequest
 
     private static InferenceTensor Of(GraphInput input, List<InferenceTensor> features)
     {
-        if (input.Preprocessing is not null)
+        if (input.Preprocessing is not null || input.Layout is not null)
             return features[0] with { Name = input.Tensor.Name };
 
         var rows = (int)features[0].Shape[0];
@@ -54,5 +55,26 @@ public static class GraphRequest
             Shape = [rows, .. input.RowShape],
             Data = data,
         };
+    }
+
+    /// <summary>Returns rows of a tensor column as a graph's input.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The rows differ in shape, or the input cannot take them.</exception>
+    public static InferenceTensor Of(GraphInput input, string column, TensorCell?[] cells)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        ArgumentNullException.ThrowIfNull(cells);
+        List<CellNote> rejected = [];
+        var tensor = TensorCells.Stack(
+            new ModelInput(input.Tensor),
+            column,
+            cells,
+            [.. Enumerable.Range(0, cells.Length)],
+            rejected
+        );
+        return rejected is [var first, ..]
+            ? throw new Contracts.InvalidInputException(
+                $"The graph's input '{input.Tensor.Name}' cannot take a row of the dataset: {first.Text}."
+            )
+            : tensor;
     }
 }

@@ -161,7 +161,10 @@ public static class ImportedColumns
             .ToHashSet();
         List<string> columns =
         [
-            .. table.Schema.Select(column => column.Name).Where(name => !targets.Contains(name)),
+            .. table
+                .Schema.Where(column => !table.IsFile || column.Kind is not ColumnKind.Tensor)
+                .Select(column => column.Name)
+                .Where(name => !targets.Contains(name)),
         ];
         if (FindOrderObstacle(columns, width, table) is { } obstacle)
             throw new InvalidInputException(

@@ -47,6 +47,13 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             return _image is not null && input.Signature.Datatype is "UINT8" or "FP32";
 
         var inner = shape.Skip(1).ToList();
+        if (column.Kind is ColumnKind.Tensor)
+            return input is { Size: > 0, IsDate: false, Signature.Datatype: not "BF16" }
+                && (
+                    column.Shape.Any(length => length < 0)
+                    || RowShapes.Fit(inner, column.Shape) is not null
+                );
+
         var elements = column.Shape.Aggregate(1L, (product, d) => product * d);
         var isShaped =
             inner.TrueForAll(d => d >= 0)
@@ -86,23 +93,25 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         List<CellNote>? imputed = null,
         IImageFiles? images = null
     ) =>
-        new()
-        {
-            Name = input.Signature.Name,
-            Datatype = input.Signature.Datatype,
-            Shape = [rows.Length, .. Inner()],
-            Data = column.Kind switch
+        values.Tensors is { } cells
+            ? TensorCells.Stack(input, column.Name, cells, rows, rejected)
+            : new()
             {
-                ColumnKind.Image => Wide((ReadOnlySpan<byte>)values.Pixels, rows),
-                ColumnKind.Vector when input.Signature.Datatype is "FP32" or "FP64" => Wide(
-                    (ReadOnlySpan<float>)values.Vectors,
-                    rows
-                ),
-                ColumnKind.Vector => Elements(values.Vectors, rows, rejected),
-                ColumnKind.ImageFile => Files(values, rows, rejected, images),
-                _ => Cells(values, rows, rejected, unseen, imputed),
-            },
-        };
+                Name = input.Signature.Name,
+                Datatype = input.Signature.Datatype,
+                Shape = [rows.Length, .. Inner()],
+                Data = column.Kind switch
+                {
+                    ColumnKind.Image => Wide((ReadOnlySpan<byte>)values.Pixels, rows),
+                    ColumnKind.Vector when input.Signature.Datatype is "FP32" or "FP64" => Wide(
+                        (ReadOnlySpan<float>)values.Vectors,
+                        rows
+                    ),
+                    ColumnKind.Vector => Elements(values.Vectors, rows, rejected),
+                    ColumnKind.ImageFile => Files(values, rows, rejected, images),
+                    _ => Cells(values, rows, rejected, unseen, imputed),
+                },
+            };
 
     private IEnumerable<long> Inner()
     {
@@ -212,7 +221,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                         rows[i],
                         column.Name,
                         mayBeRounded
-                            ? $"'{column.Name}' contains {value:F0}, expected an integer below 16,777,216: vectors are stored as 32-bit floats, which round larger ones"
+                            ? $"'{column.Name}' contains {value:F0}, expected an integer below 16,777,216: vectors are stored as 32-bit floats, which round larger ones; import the column again as a tensor"
                             : $"'{column.Name}' contains {value}, expected {input.Expected}"
                     )
                 );

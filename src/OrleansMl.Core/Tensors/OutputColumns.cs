@@ -5,12 +5,13 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Tensors;
 
 /// <summary>
 /// Maps model outputs to columns losslessly. Scalars become Number or Integer, booleans Boolean, BYTES Text, and several FP32 or FP16 values
-/// per row a Vector.
+/// per row a Vector. Several integers per row, and shapes that vary, become a Tensor.
 /// </summary>
 public sealed class OutputColumns
 {
@@ -77,9 +78,25 @@ public sealed class OutputColumns
             or "INT64" when width == 1 => ColumnKind.Integer,
             _ => null,
         };
+        if (
+            output.Shape is [< 0, _, ..]
+            && (!known || kind is null)
+            && output.Datatype is "FP32" or "FP16" or "INT32" or "INT64"
+        )
+            return new DatasetColumn
+            {
+                Name = prefix + output.Name,
+                Kind = ColumnKind.Tensor,
+                Shape = inner.ConvertAll(length =>
+                    length < 1 ? TensorColumns.Variable : (int)length
+                ),
+                Datatype = output.Datatype is "FP32" or "FP16"
+                    ? TensorColumns.Floats
+                    : TensorColumns.Integers,
+            };
         if (!known || kind is null || width > int.MaxValue)
             throw new InvalidInputException(
-                $"The model's output '{output.Name}' ({output.Datatype} [{string.Join(", ", output.Shape)}]) cannot be stored as a column: expected one value per row or a fixed-length FP32 vector. Wrap the model in a pipeline that selects the values you need."
+                $"The model's output '{output.Name}' ({output.Datatype} [{string.Join(", ", output.Shape)}]) cannot be stored as a column: expected one value per row, or several of the type FP32, FP16, INT32 or INT64. Wrap the model in a pipeline that selects the values you need."
             );
         return new DatasetColumn
         {
@@ -92,6 +109,9 @@ public sealed class OutputColumns
 
     private static ColumnBatch Values(InferenceTensor tensor, DatasetColumn column, int rows)
     {
+        if (column.Kind is ColumnKind.Tensor)
+            return new ColumnBatch { Tensors = Cells(tensor, column, rows) };
+
         var data = tensor.Data.Span;
         var width = column.Shape.Count == 0 ? 1 : column.Shape[0];
         var size = TensorDatatypes.SizeOf(tensor.Datatype) ?? 0;
@@ -123,6 +143,23 @@ public sealed class OutputColumns
             default:
                 return new ColumnBatch { Integers = Integers(tensor, data) };
         }
+    }
+
+    private static TensorCell[] Cells(InferenceTensor tensor, DatasetColumn column, int rows)
+    {
+        int[] shape = [.. tensor.Shape.Skip(1).Select(length => (int)length)];
+        var size = tensor.Data.Length / Math.Max(1, rows);
+        return
+        [
+            .. Enumerable
+                .Range(0, rows)
+                .Select(row => tensor.Data.Slice(row * size, size))
+                .Select(data =>
+                    column.Datatype is TensorColumns.Integers
+                        ? new TensorCell(shape, Integers(tensor, data.Span))
+                        : new TensorCell(shape, Singles(tensor.Datatype, data.Span))
+                ),
+        ];
     }
 
     private static float[] Singles(string datatype, ReadOnlySpan<byte> data) =>

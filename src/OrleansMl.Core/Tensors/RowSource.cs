@@ -32,6 +32,8 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
     public DatasetColumn ReadFor(Contracts.Models.TensorSignature tensor, DatasetColumn column)
     {
         ArgumentNullException.ThrowIfNull(column);
+        if (IsFile && column.Kind is ColumnKind.Tensor && tensor.Datatype is TensorDatatypes.Bytes)
+            column = column with { Shape = [] };
         if (!IsFile || column.Shape.Count > 0 || column.Kind is ColumnKind.ImageFile)
             return column;
 

@@ -146,6 +146,7 @@ public sealed class TableInputs
             ColumnKind.Integer => "an integer",
             ColumnKind.Boolean => "true or false",
             ColumnKind.Date => "a date",
+            ColumnKind.Tensor => "a list of numbers such as [1, 2, 3]",
             ColumnKind.ImageFile =>
                 "the path of an existing image file within the size limit (Data:MaxBytesPerValue)",
             _ => "a number",

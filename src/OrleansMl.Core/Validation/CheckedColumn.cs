@@ -88,7 +88,13 @@ internal sealed class CheckedColumn
 
     /// <summary>Whether the column is scalar. Images and vectors are checked by their statistics only.</summary>
     public bool IsSingle =>
-        Column.Kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
+        Column.Kind
+            is not (
+                ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+            );
 
     public double Least { get; } = double.NegativeInfinity;
 

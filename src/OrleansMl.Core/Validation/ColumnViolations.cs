@@ -59,16 +59,21 @@ internal sealed class ColumnViolations(CheckedColumn column)
     private void CheckRange(DatasetColumn own, DatasetBatch batch, ColumnBatch values)
     {
         var width = own.Shape.Aggregate(1, (a, b) => a * b);
-        for (var i = 0; i < batch.Rows * width; i++)
+        for (var row = 0; row < batch.Rows; row++)
+        for (
+            var i = 0;
+            i < (values.Tensors is null ? width : values.Tensors[row]?.Length ?? 0);
+            i++
+        )
         {
+            var at = (row * width) + i;
             var number =
-                values.Vectors?[i] ?? values.Pixels?[i] ?? CheckedColumn.NumberOf(values, i);
+                values.Tensors?[row]![i]
+                ?? values.Vectors?[at]
+                ?? values.Pixels?[at]
+                ?? CheckedColumn.NumberOf(values, at);
             if (number < column.Expected.Least || number > column.Expected.Most)
-                OutOfRange.Add(
-                    batch,
-                    i / width,
-                    column.IsCategory ? $"{number}" : column.Show(number)
-                );
+                OutOfRange.Add(batch, row, column.IsCategory ? $"{number}" : column.Show(number));
         }
     }
 

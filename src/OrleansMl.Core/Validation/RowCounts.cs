@@ -254,7 +254,13 @@ public sealed class RowCounts
 
     private static bool Fits(CheckedColumn column, DatasetColumn own) =>
         column.IsSingle
-            ? own.Kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector)
+            ? own.Kind
+                is not (
+                    ColumnKind.Image
+                    or ColumnKind.ImageFile
+                    or ColumnKind.Vector
+                    or ColumnKind.Tensor
+                )
                 && (column.IsCategory || IsDate(column.Column) == IsDate(own))
                 && (column.IsCategory || own.Kind is not ColumnKind.Text)
             : own.Kind == column.Column.Kind && own.Shape.SequenceEqual(column.Column.Shape);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
 using Utf8Encoding = System.Text.Encoding;
 
@@ -36,6 +37,8 @@ internal sealed class ColumnEncoder
                 return Write(writer, _booleans, rows, booleans, sizeof(bool));
             case ColumnKind.Text or ColumnKind.ImageFile:
                 return WriteTexts((ColumnWriter<ByteArray>)writer, values.Texts!, rows);
+            case ColumnKind.Tensor:
+                return WriteTensors((ColumnWriter<ByteArray>)writer, values.Tensors!, rows);
             case ColumnKind.Image:
                 return WriteFixed(
                     (ColumnWriter<FixedLenByteArray>)writer,
@@ -125,6 +128,28 @@ internal sealed class ColumnEncoder
             writer.WriteBatch(rows, _levels.AsSpan(0, rows), default, _texts);
         }
         return bytes;
+    }
+
+    private static unsafe long WriteTensors(
+        ColumnWriter<ByteArray> writer,
+        TensorCell?[] cells,
+        int rows
+    )
+    {
+        var total = 0L;
+        foreach (var cell in cells.AsSpan(0, rows))
+        {
+            var bytes = cell?.ToBytes() ?? [];
+            fixed (byte* start = bytes)
+                writer.WriteBatch(
+                    1,
+                    [(short)(cell is null ? 0 : 1)],
+                    default,
+                    [new ByteArray((IntPtr)start, bytes.Length)]
+                );
+            total += bytes.Length;
+        }
+        return total;
     }
 
     private unsafe long WriteFixed(

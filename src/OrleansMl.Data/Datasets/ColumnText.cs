@@ -11,7 +11,13 @@ internal static class ColumnText
 
     /// <summary>Checks whether the kind has a single value per row with a text form.</summary>
     public static bool IsScalar(ColumnKind kind) =>
-        kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
+        kind
+            is not (
+                ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+            );
 
     /// <summary>The value in invariant form, empty when it is missing. Integers and dates are written into the buffer, of <see cref="DatasetDates.LongestText"/> characters or more.</summary>
     public static ReadOnlySpan<char> Of(

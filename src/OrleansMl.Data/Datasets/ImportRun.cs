@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Tables;
@@ -197,17 +198,50 @@ internal sealed class ImportRun : IDisposable
             )
             .ToArray();
         var added = statistics.ToStatistics();
+        List<SplitStatistics> earlier =
+        [
+            .. parent?.Statistics.Select(s =>
+                WithTensors(Widened(s, schema), parent.Schema, schema)
+            )
+                ?? [],
+        ];
         return (
-            nullable,
+            [.. nullable.Select(Measure)],
             parent is null
                 ? added
-                : DatasetStatistics.Combine(
-                    [.. parent.Statistics.Select(s => Widened(s, schema))],
-                    added,
-                    _options.StatisticsLimits
-                )
+                : DatasetStatistics.Combine(earlier, added, _options.StatisticsLimits)
         );
+
+        DatasetColumn Measure(DatasetColumn column, int i) =>
+            column.Kind is not ColumnKind.Tensor
+                ? column
+                : TensorColumns.Measure(
+                    column,
+                    [.. earlier.Concat(added).Select(split => split.Columns[i])],
+                    _request.ColumnKinds.TryGetValue(column.Name, out var requested)
+                        ? requested
+                        : null,
+                    parent?.Schema[i]
+                );
     }
+
+    private static SplitStatistics WithTensors(
+        SplitStatistics split,
+        IReadOnlyList<DatasetColumn> earlier,
+        IReadOnlyList<DatasetColumn> schema
+    ) =>
+        split with
+        {
+            Columns =
+            [
+                .. split.Columns.Select(
+                    (column, i) =>
+                        (earlier[i].Kind, schema[i].Kind) is (ColumnKind.Vector, ColumnKind.Tensor)
+                            ? TensorColumns.Widen(column, earlier[i])
+                            : column
+                ),
+            ],
+        };
 
     // Float columns have no value counts. Drop the earlier integer counts, which would appear to cover all rows.
     internal static SplitStatistics Widened(
@@ -258,6 +292,13 @@ internal sealed class ImportRun : IDisposable
         if (columns.Length > _options.MaxColumns)
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Length}."
+            );
+        if (
+            _request.IsUpgradeOpen
+            && Array.Find(columns, c => c.Kind is ColumnKind.Tensor) is { } tensor
+        )
+            throw new InvalidInputException(
+                $"Dataset '{_request.Name}': column '{tensor.Name}' holds tensors, which the previous release cannot read. Finish the cluster's upgrade first, or remove the column."
             );
         if (columns.Any(c => c.Name == DatasetSplits.ColumnName))
             throw new InvalidInputException(

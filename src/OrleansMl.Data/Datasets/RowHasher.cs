@@ -47,6 +47,9 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
                 var bytes = MemoryMarshal.AsBytes(values.Vectors.AsSpan(row * width, width));
                 bytes.CopyTo(Take(bytes.Length));
                 break;
+            case ColumnKind.Tensor when values.Tensors![row] is { } cell:
+                cell.ToBytes().CopyTo(Take(cell.ByteLength));
+                break;
             default:
                 Take(-1);
                 break;

@@ -96,6 +96,7 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
             ColumnKind.Text or ColumnKind.ImageFile => JsonSerializer.SerializeToElement(
                 values.Texts![row]
             ),
+            ColumnKind.Tensor => JsonElement.Parse(values.Tensors![row]?.ToString() ?? "null"),
             ColumnKind.Image => JsonSerializer.SerializeToElement(
                 ToNested(values.Pixels.AsSpan(row * width, width), column.Shape)
             ),

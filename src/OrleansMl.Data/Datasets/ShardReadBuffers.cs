@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets;
@@ -40,7 +41,17 @@ internal sealed class ShardReadBuffers(int rows)
                     Missing = column.Nullable ? noBoolean : null,
                 };
             case ColumnKind.Text or ColumnKind.ImageFile:
-                return new ColumnBatch { Texts = ReadTexts((ColumnReader<ByteArray>)reader, rows) };
+                return new ColumnBatch
+                {
+                    Texts = ReadValues((ColumnReader<ByteArray>)reader, rows, _cache.Get),
+                };
+            case ColumnKind.Tensor:
+                return new ColumnBatch { Tensors = ReadTensors(reader, column, rows) };
+            case ColumnKind.Vector when reader is ColumnReader<ByteArray>:
+                return new ColumnBatch
+                {
+                    Vectors = ToVectors(ReadTensors(reader, column, rows), column),
+                };
             case ColumnKind.Image:
                 var pixels = new byte[rows * ShardSchema.Width(column)];
                 ReadFixed((ColumnReader<FixedLenByteArray>)reader, pixels, rows);
@@ -142,9 +153,45 @@ internal sealed class ShardReadBuffers(int rows)
         return there;
     }
 
-    private unsafe string?[] ReadTexts(ColumnReader<ByteArray> reader, int rows)
+    private static float[] ToVectors(TensorCell?[] cells, DatasetColumn column)
     {
-        var values = new string?[rows];
+        var length = column.Shape[0];
+        var vectors = new float[cells.Length * length];
+        foreach (var (row, cell) in cells.Index())
+        {
+            if (cell?.Length != length)
+                throw new InvalidDataException(
+                    $"A stored dataset file (shard) is damaged: expected {length} values in '{column.Name}', got {cell?.Length ?? 0}."
+                );
+            for (var i = 0; i < length; i++)
+                vectors[(row * length) + i] = (float)cell[i];
+        }
+        return vectors;
+    }
+
+    private TensorCell?[] ReadTensors(ColumnReader reader, DatasetColumn column, int rows)
+    {
+        if (reader is ColumnReader<ByteArray> tensors)
+            return ReadValues(tensors, rows, TensorCell.FromBytes);
+
+        var length = reader.ColumnDescriptor.TypeLength / sizeof(float);
+        var vectors = new float[rows * length];
+        ReadFixed(
+            (ColumnReader<FixedLenByteArray>)reader,
+            MemoryMarshal.AsBytes(vectors.AsSpan()),
+            rows
+        );
+        return [.. vectors.Chunk(length).Select(vector => TensorColumns.CellOf(column, vector))];
+    }
+
+    private unsafe T?[] ReadValues<T>(
+        ColumnReader<ByteArray> reader,
+        int rows,
+        Func<ReadOnlySpan<byte>, T> decode
+    )
+        where T : class
+    {
+        var values = new T?[rows];
         for (var read = 0; read < rows; )
         {
             // The pointers are valid only until the next read, which may release their page.
@@ -162,7 +209,7 @@ internal sealed class ShardReadBuffers(int rows)
                 if (_levels[row] == 0)
                     continue;
                 var text = _texts[value++];
-                values[read + row] = _cache.Get(
+                values[read + row] = decode(
                     new ReadOnlySpan<byte>((void*)text.Pointer, text.Length)
                 );
             }

@@ -156,7 +156,8 @@ internal sealed class ShardReader : IDatasetReader
             path,
             column.Name,
             ShardSchema.PhysicalTypeOf(column.Kind),
-            ShardSchema.FixedLength(column)
+            ShardSchema.FixedLength(column),
+            isArray: column.Kind is ColumnKind.Vector or ColumnKind.Tensor
         );
 
     private static int Find(
@@ -164,7 +165,8 @@ internal sealed class ShardReader : IDatasetReader
         string path,
         string name,
         PhysicalType type,
-        int length
+        int length,
+        bool isArray = false
     )
     {
         var schema = file.FileMetaData.Schema;
@@ -175,6 +177,12 @@ internal sealed class ShardReader : IDatasetReader
                 continue;
             // Shards written before the column was widened hold integers, which are read as doubles.
             if (type == PhysicalType.Double && found.PhysicalType == PhysicalType.Int64)
+                return i;
+            if (
+                isArray
+                && found.PhysicalType != type
+                && found.PhysicalType is PhysicalType.ByteArray or PhysicalType.FixedLenByteArray
+            )
                 return i;
             if (found.PhysicalType != type || (length > 0 && found.TypeLength != length))
                 throw new InvalidDataException(

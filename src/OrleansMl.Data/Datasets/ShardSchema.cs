@@ -7,14 +7,15 @@ namespace OrleansMl.Data.Datasets;
 
 /// <summary>
 /// A shard's Parquet schema. Integer: INT64, Number: DOUBLE, Boolean: BOOLEAN, Text and ImageFile (its hash): STRING, Date: TIMESTAMP (microseconds, no time zone), all optional. Image and Vector:
-/// required FIXED_LEN_BYTE_ARRAY (pixels; little-endian 32-bit floats). Rows of text files have a required INT64 <c>__line</c> and a
+/// required FIXED_LEN_BYTE_ARRAY (pixels; little-endian 32-bit floats). Tensor: optional BYTE_ARRAY (<see cref="Core.Datasets.Arrays.TensorCell.ToBytes"/>).
+/// An append can turn a vector column into a tensor column, and an import the reverse, so either kind reads both forms. Rows of text files have a required INT64 <c>__line</c> and a
 /// required STRING <c>__file</c>, which differ little from row to row. Last, required INT32 <c>__split</c>.
 /// </summary>
 internal static class ShardSchema
 {
     /// <summary>Returns the elements per value: an image's pixels, a vector's floats, otherwise 1.</summary>
     public static int Width(DatasetColumn column) =>
-        column.Shape.Aggregate(1, (a, b) => checked(a * b));
+        column.Kind is ColumnKind.Tensor ? 1 : column.Shape.Aggregate(1, (a, b) => checked(a * b));
 
     /// <summary>Returns the byte length of a fixed-length value; 0 for other kinds.</summary>
     public static int FixedLength(DatasetColumn column) =>
@@ -52,7 +53,11 @@ internal static class ShardSchema
         builder.DataPagesize(1 << 20);
         foreach (
             var column in schema.Where(c =>
-                c.Kind is ColumnKind.Image or ColumnKind.Vector or ColumnKind.Number
+                c.Kind
+                    is ColumnKind.Image
+                        or ColumnKind.Vector
+                        or ColumnKind.Tensor
+                        or ColumnKind.Number
             )
         )
             using (var path = new ColumnPath([column.Name]))
@@ -69,7 +74,7 @@ internal static class ShardSchema
             ColumnKind.Number => PhysicalType.Double,
             ColumnKind.Integer or ColumnKind.Date => PhysicalType.Int64,
             ColumnKind.Boolean => PhysicalType.Boolean,
-            ColumnKind.Text or ColumnKind.ImageFile => PhysicalType.ByteArray,
+            ColumnKind.Text or ColumnKind.ImageFile or ColumnKind.Tensor => PhysicalType.ByteArray,
             ColumnKind.Image or ColumnKind.Vector => PhysicalType.FixedLenByteArray,
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Unknown column kind."),
         };
@@ -101,6 +106,6 @@ internal static class ShardSchema
                 _ => LogicalType.None(),
             },
             PhysicalTypeOf(column.Kind),
-            column.Shape.Count > 0 ? FixedLength(column) : -1
+            IsOptional(column.Kind) ? -1 : FixedLength(column)
         );
 }

@@ -87,7 +87,12 @@ internal sealed class SmallShardCache
         ];
         var texts =
             column.Texts?.Sum(text => StringOverheadBytes + (2L * (text?.Length ?? 0))) ?? 0;
-        return ColumnOverheadBytes + texts + arrays.OfType<Array>().Sum(Buffer.ByteLength);
+        var tensors =
+            column.Tensors?.Sum(cell => ColumnOverheadBytes + (long)(cell?.ByteLength ?? 0)) ?? 0;
+        return ColumnOverheadBytes
+            + texts
+            + tensors
+            + arrays.OfType<Array>().Sum(Buffer.ByteLength);
     }
 
     // A reader owns the arrays that it gets, and may change them.
@@ -103,6 +108,7 @@ internal sealed class SmallShardCache
             Texts = column.Texts?[..],
             Pixels = column.Pixels?[..],
             Vectors = column.Vectors?[..],
+            Tensors = column.Tensors?[..],
             Missing = column.Missing?[..],
         };
 }

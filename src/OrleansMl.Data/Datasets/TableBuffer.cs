@@ -43,6 +43,7 @@ internal sealed class TableBuffer
             {
                 Texts = new string?[rows],
             },
+            ColumnKind.Tensor => ColumnBatch.Of(column.Kind, rows),
             ColumnKind.Image => new ColumnBatch
             {
                 Pixels = new byte[rows * ShardSchema.Width(column)],

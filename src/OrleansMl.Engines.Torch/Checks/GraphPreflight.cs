@@ -55,6 +55,9 @@ internal sealed class GraphPreflight(
             ]
             : [];
 
+    /// <summary>The warning that padding changes the results, once <see cref="CheckRows"/> has found that.</summary>
+    public string? PaddingWarning { get; private set; }
+
     private long WeightBytes =>
         sizeof(float)
         * (
@@ -171,7 +174,13 @@ internal sealed class GraphPreflight(
         var batch = assembler
             .Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])])
             .To(device);
-        CheckActivations(model, batch);
+        CheckActivations(model, TensorBatches.PadToLongest(Model, batch));
+        PaddingWarning = PaddingCheck.Run(
+            model,
+            tables.Train,
+            device,
+            (alone, padded) => FindDifference(Floats(alone), Floats(padded))
+        );
 
         using var noGradient = torch.no_grad();
         var together = model.Combine(batch, training: false);

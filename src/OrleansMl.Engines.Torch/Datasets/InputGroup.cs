@@ -81,6 +81,7 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             DateTransform date => date.Width,
             TextTransform text => text.Width,
             TokenTransform tokens => tokens.MaxTokens,
+            TensorTransform tensor => tensor.Width,
             TagsTransform tags => tags.Values.Count,
             _ => 0,
         };

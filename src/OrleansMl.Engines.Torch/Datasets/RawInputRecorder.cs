@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
@@ -14,6 +15,11 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
     private const int ImageFileRows = 2;
 
     private readonly List<MemoryStream> _data = [.. plan.Inputs.Select(_ => new MemoryStream())];
+    private readonly List<List<TensorCell?>> _cells =
+    [
+        .. plan.Inputs.Select(_ => new List<TensorCell?>()),
+    ];
+    private bool _isCut;
     private int _recorded;
 
     /// <summary>Returns how many of at most <paramref name="max"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
@@ -23,12 +29,27 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
         : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, max);
 
     /// <summary>Whether enough rows have been recorded.</summary>
-    public bool Full => _recorded >= rows;
+    public bool Full => _isCut || _recorded >= rows;
 
     public void Add(IReadOnlyList<ColumnBatch> columns, int row)
     {
+        // A request is not padded, so it ends before the first row of another shape.
+        _isCut = _cells
+            .Zip(columns)
+            .Any(input =>
+                input.First is [{ } first, ..]
+                && !first.Shape.SequenceEqual(input.Second.Tensors![row]!.Shape)
+            );
+        if (_isCut)
+            return;
+
         for (var i = 0; i < _data.Count; i++)
-            _data[i].Write(Bytes(plan.Inputs[i], columns[i], row));
+        {
+            if (columns[i].Tensors is { } cells)
+                _cells[i].Add(cells[row]);
+            else
+                _data[i].Write(Bytes(plan.Inputs[i], columns[i], row));
+        }
         _recorded++;
     }
 
@@ -41,16 +62,25 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
                 .Inputs.Select(PlanSignature.Input)
                 .Select(
                     (input, i) =>
-                        new InferenceTensor
-                        {
-                            Name = input.Name,
-                            Datatype = input.Datatype,
-                            Shape = [_recorded, .. input.Shape.Skip(1)],
-                            Data = _data[i].ToArray(),
-                        }
+                        plan.Inputs[i].Transform is TensorTransform
+                            ? StackCells(i)
+                            : new InferenceTensor
+                            {
+                                Name = input.Name,
+                                Datatype = input.Datatype,
+                                Shape = [_recorded, .. input.Shape.Skip(1)],
+                                Data = _data[i].ToArray(),
+                            }
                 ),
         ];
         return plan.Graph is { } graph ? GraphRequest.Of(graph, features) : features;
+    }
+
+    private InferenceTensor StackCells(int feature)
+    {
+        var input = plan.Graph!.Inputs.SelectMany(each => Enumerable.Repeat(each, each.Features))
+            .ElementAt(feature);
+        return GraphRequest.Of(input, plan.Inputs[feature].Column, [.. _cells[feature]]);
     }
 
     private byte[] Bytes(InputPlan input, ColumnBatch column, int row)

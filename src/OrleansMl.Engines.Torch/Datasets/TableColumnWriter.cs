@@ -72,6 +72,9 @@ internal static class TableColumnWriter
             case TokenTransform tokens:
                 tokens.Write(column.Texts![row], destination);
                 break;
+            case TensorTransform tensor:
+                tensor.Write(column.Tensors![row]!, destination);
+                break;
             case BinaryTransform binary:
                 destination[0] = RawFlag(column, row) ?? binary.Fill ? 1 : 0;
                 break;
@@ -106,6 +109,7 @@ internal static class TableColumnWriter
     /// <summary>Whether a row has no value.</summary>
     public static bool IsMissing(ColumnBatch column, int row) =>
         (column.Missing?[row] ?? false)
+        || (column.Tensors is { } tensors && tensors[row] is null)
         || (column.Texts is { } texts && texts[row] is null)
         || (column.Numbers is { } numbers && double.IsNaN(numbers[row]));
 }

@@ -19,6 +19,7 @@ internal sealed class TableFiller
     private readonly Dictionary<string, int>[] _classes;
     private readonly IReadOnlyList<long> _counted;
     private readonly RowChoice? _choice;
+    private readonly TensorRowCheck _tensors;
     private readonly TrainingPart _part;
     private readonly ProbabilityLoader _probabilities;
     private readonly long[] _dealt = new long[2];
@@ -48,6 +49,7 @@ internal sealed class TableFiller
         _seen = new long[counted.Count];
         _parts = [.. tables.Select(_ => new List<(int, int)>())];
         _plan = plan;
+        _tensors = new TensorRowCheck(plan);
         _heads = plan.Predicting();
         var columns = TargetColumns(plan);
         _targets = [.. _heads.Select(head => plan.Inputs.Count + columns.IndexOf(head.Column))];
@@ -119,6 +121,7 @@ internal sealed class TableFiller
             return -1;
         var table = _tables[number];
         var index = _filled[number]++;
+        _tensors.Check(batch.Columns, row, _place);
         AddFeatures(table, index, batch.Columns, row);
         for (var i = 0; i < _heads.Count; i++)
             AddTarget(i, table.Targets[i], index, batch.Columns[_targets[i]], row);

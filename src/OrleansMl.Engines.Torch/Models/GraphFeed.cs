@@ -75,6 +75,7 @@ internal static class GraphFeed
                             input with
                             {
                                 IsChannelsFirst = false,
+                                Layout = null,
                             },
                             torch.full(
                                 [rows, .. input.RowShape],
@@ -101,6 +102,15 @@ internal static class GraphFeed
             return TokenBatches
                 .Pad(text, values)
                 .Zip(text.Tensors(), (tensor, declared) => tensor.to(TypeOf(declared)));
+
+        if (input.Layout is { } layout)
+        {
+            var padded = TensorBatches.Pad(layout, values).to(TypeOf(input.Tensor));
+            return
+            [
+                layout.IsRagged ? padded : padded.reshape([values.shape[0], .. input.RowShape]),
+            ];
+        }
 
         return
         [

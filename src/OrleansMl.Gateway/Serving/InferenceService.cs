@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -221,6 +222,16 @@ internal sealed class InferenceService(
             response = await PredictAsync(route, request, context, context.RequestAborted);
             Name(route, request, response, context);
         }
+        catch (InvalidInputException)
+            when (!isRunning
+                && format is null
+                && RaggedInstances.Split(body, signature, maxInstances) is { } groups
+            )
+        {
+            memory.Release();
+            await PredictGroupsAsync(route, signature, groups, context);
+            return;
+        }
         // As with tensor requests, memory that a batch may still read is left to the GC.
         catch (Exception error) when (!isRunning || IsRejection(error))
         {
@@ -302,6 +313,45 @@ internal sealed class InferenceService(
                 context.RequestAborted
             )
             : throw RequestException.Invalid($"'{model}' is not a model name.");
+
+    // The response has no prediction ID, because an ID refers to the rows of a single call.
+    private async Task PredictGroupsAsync(
+        InferenceRoute route,
+        ModelSignature signature,
+        List<RaggedInstances> groups,
+        HttpContext context
+    )
+    {
+        await LeaveSocketThread();
+        var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
+        List<JsonNode> responses = [];
+        foreach (var (group, parsed) in groups.ConvertAll(group => (group, group.Read(given))))
+        {
+            var request = new InferenceRequest
+            {
+                Inputs = parsed.Inputs,
+                Parameters = new InferenceParameters { Explain = parsed.Explain },
+            };
+            await limits.ChargeAsync(context, route, request, group.Body.Length);
+            var response = await PredictAsync(route, request, context, context.RequestAborted);
+            using var json = new PooledBufferWriter(InitialBufferSize);
+            try
+            {
+                PredictionWriter.Write(json, response, signature, parsed.Unseen);
+            }
+            finally
+            {
+                response.Release();
+            }
+            responses.Add(JsonNode.Parse(json.Written.Span)!);
+        }
+
+        context.Response.ContentType = Json;
+        await context.Response.WriteAsync(
+            RaggedInstances.Merge(groups, responses).ToJsonString(),
+            context.RequestAborted
+        );
+    }
 
     // The key that keeps a caller on one version of a split.
     private static string? Key(HttpContext context)

@@ -39,9 +39,15 @@ internal static class DatasetChecks
             {
                 ColumnKind.Image => 3,
                 ColumnKind.Vector => 1,
+                ColumnKind.Tensor => Math.Max(1, column.Shape.Count),
                 _ => 0,
             };
-            if (column.Shape.Count != rank || column.Shape.Any(size => size < 1))
+            if (
+                column.Shape.Count != rank
+                || column.Shape.Any(size =>
+                    size < 1 && (size, column.Kind) is not (-1, ColumnKind.Tensor)
+                )
+            )
                 throw new InvalidInputException(
                     $"dataset '{name}', column '{column.Name}': expected a shape with {rank} positive dimensions for type {column.Kind}, got [{string.Join(", ", column.Shape)}]."
                 );
@@ -112,10 +118,13 @@ internal static class DatasetChecks
                 stored.Kind == appended.Kind
                 || DatasetSchemas.Widens(stored, appended)
                 || replacesAll;
+            // A tensor column reads vectors, and tensors of any length.
+            var widensToTensor =
+                stored.Kind is ColumnKind.Vector or ColumnKind.Tensor
+                && appended.Kind is ColumnKind.Tensor;
             if (
                 stored.Name != appended.Name
-                || !fits
-                || !stored.Shape.SequenceEqual(appended.Shape)
+                || !(widensToTensor || (fits && stored.Shape.SequenceEqual(appended.Shape)))
             )
                 throw new InvalidInputException(
                     $"dataset {parent.Id}, column {i + 1}: expected {DescribeColumn(stored)}, but the rows to append have {DescribeColumn(appended)}."

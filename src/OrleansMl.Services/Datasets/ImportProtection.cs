@@ -107,8 +107,12 @@ public sealed class ImportProtection(
             return !pseudonymized.IsNormalized;
 
         // A silo of the previous release would append other pseudonyms.
-        return upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+        return await IsUpgradeOpenAsync(cancellationToken);
     }
+
+    /// <summary>Returns whether a silo of the previous release may still read what an import writes.</summary>
+    internal async Task<bool> IsUpgradeOpenAsync(CancellationToken cancellationToken) =>
+        upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
 
     private async Task<PersonalDataPlan> ResolveAsync(
         ImportSpec import,

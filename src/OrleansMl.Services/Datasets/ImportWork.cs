@@ -156,7 +156,10 @@ public sealed class ImportWork(
                     ],
                 };
             result = await _stages.ReadAsync(
-                ImportRequests.Create(import, files, parent, personalData, erased),
+                ImportRequests.Create(import, files, parent, personalData, erased) with
+                {
+                    IsUpgradeOpen = await protection.IsUpgradeOpenAsync(stop),
+                },
                 work,
                 stop
             );

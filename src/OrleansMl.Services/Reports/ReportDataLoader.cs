@@ -45,6 +45,11 @@ internal sealed class ReportDataLoader(
         using var inputs = await MatchAsync(version, dataset, target, stop);
 
         var features = SessionModel.FeaturesOf(inputs.Mapping);
+        if (features.FirstOrDefault(column => column.Kind is ColumnKind.Tensor) is { } tensor)
+            throw new Contracts.InvalidInputException(
+                $"Reports do not apply to models that read a tensor column, such as '{tensor.Name}'. For the model's metrics, use: oml evaluate {version.Id}"
+            );
+
         var weakLabels = ProbabilisticLabels.Find(dataset, target.Truth.Name);
         var (others, omitted) = ChooseOtherColumns(dataset, features, target, request, weakLabels);
         List<DatasetColumn> schema = [.. features, .. others];

@@ -11,6 +11,7 @@ import pyarrow as pa
 import pyarrow.compute as pc
 import pyarrow.parquet as pq
 
+from ._instances import to_numpy
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError
 
@@ -112,6 +113,8 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
     if isinstance(values.dtype, pd.SparseDtype):
         values = pd.Series(np.asarray(values))
     try:
+        if values.dtype == object and any(getattr(value, "ndim", 0) for value in values.dropna().head(1)):
+            values = values.map(_to_nested)
         column = pa.array(values, from_pandas=True)
         if pa.types.is_dictionary(column.type):
             if column.type.ordered:
@@ -138,7 +141,7 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
         changes.append(f"Column {name!r} holds times of day, which are stored as text.")
     elif pa.types.is_uint64(kind) and (pc.max(column).as_py() or 0) >= 2**63:
         changes.append(f"Column {name!r} has integers of 2**63 or more, so it is stored as text.")
-    elif _is_list(kind) and pa.types.is_float64(kind.value_type):
+    elif _is_list(kind) and pa.types.is_float64(_elements_of(column).type):
         changes.append(f"Column {name!r} holds vectors, which are stored as 32-bit floats.")
     elif count := _count_infinite(column):
         changes.append(_infinite_text(name, count))
@@ -162,9 +165,9 @@ def _to_microseconds(name: str, column: Any, changes: list[str]) -> Any:
 def _is_supported(column: Any) -> bool:
     kind, types = column.type, pa.types
     if _is_list(kind):
-        is_numeric = types.is_integer(kind.value_type) or types.is_floating(kind.value_type)
-        lengths = pc.unique(pc.list_value_length(column.drop_null()))
-        return bool(is_numeric and len(lengths) == 1 and pc.list_flatten(column).null_count == 0)
+        elements = _elements_of(column)
+        is_numeric = any(test(elements.type) for test in (types.is_integer, types.is_floating, types.is_boolean))
+        return bool(is_numeric and elements.null_count == 0)
 
     if types.is_struct(kind):
         # An exported image.
@@ -173,6 +176,22 @@ def _is_supported(column: Any) -> bool:
     tests = (types.is_integer, types.is_floating, types.is_decimal, types.is_boolean, types.is_string)
     is_time = types.is_temporal(kind) and not types.is_interval(kind)
     return bool(any(test(kind) for test in tests) or types.is_large_string(kind) or is_time)
+
+
+def _to_nested(value: Any) -> Any:
+    """Arrow converts only one-dimensional NumPy arrays."""
+    if not getattr(value, "ndim", 0):
+        return value
+    array = to_numpy(value)
+    if array.ndim > 1:
+        return [_to_nested(part) for part in array]
+    return array.astype(np.float32) if array.dtype == np.float16 else array
+
+
+def _elements_of(column: Any) -> Any:
+    while _is_list(column.type):
+        column = pc.list_flatten(column)
+    return column
 
 
 def _is_list(kind: Any) -> bool:
@@ -193,5 +212,5 @@ def _unsupported(name: str, values: "pd.Series[Any]") -> InvalidInputError:
     found = ", ".join(sorted({type(value).__name__ for value in values.dropna().head(10_000)}))
     return InvalidInputError(
         f"Column {name!r} holds values of type {found}. Expected one of: numbers, booleans, strings, dates, or "
-        f"equally long lists of numbers. Convert it, for example with frame[{name!r}].astype('string'), or drop it."
+        f"lists of numbers. Convert it, for example with frame[{name!r}].astype('string'), or drop it."
     )

@@ -1,7 +1,7 @@
 """Arrays as the `instances` of a JSON request."""
 
 import datetime
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import numpy as np
@@ -32,7 +32,14 @@ def to_numpy(values: Any) -> npt.NDArray[Any]:
     elif isinstance(values, list) and any(isinstance(value, str) for value in values):
         # NumPy would turn a NaN among strings into the string 'nan'.
         return np.array(values, dtype=object)
+    elif isinstance(values, list | tuple) and len({np.shape(value) for value in values}) > 1:
+        return ragged(values)
     return np.asarray(values)
+
+
+def ragged(rows: Iterable[Any]) -> npt.NDArray[Any]:
+    """Returns one nested list per row, for rows that differ in shape."""
+    return np.fromiter((to_numpy(row).tolist() for row in rows), object)
 
 
 def arrays_of(rows: Any) -> Arrays:

@@ -184,7 +184,7 @@ def _columns_read_by(version: Json) -> set[str]:
 
 
 def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
-    """Returns the model's columns if one of them holds vectors, which the route for tables does not read."""
+    """Returns the model's columns if one of them holds vectors or tensors, which are sent as JSON."""
     wanted = _columns_read_by(version)
     columns = {
         name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
@@ -194,10 +194,13 @@ def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Array
         return None
 
     arrays = {name: values.to_numpy(object) for name, values in _frames.columns_of(frame).items() if name in wanted}
-    try:
-        return arrays | {name: np.stack(list(arrays[name])) for name in vectors}
-    except ValueError:
-        raise InvalidInputError(f"Expected vectors of one length in every row of {vectors}.") from None
+    return arrays | {name: _instances.to_numpy([_to_array(cell) for cell in arrays[name]]) for name in vectors}
+
+
+def _to_array(cell: Any) -> npt.NDArray[Any]:
+    # An exported tensor is an array of arrays.
+    is_nested = isinstance(cell, np.ndarray) and cell.dtype == object and cell.ndim == 1
+    return _instances.to_numpy([_to_array(part) for part in cell] if is_nested else cell)
 
 
 def _score_frame(call: _Call, frame: pd.DataFrame, chunk_rows: int) -> Iterator[Json]:

@@ -149,7 +149,7 @@ public sealed class DatasetScoringTests : IDisposable
         Rejected(
             Signature with
             {
-                Outputs = [Tensor("o", "INT64", -1, 3)],
+                Outputs = [Tensor("o", "BYTES", -1, 3)],
             },
             "cannot be stored as a column"
         );

@@ -212,13 +212,11 @@ public sealed class ParquetImportTests : IDisposable
                 )
             )
         );
-        Assert.Equal(["id"], result.Schema.Select(c => c.Name));
+        Assert.Equal(["id", "ragged", "uneven"], result.Schema.Select(c => c.Name));
         Assert.Equal(3, _import.Rows(result).Count);
         Assert.Equal(
             [
-                "'tags' was skipped: it contains lists",
-                "'ragged' was skipped: it contains lists of different lengths",
-                "'uneven' was skipped: row 2 has a list of fewer than 2 numbers",
+                "'tags' was skipped: it contains lists of other values than numbers or booleans",
                 "'gaps' was skipped: row 2 has a list that contains NaN",
                 "'bytes' was skipped: row 2 has 1 bytes that are not valid UTF-8",
             ],
@@ -249,7 +247,7 @@ public sealed class ParquetImportTests : IDisposable
             ColumnKinds = new Dictionary<string, ColumnKind> { ["v"] = ColumnKind.Vector },
         };
         Assert.Equal(
-            "t.parquet: column 'v' cannot be read: it contains lists of different lengths.",
+            "t.parquet: column 'v' cannot be read as the requested type Vector, because its type in the file is Tensor ?.",
             await _import.RefusalAsync(request)
         );
         Assert.StartsWith(
@@ -261,7 +259,7 @@ public sealed class ParquetImportTests : IDisposable
                         (float[][])
                             [
                                 [1, 2],
-                                [3],
+                                [float.NaN],
                             ]
                     )
                 )
@@ -329,21 +327,28 @@ public sealed class ParquetImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Lists_whose_integers_are_rounded_get_a_warning()
+    public async Task Lists_keep_integers_that_a_vector_would_round()
     {
         var result = await _import.RunAsync(
             Write(
-                ("tokens", Lists(1L, 1 << 24)),
+                ("tokens", Lists(1L, (1 << 24) - 1)),
                 ("embedding", Lists(0.1, 1e30)),
                 ("ids", Lists(1L, (1 << 24) + 1)),
                 ("hashes", Lists(1u, uint.MaxValue)),
-                ("wide", Lists(1L, (1L << 60) + 1))
+                ("wide", Lists(1L, (1L << 60) + 1)),
+                ("doubles", Lists(1.0, (1 << 24) + 1))
             )
         );
 
-        Assert.Equal(["ids", "hashes", "wide"], result.Reading.Select(note => note.Split('\'')[1]));
-        Assert.All(result.Reading, note => Assert.Matches("^warning: .*t.parquet, row 2", note));
-        Assert.Equal([(float)uint.MaxValue], (float[])_import.Rows(result)[1][3]!);
+        Assert.Equal(
+            ["ids", "hashes", "wide"],
+            result.Schema.Where(c => c.Kind is ColumnKind.Tensor).Select(c => c.Name)
+        );
+        Assert.Equal(
+            ["[16777217]", "[4294967295]", "[1152921504606846977]"],
+            _import.Rows(result)[1][2..5]
+        );
+        Assert.Matches("^warning: .*'doubles'.*t.parquet, row 2", Assert.Single(result.Reading));
 
         static T[][] Lists<T>(params T[] values) => [.. values.Select(value => (T[])[value])];
     }

@@ -41,7 +41,7 @@ public sealed class GraphRejectionTests : IDisposable
     [InlineData(
         "input_features: [{ name: input_ids, column: tags, type: text }, { name: attention_mask, type: vector }]\n"
             + From,
-        "Store token IDs in a vector column"
+        "Store token IDs as lists of integers"
     )]
     [InlineData(
         "input_features: [{ name: input_ids, type: vector, preprocessing: { scaling: min_max } }, { name: attention_mask, type: vector }]\n"

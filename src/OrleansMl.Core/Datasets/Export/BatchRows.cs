@@ -32,6 +32,7 @@ public static class BatchRows
             Integers = Copy(values.Integers, rows),
             Booleans = Copy(values.Booleans, rows),
             Texts = Copy(values.Texts, rows),
+            Tensors = Copy(values.Tensors, rows),
             Missing = Copy(values.Missing, rows),
             Pixels = Copy(values.Pixels, rows, width),
             Vectors = Copy(values.Vectors, rows, width),

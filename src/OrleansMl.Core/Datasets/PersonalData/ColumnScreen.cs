@@ -49,6 +49,7 @@ public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
                 or ColumnKind.Image
                 or ColumnKind.ImageFile
                 or ColumnKind.Vector
+                or ColumnKind.Tensor
         )
             return;
 

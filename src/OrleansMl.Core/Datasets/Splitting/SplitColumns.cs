@@ -26,7 +26,7 @@ public static class SplitColumns
         schema.FirstOrDefault(column => column.Name == name)?.Kind switch
         {
             null => NoColumn(schema, name),
-            ColumnKind.Image or ColumnKind.Vector =>
+            ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor =>
                 $"expected identifiers in the group column '{name}', got images or vectors.",
             _ => null,
         };

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -23,6 +24,7 @@ internal sealed class DeclaredColumns
         string,
         (DatasetColumn Column, IReadOnlyList<string> Values)
     > _columns = [];
+    private readonly Dictionary<string, IReadOnlyList<int>> _sampleShapes = [];
     private readonly PlanReading _reading;
     private readonly IReadOnlyList<string> _labels;
 
@@ -34,7 +36,17 @@ internal sealed class DeclaredColumns
         if (start.Plan.Graph is null)
             AddImportedInputs(tuning.Inputs);
         foreach (var input in start.Plan.Inputs)
+        {
+            if (input.Transform is TensorTransform tensor)
+                _sampleShapes[input.Column] =
+                [
+                    .. input.Source!.Shape.Zip(
+                        tensor.MaxShape,
+                        (length, longest) => length < 0 ? Math.Min(longest, SampleLength) : length
+                    ),
+                ];
             AddInput(input.Name, input.Source!);
+        }
 
         foreach (var (i, output) in tuning.Outputs.Index())
             AddOutput(output, $"output_features[{i}]");
@@ -60,6 +72,7 @@ internal sealed class DeclaredColumns
         {
             Column = each.Column.Name,
             Count = int.MaxValue,
+            MaximumShape = _sampleShapes.GetValueOrDefault(each.Column.Name),
             Values =
             [
                 .. each.Values.Select(value => new ValueCount
@@ -152,6 +165,8 @@ internal sealed class DeclaredColumns
             return Reject(
                 $"has the shape {GraphText.Shape(row)}; give its images' shape as [height, width, channels]."
             );
+        if (declared?.Type is FeatureType.Tensor && row.Count > 0)
+            return TensorOf(column, row, shape);
         if (!isImage && row.Count(side => side < 0) > 1)
         {
             if (
@@ -194,6 +209,26 @@ internal sealed class DeclaredColumns
             _reading.ReportKey("input_features", $"the input '{tensor.Name}' {problem}");
             return column;
         }
+    }
+
+    /// <summary>Returns a column that keeps the input's variable dimensions, and is tested at a sample shape.</summary>
+    private DatasetColumn TensorOf(DatasetColumn column, List<long> row, List<long> sample)
+    {
+        if (
+            sample.Count != row.Count
+            || row.Zip(sample).Any(side => side.First >= 0 && side.First != side.Second)
+        )
+            _reading.ReportKey(
+                "input_features",
+                $"the column '{column.Name}' needs the shape {GraphText.Shape(row)}, got {GraphText.Shape(sample)}."
+            );
+
+        _sampleShapes[column.Name] = sample.ConvertAll(side => (int)side);
+        return column with
+        {
+            Kind = ColumnKind.Tensor,
+            Shape = row.ConvertAll(side => (int)Math.Max(side, TensorColumns.Variable)),
+        };
     }
 
     private static List<long> ImageShapeOf(List<long> row) =>

@@ -19,9 +19,9 @@ public sealed record DeclaredInput
 
     /// <summary>What the column holds.</summary>
     [Key(
-        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; or a vector with the input's own shape."
+        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; a vector with the input's own shape; or a tensor, whose variable dimensions may all differ between examples."
     )]
-    [Words("image", "text", "vector")]
+    [Words("image", "text", "vector", "tensor")]
     public required FeatureType Type { get; init; }
 
     /// <summary>The dimensions of one example; none: those that the model declares.</summary>

@@ -72,7 +72,7 @@ public sealed class ExampleInputs
                     feature.Transform switch
                     {
                         ImageTransform image => DeclarePixels(feature, image),
-                        VectorTransform when served.Shape.Count > 1 => Declare(
+                        VectorTransform or TensorTransform when served.Shape.Count > 1 => Declare(
                             feature,
                             served.Datatype,
                             [.. served.Shape.Skip(1)]

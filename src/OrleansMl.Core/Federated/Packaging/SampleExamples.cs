@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
@@ -191,14 +192,26 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
                     { Low: 0 } when input.Datatype != "BOOL" => random.Next((int)range.High + 1),
                     _ => 1,
                 },
-            column.Feature.Width
+            filled.Layout is null
+                ? column.Feature.Width
+                : (int)filled.RowShape.Aggregate((product, length) => product * length)
         );
-        return Unscaled(
+        var sample = Unscaled(
             input.Tensor!,
             input.Datatype,
             input.Shape!.Contains(-1) ? filled.RowShape : input.Shape!,
             values
         );
+        if (filled.Layout is not { } layout)
+            return sample;
+
+        TensorCell[] cells =
+        [
+            .. sample
+                .Encoded.Chunk(values.Length / rows)
+                .Select(row => new TensorCell([.. layout.MaxShape], row)),
+        ];
+        return sample with { Encoded = Encode(cells, layout.Width, layout.Write) };
     }
 
     private SampleColumn Vectors(DeviceInput input, VectorTransform vector, Random random)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Core.Labeling.Manual;
 
@@ -19,6 +20,8 @@ public static class RowText
             return double.IsNaN(numbers[row])
                 ? null
                 : numbers[row].ToString(CultureInfo.InvariantCulture);
+        if (values.Tensors?[row] is { } cell)
+            return TensorText.Format(cell, MaxElements);
         if (values.Vectors is not { } vectors)
             return CategoryText.Of(column, values, row);
 

@@ -57,6 +57,10 @@ internal static class InputPlanner
                 : null,
             FeatureType.Image => Image(input, column),
             FeatureType.Vector => Vector(input, column),
+            FeatureType.Tensor => column.Reject<InputTransform>(
+                "type",
+                "only an imported model (start_from) takes tensors; for flat lists of one length, use type: vector."
+            ),
             FeatureType.Number => Number(input, column),
             FeatureType.Date => Date(input, column),
             FeatureType.Text => Text((TextPreprocessing)input.Preprocessing, column),

@@ -10,6 +10,7 @@ namespace OrleansMl.Core.Training.Architectures;
 [JsonDerivedType(typeof(ImageTransform), "image")]
 [JsonDerivedType(typeof(NumberTransform), "number")]
 [JsonDerivedType(typeof(TagsTransform), "tags")]
+[JsonDerivedType(typeof(TensorTransform), "tensor")]
 [JsonDerivedType(typeof(TextTransform), "text")]
 [JsonDerivedType(typeof(TokenTransform), "tokens")]
 [JsonDerivedType(typeof(VectorTransform), "vector")]

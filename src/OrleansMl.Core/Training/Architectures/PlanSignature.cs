@@ -155,6 +155,11 @@ public static class PlanSignature
                 Preprocessed = true,
                 AllowsMissing = encoder.AllowsMissing,
             },
+            TensorTransform tensor => Tensor(
+                input.Name,
+                input.Source?.Datatype ?? "FP32",
+                [-1, .. tensor.MaxShape.Select(_ => -1L)]
+            ),
             VectorTransform vector => Tensor(input.Name, "FP32", -1, vector.Length),
             _ => throw new NotSupportedException(
                 $"{input.Transform.GetType().Name} is not supported in a model signature."

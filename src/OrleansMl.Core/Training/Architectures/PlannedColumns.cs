@@ -86,6 +86,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             FeatureType.Binary => [ColumnKind.Boolean, ColumnKind.Integer],
             FeatureType.Image => [ColumnKind.Image, ColumnKind.ImageFile],
             FeatureType.Vector => [ColumnKind.Vector],
+            FeatureType.Tensor => [ColumnKind.Vector, ColumnKind.Tensor],
             FeatureType.Date => [ColumnKind.Date],
             FeatureType.Text or FeatureType.Tags => [ColumnKind.Text],
             FeatureType.Ordinal => [ColumnKind.Text, ColumnKind.Integer],
@@ -105,6 +106,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             ColumnKind.ImageFile => "image files",
             ColumnKind.Vector => "vectors",
             ColumnKind.Date => "dates",
+            ColumnKind.Tensor => "tensors",
             _ => kind.ToString(),
         };
 
@@ -118,6 +120,8 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
                 "use type: category, type: tags or type: text, or import it as a numeric column if it contains numbers",
             ColumnKind.Image or ColumnKind.ImageFile => "use type: image",
             ColumnKind.Date => "use type: date",
+            ColumnKind.Tensor =>
+                "use it as an input of type: tensor of an imported model (start_from)",
             _ => "use type: vector",
         };
 }

@@ -206,7 +206,8 @@ public static class ColumnChooser
             ColumnKind.Text or ColumnKind.Boolean => train.Missing == 0
                 && !train.ValuesTruncated
                 && train.Values.Count == 1,
-            ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector => false,
+            ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector or ColumnKind.Tensor =>
+                false,
             _ => train.Minimum is { } least && least == train.Maximum,
         };
 

@@ -16,7 +16,10 @@ internal static class ColumnSummary
             return "no statistics";
         var text = column.Kind switch
         {
-            ColumnKind.Image or ColumnKind.Vector => string.Join(" × ", column.Shape),
+            ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor => string.Join(
+                " × ",
+                column.Shape
+            ),
             ColumnKind.Text or ColumnKind.Boolean => Values(column, train),
             ColumnKind.Date => $"{Date(train.Minimum)} to {Date(train.Maximum)}",
             _ => $"{Number(train.Minimum)} to {Number(train.Maximum)}",

@@ -74,7 +74,7 @@ internal static class GraphColumns
 
         // A single unnamed input takes the dataset's tensor column if there is one, and otherwise its numbers.
         var tensors = columns.FindAll(column =>
-            column.Kind is ColumnKind.Image or ColumnKind.Vector
+            column.Kind is ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor
         );
         return tensors.Count > 0 ? tensors : columns;
     }
@@ -95,6 +95,7 @@ internal static class GraphColumns
             ColumnKind.Image or ColumnKind.ImageFile => FeatureType.Image,
             ColumnKind.Text => FeatureType.Text,
             ColumnKind.Vector => FeatureType.Vector,
+            ColumnKind.Tensor => FeatureType.Tensor,
             _ => null,
         };
 }

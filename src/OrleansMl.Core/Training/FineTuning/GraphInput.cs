@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -19,6 +20,9 @@ public sealed record GraphInput(
 
     /// <summary>The graph inputs behind an image file or a text; null if the tensor reaches the graph unchanged.</summary>
     public GraphPreprocessing? Preprocessing { get; init; }
+
+    /// <summary>How the rows of a tensor column are stored; null for other features. <see cref="RowShape"/> is then the largest shape.</summary>
+    public TensorTransform? Layout { get; init; }
 
     /// <summary>Returns the names of the graph inputs that it fills.</summary>
     public IEnumerable<string> TensorNames() =>

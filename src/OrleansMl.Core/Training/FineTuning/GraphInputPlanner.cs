@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Operations;
@@ -7,6 +8,7 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning.Inputs;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -119,7 +121,7 @@ internal sealed class GraphInputPlanner(
     {
         if (
             Find(tensor.Name) is { } whole
-            && (tensor.Columns is null || whole.Type is FeatureType.Vector)
+            && (tensor.Columns is null || whole.Type is FeatureType.Vector or FeatureType.Tensor)
         )
             return [whole];
 
@@ -164,8 +166,13 @@ internal sealed class GraphInputPlanner(
 
         List<long> row = [.. tensor.Shape.Skip(1)];
         var values = planned.Sum(feature => (long)feature.Width);
-        var (shape, isChannelsFirst) = planned[0].Transform is ImageTransform image
-            ? FitImage(row, image)
+        var layout = planned[0].Transform as TensorTransform;
+        if (layout is { IsRagged: true })
+            notes.Add(TensorInputPlanner.Describe(planned[0], layout));
+
+        var (shape, isChannelsFirst) =
+            planned[0].Transform is ImageTransform image ? FitImage(row, image)
+            : layout is not null ? (RowShapes.Fit(row, layout.MaxShape), false)
             : (RowShapes.Fit(row, values), false);
         if (shape is null)
             return Reading.Reject<GraphInput>(
@@ -182,7 +189,7 @@ internal sealed class GraphInputPlanner(
             Columns = isTable ? [.. planned.Select(feature => feature.Column)] : null,
             Feature = isTable ? null : planned[0].Source?.Feature,
         };
-        return new GraphInput(served, planned.Count, shape, isChannelsFirst);
+        return new GraphInput(served, planned.Count, shape, isChannelsFirst) { Layout = layout };
     }
 
     private GraphInput? PlanPreprocessed(TensorSignature tensor, List<InputFeatureConfig> features)
@@ -252,6 +259,7 @@ internal sealed class GraphInputPlanner(
                     FeatureType.Number
                     or FeatureType.Binary
                     or FeatureType.Vector
+                    or FeatureType.Tensor
                     or FeatureType.Image
                 )
             || tensor.Datatype == "BYTES"
@@ -259,11 +267,18 @@ internal sealed class GraphInputPlanner(
             return Reading.Reject<InputPlan>(
                 path,
                 "type",
-                $"an imported graph is trained on numeric inputs; expected the type number, binary, vector or image, got {feature.Type.ToString().ToLowerInvariant()} for the {tensor.Datatype} input '{tensor.Name}'. Store token IDs in a vector column."
+                $"an imported graph is trained on numeric inputs; expected the type number, binary, vector, tensor or image, got {feature.Type.ToString().ToLowerInvariant()} for the {tensor.Datatype} input '{tensor.Name}'. Store token IDs as lists of integers."
             );
 
         CheckUnprocessed(feature, path);
-        if (columns.Find(feature.Column, feature.Type, path) is not { } column)
+        if (
+            columns.Find(
+                feature.Column,
+                feature.Type is FeatureType.Vector ? FeatureType.Tensor : feature.Type,
+                path
+            )
+            is not { } column
+        )
             return null;
 
         if (column.Kind is ColumnKind.ImageFile)
@@ -277,11 +292,16 @@ internal sealed class GraphInputPlanner(
                 "column",
                 $"'{column.Name}' has missing values in {Plurals.Count(column.Missing, "row")}, which the graph's input '{tensor.Name}' does not accept; import the dataset without those rows."
             );
-        if (
-            feature.Type is FeatureType.Number or FeatureType.Vector
-            && GraphInputRange.Of(start.Source, tensor) is { } range
-        )
+
+        var range = GraphInputRange.Of(
+            start.Source,
+            tensor,
+            isExact: column.Column is { Kind: ColumnKind.Tensor, Datatype: TensorColumns.Integers }
+        );
+        if (feature.Type is not (FeatureType.Binary or FeatureType.Image) && range is not null)
             CheckIntegers(column, tensor, range);
+        if (column.Kind is ColumnKind.Tensor)
+            return TensorInputPlanner.Plan(feature, column, tensor, range);
 
         var (transform, width) = TransformOf(column.Column);
         return new InputPlan(feature.Name, column.Name, transform, [], width)

@@ -10,16 +10,23 @@ namespace OrleansMl.Core.Training.FineTuning;
 /// <param name="Meaning">What the values are, for messages.</param>
 public sealed record GraphInputRange(double Low, double High, string Meaning)
 {
-    /// <summary>Rows are held as FP32, which skips integers above this.</summary>
+    /// <summary>Numbers and vectors are held as FP32, which skips integers above this.</summary>
     private const double MaxExactInteger = 1 << 24;
 
     /// <summary>Returns an input's range; null if it takes any floating-point number. An index past an embedding table would fail only in the step that reaches its row.</summary>
-    public static GraphInputRange? Of(TrainableGraph source, TensorSignature tensor)
+    /// <param name="source">The graph.</param>
+    /// <param name="tensor">The input.</param>
+    /// <param name="isExact">Whether the values come from a tensor column of integers, which are never rounded.</param>
+    public static GraphInputRange? Of(
+        TrainableGraph source,
+        TensorSignature tensor,
+        bool isExact = false
+    )
     {
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(tensor);
         if (FindSmallestTable(source.Index, tensor.Name) is { } rows)
-            return new(0, Math.Min(MaxExactInteger, rows - 1), "token IDs");
+            return new(0, isExact ? rows - 1 : Math.Min(MaxExactInteger, rows - 1), "token IDs");
         if (tensor.Datatype is "FP32" or "FP64")
             return null;
 
@@ -29,6 +36,8 @@ public sealed record GraphInputRange(double Low, double High, string Meaning)
             "UINT8" => (0, byte.MaxValue),
             "INT8" => (sbyte.MinValue, sbyte.MaxValue),
             "INT16" => (short.MinValue, short.MaxValue),
+            "INT32" when isExact => (int.MinValue, int.MaxValue),
+            _ when isExact => (long.MinValue, long.MaxValue),
             _ => (-MaxExactInteger, MaxExactInteger),
         };
         return new(low, high, "integers");

@@ -195,6 +195,16 @@ internal static class GraphPlanner
             );
 
         if (
+            inputs.FirstOrDefault(input => input.Layout is not null) is { } tensor
+            && config is not { Online: null, Privacy: null, Trainer.Adversarial: null }
+        )
+            reading.ReportKey(
+                config.Online is not null ? "online"
+                    : config.Privacy is not null ? "privacy"
+                    : "trainer.adversarial",
+                $"this setting does not support tensor columns, such as the input '{tensor.Tensor.Name}'; remove it."
+            );
+        if (
             config.Trainer.Adversarial is not null
             && inputs.FirstOrDefault(input => !input.IsContinuous()) is { } discrete
         )

@@ -20,6 +20,9 @@ internal static class Cells
             { Integers: { } integers } => integers[row],
             { Booleans: { } flags } => flags[row] ? 1 : 0,
             { Texts: { } texts } => texts[row] is { } text ? HashOf(text.AsSpan()) : double.NaN,
+            { Tensors: { } tensors } => tensors[row] is { } cell
+                ? HashOf<byte>(cell.ToBytes())
+                : double.NaN,
             { Pixels: { } pixels } => HashOf(Slice(pixels, row, rows)),
             _ => HashOf(Slice(column.Vectors!, row, rows)),
         };

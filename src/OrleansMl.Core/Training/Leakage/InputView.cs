@@ -23,7 +23,13 @@ internal sealed record InputView(
     /// <summary>Returns the views of a column that don't depend on the target.</summary>
     public static IEnumerable<InputView> Of(DatasetColumn column, RowSample sample)
     {
-        if (column.Kind is ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector)
+        if (
+            column.Kind
+            is ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+        )
             yield break;
 
         var (subject, values) = (SubjectOf(column), sample.Values(column));

@@ -26,7 +26,7 @@ internal static class OwnLabelCheck
                 input
                     is {
                         Feature.Keys.Count: > 0,
-                        Kind: not (ColumnKind.Image or ColumnKind.Vector)
+                        Kind: not (ColumnKind.Image or ColumnKind.Vector or ColumnKind.Tensor)
                     }
                 && input.Feature.Keys.All(key => data.Find(key) is not null)
             ),

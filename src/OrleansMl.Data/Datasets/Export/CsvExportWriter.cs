@@ -100,6 +100,9 @@ internal sealed class CsvExportWriter : IExportWriter
             case ColumnKind.Text when values.Texts![row] is { } text:
                 CsvText.AppendQuoted(_line, text);
                 break;
+            case ColumnKind.Tensor when values.Tensors![row] is { } cell:
+                CsvText.AppendQuoted(_line, cell.ToString());
+                break;
             case ColumnKind.ImageFile when values.Texts![row] is { } hash:
                 CsvText.AppendQuoted(_line, _images.NameOf(hash));
                 break;

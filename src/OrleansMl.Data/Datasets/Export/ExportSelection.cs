@@ -54,7 +54,7 @@ internal sealed class ExportSelection
         {
             var fits =
                 ColumnText.IsScalar(column.Kind)
-                || column.Kind is ColumnKind.ImageFile
+                || column.Kind is ColumnKind.ImageFile or ColumnKind.Tensor
                 || column
                     is { Kind: ColumnKind.Vector, Shape: [<= CsvExportWriter.MaxVectorLength] };
             if (!fits)

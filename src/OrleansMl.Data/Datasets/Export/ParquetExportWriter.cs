@@ -8,7 +8,7 @@ using ParquetSharp.Schema;
 
 namespace OrleansMl.Data.Datasets.Export;
 
-/// <summary>Writes Parquet with the column types of shards, except that a vector is a list of floats, which other tools understand.</summary>
+/// <summary>Writes Parquet with the column types of shards, except that vectors and tensors are lists.</summary>
 internal sealed class ParquetExportWriter : IExportWriter
 {
     // Large enough to compress well and to keep the footer small; it bounds the memory of an export.
@@ -50,6 +50,7 @@ internal sealed class ParquetExportWriter : IExportWriter
         _bytes +=
             rows * _schema.Sum(column => (long)sizeof(long) + ShardSchema.FixedLength(column));
         _bytes += columns.Sum(column => column.Texts?.Sum(text => 2L * text?.Length) ?? 0);
+        _bytes += columns.Sum(column => column.Tensors?.Sum(cell => (long?)cell?.ByteLength) ?? 0);
         _bytes += columns
             .Where((_, i) => _schema[i].Kind is ColumnKind.ImageFile)
             .SelectMany(column => column.Texts!.OfType<string>())
@@ -96,40 +97,23 @@ internal sealed class ParquetExportWriter : IExportWriter
 
     private void WriteColumn(ColumnWriter writer, DatasetColumn column, ColumnBatch values)
     {
-        Array? any = values.Numbers ?? values.Integers ?? values.Booleans ?? (Array?)values.Texts;
-        var width = ShardSchema.Width(column);
-        var rows = (any ?? values.Pixels ?? (Array)values.Vectors!).Length / width;
-        if (rows == 0)
-            return;
-        if (values.Vectors is not { } elements)
+        if (column.Kind is ColumnKind.Vector or ColumnKind.Tensor)
         {
-            _encoder.Write(writer, column, values, rows);
+            ExportedLists.Write(writer, column, values);
             return;
         }
 
-        // Definition level 1: the element exists. Repetition level 0: it starts a new row.
-        var present = new short[elements.Length];
-        present.AsSpan().Fill(1);
-        short[] repetitions = [.. present];
-        for (var row = 0; row < rows; row++)
-            repetitions[row * width] = 0;
-        ((ColumnWriter<float>)writer).WriteBatch(elements.Length, present, repetitions, elements);
+        Array? any = values.Numbers ?? values.Integers ?? values.Booleans ?? (Array?)values.Texts;
+        var rows = (any ?? values.Pixels!).Length / ShardSchema.Width(column);
+        if (rows > 0)
+            _encoder.Write(writer, column, values, rows);
     }
 
-    private static Node ToNode(DatasetColumn column)
-    {
-        if (column.Kind is ColumnKind.ImageFile)
-            return ExportedImages.ToNode(column.Name);
-        if (column.Kind is not ColumnKind.Vector)
-            return ShardSchema.ToNode(column);
-
-        using var element = new PrimitiveNode(
-            "element",
-            Repetition.Required,
-            LogicalType.None(),
-            PhysicalType.Float
-        );
-        using var list = new GroupNode("list", Repetition.Repeated, [element]);
-        return new GroupNode(column.Name, Repetition.Required, [list], LogicalType.List());
-    }
+    private static Node ToNode(DatasetColumn column) =>
+        column.Kind switch
+        {
+            ColumnKind.ImageFile => ExportedImages.ToNode(column.Name),
+            ColumnKind.Vector or ColumnKind.Tensor => ExportedLists.ToNode(column),
+            _ => ShardSchema.ToNode(column),
+        };
 }

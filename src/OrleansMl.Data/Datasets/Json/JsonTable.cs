@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Json;
@@ -9,8 +10,13 @@ namespace OrleansMl.Data.Datasets.Json;
 /// <summary>The schema of a JSON file: its objects' property names in order of first appearance.</summary>
 internal sealed class JsonTable : IForeignTable
 {
+    private const string Nested = "it contains nested arrays or objects";
+
     private readonly Dictionary<string, int> _places = [];
-    private readonly HashSet<string> _nested = [];
+    private readonly Dictionary<string, string> _nested = [];
+    private readonly Dictionary<string, int> _ranks = [];
+    private readonly HashSet<string> _scalars = [];
+    private readonly TensorBuilder _builder = new();
 
     private readonly Func<JsonRecords> _open;
 
@@ -32,33 +38,68 @@ internal sealed class JsonTable : IForeignTable
                 {
                     if (known.Add(value.Name))
                         order.Add(value.Name);
-                    if (value.Value.ValueKind is JsonValueKind.Object or JsonValueKind.Array)
-                        _nested.Add(value.Name);
+                    if (!_nested.ContainsKey(value.Name) && FindProblem(value) is { } problem)
+                        _nested[value.Name] =
+                            problem is Nested ? problem : $"line {records.Line} has {problem}";
                     if (order.Count > options.MaxColumns)
                         throw new InvalidInputException(
                             $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
                         );
                 }
-        Names = [.. order.Where(n => !_nested.Contains(n))];
+        Names = [.. order.Where(n => !_nested.ContainsKey(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
-                $"{name}: every field of the JSON records is a nested array or object, which cannot be imported as a column. Provide flat objects that map column names to scalar values, either in an array or one per line."
+                $"{name}: every field of the JSON records is a nested array or object, which cannot be imported as a column. Provide flat objects that map column names to scalar values or arrays of numbers, either in an array or one per line."
             );
         for (var i = 0; i < Names.Count; i++)
             _places[Names[i]] = i;
     }
 
-    /// <summary>The columns: all names but those that hold lists or objects anywhere.</summary>
+    /// <summary>The columns: all names but those that hold objects, or lists that are not tensors.</summary>
     public IReadOnlyList<string> Names { get; }
 
     /// <summary>Notes for the user about skipped properties.</summary>
-    public IEnumerable<string> Notes =>
-        _nested.Select(n => $"'{n}' was skipped: it contains nested arrays or objects");
+    public IEnumerable<string> Notes => _nested.Select(n => $"'{n.Key}' was skipped: {n.Value}");
+
+    public bool HoldsTensors(string column) => _ranks.ContainsKey(column);
 
     public RecordText Read() => new JsonText(_open(), this);
 
     /// <summary>Returns a name's index in <see cref="Names"/>; null if it is skipped.</summary>
     public int? IndexOf(string name) => _places.TryGetValue(name, out var place) ? place : null;
+
+    /// <summary>Returns why a value keeps its property from being a column, or null.</summary>
+    private string? FindProblem(JsonProperty property)
+    {
+        var (name, kind) = (property.Name, property.Value.ValueKind);
+        if (kind is JsonValueKind.Null)
+            return null;
+        if (kind is not (JsonValueKind.Array or JsonValueKind.Object))
+        {
+            _scalars.Add(name);
+            return _ranks.ContainsKey(name) ? Nested : null;
+        }
+
+        var text = property.Value.GetRawText();
+        if (
+            kind is JsonValueKind.Object
+            || _scalars.Contains(name)
+            || text.AsSpan().ContainsAny('"', '{')
+        )
+            return Nested;
+        if (TensorText.Parse(text, _builder) is not { } cell)
+            return _builder.Problem;
+
+        // An empty list fits any rank.
+        var (known, rank) = (
+            _ranks.GetValueOrDefault(name),
+            cell.Length == 0 ? 0 : cell.Shape.Length
+        );
+        _ranks[name] = Math.Max(known, rank);
+        return known > 0 && rank > 0 && known != rank
+            ? $"{rank} dimensions instead of {known}"
+            : null;
+    }
 
     private static Func<JsonRecords> Opener(
         DatasetSourceFile file,

@@ -48,6 +48,9 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
             case JsonValueKind.Number:
                 AppendNumber(record, value.GetRawText());
                 break;
+            case JsonValueKind.Array:
+                AppendText(record, value.GetRawText().ReplaceLineEndings(" "), inQuotes: true);
+                break;
             case JsonValueKind.True:
                 record.Append("true");
                 break;

@@ -1,6 +1,7 @@
 using System.Text.Unicode;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Images;
 using ParquetSharp;
 
@@ -21,6 +22,8 @@ internal sealed class ParquetBatchReader : IDisposable
     private RowGroupReader? _group;
     private ColumnReader?[] _readers = [];
     private ColumnReader?[] _pathReaders = [];
+    private ParquetLists?[] _lists = [];
+    private long _rowBytes;
     private int _nextGroup;
     private long _left;
 
@@ -82,12 +85,19 @@ internal sealed class ParquetBatchReader : IDisposable
                 [
                     .. _columns.Select(c => c.PathOrdinal is { } path ? _group.Column(path) : null),
                 ];
+                OpenLists(_group);
             }
-            var rows = (int)Math.Min(_left, _buffer.Capacity);
+            var rows = (int)
+                Math.Min(
+                    _left,
+                    Math.Clamp(_options.MaxBytesPerBatch / _rowBytes, 1, _buffer.Capacity)
+                );
             for (var c = 0; c < _columns.Count; c++)
             {
                 if (_columns[c].Column.Kind is ColumnKind.ImageFile)
                     ReadImages(c, rows);
+                else if (_lists[c] is { } lists)
+                    ReadTensors(lists, c, rows);
                 else
                     ReadColumn(c, rows);
             }
@@ -111,6 +121,35 @@ internal sealed class ParquetBatchReader : IDisposable
         _pathReaders = [];
         _group?.Dispose();
         _group = null;
+    }
+
+    private void OpenLists(RowGroupReader group)
+    {
+        (_lists, _rowBytes) = (new ParquetLists?[_columns.Count], 1);
+        foreach (var (i, column) in _columns.Index())
+        {
+            if (column.Column.Kind is not ColumnKind.Tensor)
+                continue;
+
+            var size = column.Type.Kind is ColumnKind.Number ? sizeof(float) : sizeof(long);
+            _lists[i] = new ParquetLists(
+                _readers[i]!,
+                column.Type.Coding is ParquetCoding.Unsigned,
+                (int)(_options.MaxBytesPerValue / size)
+            );
+            using var chunk = group.MetaData.GetColumnChunkMetaData(column.Ordinal);
+            _rowBytes += Math.Clamp(chunk.NumValues / Math.Max(1, _left), 0, int.MaxValue) * size;
+        }
+    }
+
+    private void ReadTensors(ParquetLists lists, int index, int rows)
+    {
+        for (var row = 0; row < rows; row++)
+        {
+            _buffer.Columns[index].Tensors![row] = lists.ReadRow();
+            if (lists.Problem is { } problem)
+                throw CreateError(_columns[index], row, $"has {problem}");
+        }
     }
 
     private void ReadImages(int index, int rows)
@@ -280,6 +319,15 @@ internal sealed class ParquetBatchReader : IDisposable
                         column,
                         (read + i) / width,
                         $"has a list that contains {value}"
+                    );
+                if (
+                    column.Column.Datatype is TensorColumns.Integers
+                    && Math.Abs(value) >= TensorColumns.ExactFloatLimit
+                )
+                    throw CreateError(
+                        column,
+                        (read + i) / width,
+                        "has integers that a vector would round"
                     );
                 if (IsRoundedInteger(column, value, stored))
                     _rounded.TryAdd(column.Column.Name, RowsRead + ((read + i) / width) + 1);

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Data.Datasets.Parquet;
 
@@ -39,6 +40,8 @@ internal sealed record ParquetColumn(
             && kind is ColumnKind.Image or ColumnKind.ImageFile
         )
             return this;
+        if ((found, kind) is (ColumnKind.Vector, ColumnKind.Tensor))
+            return this with { Column = TensorColumns.Unmeasured(Column) };
         var fits =
             found == kind
             || Type.IsEmpty && ColumnText.IsScalar(kind)

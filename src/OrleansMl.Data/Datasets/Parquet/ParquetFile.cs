@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets.Parquet;
@@ -160,35 +161,29 @@ internal sealed class ParquetFile : IDisposable
             return "it is a struct; flatten it into separate columns";
         if (type is null)
             return $"it has the unsupported Parquet type {descriptor.PhysicalType}{(logical is NoneLogicalType ? "" : $" ({logical.Type})")}";
-        int[] shape = [];
+        var column = new DatasetColumn { Name = name, Kind = type.Kind };
         if (isList)
         {
-            var isVector =
-                descriptor.MaxRepetitionLevel == 1
-                && depth <= 3
-                && type.Kind is ColumnKind.Number or ColumnKind.Integer
-                && type.Coding is ParquetCoding.Plain or ParquetCoding.Unsigned;
-            if (!isVector)
-                return "it contains lists";
-            if (LengthOf(ordinal) is not { } length)
-                return "it contains lists of different lengths";
-            if ((long)length * sizeof(float) > _options.MaxBytesPerValue)
-                return $"its lists of {length} numbers take more than {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)})";
-            shape = [length];
-        }
-        found.Add(
-            new ParquetColumn(
-                new DatasetColumn
-                {
-                    Name = name,
-                    Kind = isList ? ColumnKind.Vector : type.Kind,
-                    Shape = shape,
-                },
-                ordinal,
-                type,
-                descriptor.MaxDefinitionLevel
+            var rank = descriptor.MaxRepetitionLevel;
+            if (
+                depth > (2 * rank) + 1
+                || type.Kind is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean)
+                || type.Coding is not (ParquetCoding.Plain or ParquetCoding.Unsigned)
             )
-        );
+                return "it contains lists of other values than numbers or booleans";
+
+            column = TensorColumns.Unmeasured(column) with
+            {
+                Datatype = type.Kind is ColumnKind.Number ? null : TensorColumns.Integers,
+            };
+            if (rank == 1 && type.Kind is not ColumnKind.Boolean && LengthOf(ordinal) is { } length)
+            {
+                if ((long)length * sizeof(float) > _options.MaxBytesPerValue)
+                    return $"its lists of {length} numbers take more than {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)})";
+                column = column with { Kind = ColumnKind.Vector, Shape = [length] };
+            }
+        }
+        found.Add(new ParquetColumn(column, ordinal, type, descriptor.MaxDefinitionLevel));
         return null;
     }
 

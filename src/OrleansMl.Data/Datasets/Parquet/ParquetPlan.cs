@@ -99,7 +99,10 @@ internal sealed class ParquetPlan
             return;
         }
         if (
-            (column.Range is not null || column.Column.Kind is ColumnKind.ImageFile)
+            (
+                column.Range is not null
+                || column.Column.Kind is ColumnKind.ImageFile or ColumnKind.Tensor
+            )
             && _request.AppendTo is not null
             && !IsNeeded(name)
         )
@@ -107,7 +110,7 @@ internal sealed class ParquetPlan
             LeaveOut(
                 file,
                 name,
-                $"it {(column.Range is null ? "holds images" : "is a pandas index")}, and the dataset has no such column"
+                $"it {(column.Range is not null ? "is a pandas index" : column.Column.Kind is ColumnKind.Tensor ? "holds tensors" : "holds images")}, and the dataset has no such column"
             );
             return;
         }
@@ -128,14 +131,43 @@ internal sealed class ParquetPlan
         }
         if (column.Type.Coding is ParquetCoding.Duration)
             _durations.Add(ArrowDurations.Describe(column));
+        column = UnifyLists(column);
         // A column may be empty in one file, or integer in one and floating-point in another.
         if (
             !_columns.TryGetValue(name, out var before)
             || before.Type.IsEmpty
             || (before.Column.Kind, column.Column.Kind) == (ColumnKind.Integer, ColumnKind.Number)
+            || (before.Column.Kind, column.Column.Kind) == (ColumnKind.Vector, ColumnKind.Tensor)
         )
             _columns[name] = column;
+        else if (column.Column is { Kind: ColumnKind.Vector, Datatype: null })
+            _columns[name] = before with { Column = before.Column with { Datatype = null } };
     }
+
+    /// <summary>Reads integer lists as tensors if other files or the earlier rows have another length.</summary>
+    private ParquetColumn UnifyLists(ParquetColumn column)
+    {
+        var name = column.Column.Name;
+        if (column.Column is not { Kind: ColumnKind.Vector, Datatype: not null })
+            return column;
+
+        var other = _columns.GetValueOrDefault(name)?.Column ?? FindKnown(name);
+        return
+            other is { Kind: ColumnKind.Vector, Datatype: not null }
+            && !other.Shape.SequenceEqual(column.Column.Shape)
+            ? column.As(ColumnKind.Tensor)!
+            : AllowRounding(column);
+    }
+
+    /// <summary>Treats integer lists as floats if the user asked for a vector, or if the earlier rows are floats.</summary>
+    private ParquetColumn AllowRounding(ParquetColumn column) =>
+        _request.ColumnKinds.GetValueOrDefault(column.Column.Name) is ColumnKind.Vector
+        || FindKnown(column.Column.Name) is { Kind: ColumnKind.Vector, Datatype: null }
+            ? column with
+            {
+                Column = column.Column with { Datatype = null },
+            }
+            : column;
 
     // Any value can be read as text, but only on request.
     private ParquetColumn? Fit(ParquetColumn column, ColumnKind kind) =>
@@ -145,7 +177,7 @@ internal sealed class ParquetPlan
         || _request.PersonalData.Protects(column.Column.Name)
         || _becameText.ContainsKey(column.Column.Name)
             ? (
-                column with
+                AllowRounding(column) with
                 {
                     IsExact = KeepsDigits(column.Column.Name),
                     KeepsScale = _request.Files[0].IsObjectKey,
@@ -156,8 +188,10 @@ internal sealed class ParquetPlan
     private bool KeepsDigits(string name) =>
         _request.ColumnKinds.GetValueOrDefault(name, ColumnKind.Text) is not ColumnKind.Number;
 
-    private ColumnKind? KnownKind(string name) =>
-        _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name)?.Kind;
+    private DatasetColumn? FindKnown(string name) =>
+        _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name);
+
+    private ColumnKind? KnownKind(string name) => FindKnown(name)?.Kind;
 
     private bool IsNeeded(string name) =>
         _request.ColumnKinds.ContainsKey(name) || KnownKind(name) is not null;
@@ -177,6 +211,17 @@ internal sealed class ParquetPlan
         var name = column.Column.Name;
         if (TryRead(file, Fit(column, _columns[name].Column.Kind) ?? column) is not { } why)
             return;
+        if (
+            _columns[name].Column.Kind is ColumnKind.Vector
+            && _request.ColumnKinds.GetValueOrDefault(name) is not ColumnKind.Vector
+            && (_request.AppendTo is null || IsNeeded(name))
+            && column.As(ColumnKind.Tensor) is { } tensor
+            && TryRead(file, tensor) is null
+        )
+        {
+            _columns[name] = tensor;
+            return;
+        }
         if (
             (
                 column.Column.Kind == ColumnKind.Integer

@@ -48,7 +48,7 @@ internal sealed class ParquetSource : IRowSource
                 $"'{o.Key}': {o.Value.Values} values such as {o.Value.First} are treated as missing"
             ),
             .. _roundedLists.Select(first =>
-                $"warning: the lists in '{first.Key}' have integers that were rounded (first in {first.Value}), because vectors are stored as 32-bit floats, which skip integers beyond 16,777,216; if they are IDs, map them to smaller numbers or give each its own column"
+                $"warning: the lists in '{first.Key}' have integers that were rounded (first in {first.Value}), because vectors are stored as 32-bit floats, which skip integers beyond 16,777,216; if they are IDs, import them as integers into a column of the type tensor"
             ),
         ];
 

@@ -20,7 +20,7 @@ internal sealed class ParquetTable : IForeignTable
             limits,
             isWhole: true
         );
-        Names = [.. _plan.Schema.Where(IsScalar).Select(c => c.Name)];
+        Names = [.. _plan.Schema.Where(IsReadable).Select(c => c.Name)];
     }
 
     public IReadOnlyList<string> Names { get; }
@@ -28,9 +28,9 @@ internal sealed class ParquetTable : IForeignTable
     public IEnumerable<string> Notes =>
         _plan.Notes.Concat(
             _plan
-                .Schema.Where(c => !IsScalar(c))
+                .Schema.Where(c => !IsReadable(c))
                 .Select(c =>
-                    $"'{c.Name}' was skipped: it contains {(c.Kind is ColumnKind.ImageFile ? "images, which are only read when the file is imported as a dataset" : "lists of numbers")}"
+                    $"'{c.Name}' was skipped: it contains images, which are only read when the file is imported as a dataset"
                 )
         );
 
@@ -39,10 +39,11 @@ internal sealed class ParquetTable : IForeignTable
         var file = new ParquetFile(_file, _limits);
         return new ParquetText(
             file,
-            [.. _plan.Match(file).Where(c => IsScalar(c.Column))],
+            [.. _plan.Match(file).Where(c => IsReadable(c.Column))],
             _limits
         );
     }
 
-    private static bool IsScalar(DatasetColumn column) => ColumnText.IsScalar(column.Kind);
+    private static bool IsReadable(DatasetColumn column) =>
+        column.Kind is not (ColumnKind.Image or ColumnKind.ImageFile);
 }

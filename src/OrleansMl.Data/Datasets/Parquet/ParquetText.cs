@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Parquet;
@@ -17,7 +18,7 @@ internal sealed class ParquetText : RecordText
     private int _next;
 
     /// <param name="file">The file, which this instance disposes.</param>
-    /// <param name="columns">The scalar columns to write.</param>
+    /// <param name="columns">The columns to write, without images.</param>
     public ParquetText(ParquetFile file, IReadOnlyList<ParquetColumn> columns, DataOptions limits)
     {
         _file = file;
@@ -43,6 +44,11 @@ internal sealed class ParquetText : RecordText
             {
                 if (values.Texts![_next] is { } value)
                     AppendText(record, value, inQuotes: true);
+            }
+            else if (kind is ColumnKind.Vector or ColumnKind.Tensor)
+            {
+                if (TensorColumns.CellOf(_columns[c].Column, values, _next) is { } cell)
+                    AppendText(record, cell.ToString(), inQuotes: true);
             }
             else if (kind != ColumnKind.Number)
                 record.Append(ColumnText.Of(values, kind, _next, text));

@@ -286,6 +286,8 @@ internal sealed class ColumnDecisions
             MayBecomeNumbers = !isSet,
             Note =
                 isSet ? null
+                : evidence.AreLists
+                    ? $"because it is not declared as lists of numbers (--column {name}=tensor)"
                 : numbers * 2 > evidence.Values && evidence.NoNumber is { } word
                     ? $"because '{word.Text}' (line {word.Line}) is not a number"
                 : evidence.Measured * 2 > evidence.Values && evidence.OtherUnit is { } other

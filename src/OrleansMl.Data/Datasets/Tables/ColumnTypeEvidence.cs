@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -18,6 +19,7 @@ internal sealed class ColumnTypeEvidence
 
     private long _next = long.MinValue;
     private long _phones;
+    private long _lists;
     private long _otherSigned;
     private CellPlace? _firstPhone;
     private string? _unit;
@@ -123,6 +125,9 @@ internal sealed class ColumnTypeEvidence
     /// <summary>Whether there are more than two distinct values.</summary>
     public bool HasMoreWords { get; private set; }
 
+    /// <summary>Whether all values look like lists of numbers.</summary>
+    public bool AreLists => _lists > 0 && _lists == Values;
+
     public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
     {
         cell = cell.Trim();
@@ -136,6 +141,7 @@ internal sealed class ColumnTypeEvidence
             return;
         }
         Values++;
+        _lists += TensorText.LooksLikeList(cell) ? 1 : 0;
         AddWord(cell);
         if (NumberText.TryRead(cell, out var number))
             AddNumber(cell, number, file);

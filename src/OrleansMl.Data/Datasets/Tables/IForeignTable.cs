@@ -9,6 +9,9 @@ internal interface IForeignTable
     /// <summary>Notes for the user about choices made and content skipped.</summary>
     IEnumerable<string> Notes { get; }
 
+    /// <summary>Returns whether the format itself says that a column holds lists of numbers.</summary>
+    bool HoldsTensors(string column) => false;
+
     /// <summary>Opens the text from the start. The caller disposes it.</summary>
     RecordText Read();
 }

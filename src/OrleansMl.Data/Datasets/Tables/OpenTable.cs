@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -36,7 +37,8 @@ internal sealed class OpenTable : ITable
         foreach (var (c, name) in _table.Names.Index())
         {
             var reading = Guess(name, c);
-            schema.Add(new DatasetColumn { Name = name, Kind = reading.Kind });
+            var column = new DatasetColumn { Name = name, Kind = reading.Kind };
+            schema.Add(_table.GetEvidence(c).AreLists ? TensorColumns.Unmeasured(column) : column);
             if (reading is { Kind: not ColumnKind.Text, Note: { } note } && expected.Contains(name))
                 _columnNotes.Add($"column '{name}': {note}");
             if (expected.Contains(name) && FindUnitWarning(request, name, c) is { } warning)

@@ -86,6 +86,7 @@ internal sealed class TableImportSummary(
                 ? $"a boolean ('{yes}' or '{no}')"
                 : "a boolean",
             ColumnKind.Date => "a date",
+            ColumnKind.Tensor => "a list of numbers",
             _ => "text",
         };
 
@@ -121,7 +122,9 @@ internal sealed class TableImportSummary(
         if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
             yield return $"line {line} is labelled '{label}' and was imported as a row; delete it from the file if it is a totals row";
         for (var c = 0; c < readings.Count; c++)
-            if (readings[c].IsLeftOut && table.GetEvidence(c).Values > 0)
+            if (readings[c] is { IsLeftOut: true, Kind: ColumnKind.Tensor })
+                yield return $"'{table.Names[c]}' was skipped: it holds lists, and the dataset has no such column";
+            else if (readings[c].IsLeftOut && table.GetEvidence(c).Values > 0)
                 yield return $"column {c + 1} is an unnamed row index and was skipped";
             else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
                 yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";

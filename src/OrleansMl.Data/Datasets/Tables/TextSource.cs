@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -68,6 +69,7 @@ internal sealed class TextSource : IRowSource
             {
                 Name = _table.Names[c],
                 Kind = readings[c].Kind,
+                Shape = readings[c].Kind is ColumnKind.Tensor ? [TensorColumns.Variable] : [],
                 TruthWords = readings[c].TruthWords,
                 Unit = readings[c].Sign ?? readings[c].Unit,
             }),
@@ -173,6 +175,8 @@ internal sealed class TextSource : IRowSource
                         .TryStore(cell, place >= 0 && file.IsQuoted(place), buffer.Columns[c], rows)
                 )
                     throw CreateError(file, cell, c);
+                if (buffer.Columns[c].Tensors?[rows] is { } tensor)
+                    letters += CheckSize(tensor, file, c);
                 if (Schema[c].Kind != ColumnKind.Text)
                     continue;
                 letters += cell.Length;
@@ -184,6 +188,27 @@ internal sealed class TextSource : IRowSource
             lines[rows++] = file.Line;
         }
         return rows;
+    }
+
+    private int CheckSize(TensorCell tensor, TableFile file, int column) =>
+        tensor.ByteLength <= _options.MaxBytesPerValue
+            ? tensor.ByteLength
+            : throw new InvalidInputException(
+                $"{file.Name}, line {file.Line}, column '{Schema[column].Name}': expected a tensor of at most {_options.MaxBytesPerValue} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), got {tensor.ByteLength}."
+            );
+
+    /// <summary>Returns how a column of lists is read; null for other columns. In CSV, a list may also be a text or tags, so it must be declared.</summary>
+    private ColumnReading? DecideLists(string name)
+    {
+        var kind = _request.ColumnKinds.TryGetValue(name, out var requested)
+            ? requested
+            : _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name)?.Kind;
+        if (kind is ColumnKind.Vector or ColumnKind.Tensor)
+            return new() { Kind = ColumnKind.Tensor };
+
+        return kind is null && _table.Layout.Foreign?.HoldsTensors(name) is true
+            ? new() { Kind = ColumnKind.Tensor, IsLeftOut = _request.AppendTo is not null }
+            : null;
     }
 
     private IEnumerable<string> FindUnitWarnings()
@@ -218,10 +243,12 @@ internal sealed class TextSource : IRowSource
             {
                 IsProtected = true,
             };
+        if (DecideLists(name) is { } lists)
+            return lists;
         if (_request.ColumnKinds.TryGetValue(name, out var requested))
             return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(requested));
         var known = _request.AppendTo?.Schema.FirstOrDefault(c =>
-            c.Name == name && c.Kind is not (ColumnKind.Image or ColumnKind.Vector)
+            c.Name == name && c.Kind is not ColumnKind.Image
         );
         var reading = _table.Decisions.Decide(
             name,
@@ -252,6 +279,10 @@ internal sealed class TextSource : IRowSource
         var (name, kind) = (Schema[column].Name, Schema[column].Kind);
         var place = $"{file.Name}, line {file.Line}, column '{name}'";
         var text = CellPlace.Shorten(cell);
+        if (_cells[_kept[column]].TensorProblem is { } problem)
+            return new InvalidInputException(
+                $"{place}: expected a list of numbers such as [1, 2, 3], got {problem}: '{text}'."
+            );
         var isInfinite =
             InfiniteNumber.Is(cell)
             || (
@@ -285,15 +316,11 @@ internal sealed class TextSource : IRowSource
 
     private void CheckKinds()
     {
-        foreach (var (name, kind) in _request.ColumnKinds)
+        foreach (var name in _request.ColumnKinds.Keys)
         {
             if (!_table.Names.Contains(name))
                 throw new InvalidInputException(
                     $"{_request.Files[0].Name}: a type was specified for column '{name}', which was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
-                );
-            if (kind is ColumnKind.Vector)
-                throw new InvalidInputException(
-                    $"Column '{name}': expected the kind Number, Integer, Boolean, Date, Text or Image for a text file, got {kind}. Import vectors from Parquet."
                 );
         }
     }

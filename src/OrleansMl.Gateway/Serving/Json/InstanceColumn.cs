@@ -19,6 +19,7 @@ internal sealed class InstanceColumn
     private readonly int _size;
     private readonly TensorMemory _memory;
     private readonly List<CellNote> _unseen;
+    private readonly bool _hasSeveralOpenDimensions;
     private byte[] _data = [];
     private int _length;
     private long[]? _inner;
@@ -36,6 +37,9 @@ internal sealed class InstanceColumn
             );
         _memory = memory;
         _unseen = unseen;
+        _hasSeveralOpenDimensions =
+            input.Signature.Shape.Count > 2
+            && input.Signature.Shape.Skip(1).Count(length => length < 0) > 1;
     }
 
     public string Name => _input.Signature.Name;
@@ -48,6 +52,8 @@ internal sealed class InstanceColumn
     {
         if (_inner is null)
             Measure(cursor.Reader);
+        else if (_hasSeveralOpenDimensions)
+            RequireSameShape(cursor.Reader, index);
         var before = _written;
         if (cursor.Reader.TokenType != JsonTokenType.StartArray)
             AppendValue(ref cursor.Reader, index, rows);
@@ -258,6 +264,17 @@ internal sealed class InstanceColumn
                 ? reader.GetString()!
                 : Encoding.UTF8.GetString(reader.ValueSpan);
         return text.Length <= MaxShown ? text : $"{text[..MaxShown]}…";
+    }
+
+    // The number of values alone would not tell [2, 3] from [3, 2].
+    private void RequireSameShape(Utf8JsonReader value, int index)
+    {
+        var first = _inner!;
+        Measure(value);
+        if (!first.AsSpan().SequenceEqual(_inner))
+            throw new InvalidInputException(
+                $"instances[{index}].{Name}: expected the shape [{string.Join(", ", first)}] of the first instance, got [{string.Join(", ", _inner!)}]."
+            );
     }
 
     // Dynamic dimensions are taken from the first instance.

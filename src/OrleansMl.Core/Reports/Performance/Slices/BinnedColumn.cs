@@ -70,7 +70,8 @@ internal sealed class BinnedColumn
     public static BinnedColumn? ForSlices(DatasetColumn column, ColumnBatch values, int rows) =>
         column.Kind switch
         {
-            ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector => null,
+            ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector or ColumnKind.Tensor =>
+                null,
             ColumnKind.Text or ColumnKind.Boolean => new(column, Texts(column, values, rows), 60),
             _ => new(
                 column,
@@ -84,7 +85,13 @@ internal sealed class BinnedColumn
     {
         const int MaxGroups = 60;
         const int MaxNumbers = 24;
-        if (column.Kind is ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector)
+        if (
+            column.Kind
+            is ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+        )
             return null;
 
         var isRanged =

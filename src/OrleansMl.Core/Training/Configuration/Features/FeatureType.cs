@@ -31,4 +31,7 @@ public enum FeatureType
 
     /// <summary>An embedding trained without labels. Outputs only.</summary>
     Representation,
+
+    /// <summary>An array of any rank whose lengths may vary by row. Inputs of imported graphs only.</summary>
+    Tensor,
 }

@@ -9,7 +9,7 @@ public sealed record InputFeatureConfig
 
     /// <summary>The feature type.</summary>
     [Key("The feature's type.")]
-    [Words("number", "category", "binary", "image", "vector", "date", "text", "tags")]
+    [Words("number", "category", "binary", "image", "vector", "date", "text", "tags", "tensor")]
     public required FeatureType Type { get; init; }
 
     /// <summary>The feature name.</summary>
@@ -46,6 +46,7 @@ public sealed record InputFeatureConfig
         As = typeof(ImagePreprocessing)
     )]
     [Key("How the vector's elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
+    [Key("How the rows of a batch are padded.", For = "tensor", As = typeof(TensorPreprocessing))]
     [Key("How the vocabulary of tags is built.", For = "tags", As = typeof(TagPreprocessing))]
     [Key("How text is vectorized.", For = "text", As = typeof(TextPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } =

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -19,6 +20,7 @@ internal sealed class CellReader(
     // If so many long numbers of a column are printed floats, the others are too, and the check is slow.
     private const int MaxCheckedNumbers = 10_000;
 
+    private readonly TensorBuilder? _tensor = reading.Kind is ColumnKind.Tensor ? new() : null;
     private int _checkedNumbers;
     private long _values;
     private long _digits;
@@ -41,6 +43,9 @@ internal sealed class CellReader(
 
     /// <summary>The first number with more digits than a 64-bit float keeps.</summary>
     public string? RoundedNumber { get; private set; }
+
+    /// <summary>Why the last cell of a tensor column is no tensor.</summary>
+    public string? TensorProblem => _tensor?.Problem;
 
     /// <summary>Whether a text column turned out to be mostly numeric.</summary>
     public bool IsMostlyNumeric =>
@@ -71,6 +76,9 @@ internal sealed class CellReader(
                 if (isInteger)
                     FindLostCode(cell);
                 return isInteger || IsMissing(cell);
+            case ColumnKind.Tensor:
+                values.Tensors![row] = TensorText.Parse(cell, _tensor!);
+                return values.Tensors[row] is not null || IsMissing(cell);
             case ColumnKind.Date:
                 var isDate = TryDate(cell, out values.Integers![row]) && IsValue(cell);
                 values.Missing![row] = !isDate;

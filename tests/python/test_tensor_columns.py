@@ -1,0 +1,164 @@
+"""Lists of any rank and length keep their values from import to prediction, and train as PyTorch's padded batches do."""
+
+import copy
+import io
+import json
+
+import numpy as np
+import pandas as pd
+import pyarrow.parquet as pq
+import pytest
+import torch
+from torch import nn
+from torch.nn.utils.rnn import pad_sequence
+
+import orleansml
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.TrainingWarning")
+
+CLASSES = ["a", "b"]
+TARGET = [{"name": "y", "type": "category"}]
+STEPS = 20
+LEARNING_RATE = 0.2
+PLAIN_SGD = {
+    "epochs": STEPS,
+    "batch_size": 64,
+    "optimizer": {"type": "sgd", "learning_rate": LEARNING_RATE},
+}
+
+
+class Hashed(nn.Module):
+    """Every bit of an ID matters, and -1 is padding."""
+
+    def __init__(self):
+        super().__init__()
+        self.table, self.frame, self.head = nn.Embedding(101, 4), nn.Linear(3, 4), nn.Linear(4, 2)
+
+    def forward(self, ids, frames):
+        mask = (ids != -1).unsqueeze(2)
+        hidden = torch.tanh(self.table(ids % 101) + self.frame(frames)) * mask
+        return self.head(hidden.sum(1) / mask.sum(1))
+
+
+@pytest.fixture(scope="module")
+def client(silo):
+    return orleansml.Client(silo.url, silo.key)
+
+
+def sequences(count):
+    random = np.random.default_rng(0)
+    lengths = random.integers(1, 8, count)
+    return pd.DataFrame(
+        {
+            "row": range(count),
+            "ids": [random.integers(-(2**62), 2**62, length) for length in lengths],
+            "frames": [random.normal(size=(length, 3)).astype(np.float32) for length in lengths],
+            "y": random.choice(CLASSES, count),
+        }
+    )
+
+
+def padded(column, value=0):
+    return pad_sequence([torch.tensor(cell) for cell in column], batch_first=True, padding_value=value)
+
+
+def as_lists(column):
+    return [None if cell is None else [np.asarray(part).tolist() for part in cell] for cell in column]
+
+
+def descend(module, loss):
+    trained = copy.deepcopy(module)
+    optimizer = torch.optim.SGD(trained.parameters(), LEARNING_RATE)
+    for _ in range(STEPS):
+        optimizer.zero_grad()
+        loss(trained).backward()
+        optimizer.step()
+    return trained
+
+
+def assert_same_weights(client, version, module, expected):
+    client.load_weights(version, module)
+    torch.testing.assert_close(module.state_dict(), expected.state_dict(), rtol=1e-3, atol=1e-5)
+
+
+@pytest.mark.parametrize("form", ["parquet", "jsonl", "csv"])
+def test_lists_survive_an_import_and_an_export(client, silo, tmp_path, form):
+    columns = {
+        "ids": [[2**63 - 1, -(2**63)], [], None, [2**24 + 1]],
+        "grid": [[[1.5, 2.0]], [[3.0, 4.0], [5.0, 6.0]], [], [[7.0], [8.0]]],
+        "cube": [[[[row, 1], [2, 3]]] for row in range(4)],
+    }
+    rows = pd.DataFrame({"row": range(4)} | columns)
+    file, options = tmp_path / f"rows.{form}", []
+    if form == "parquet":
+        rows.to_parquet(file)
+    elif form == "jsonl":
+        file.write_text("\n".join(map(json.dumps, rows.to_dict("records"))))
+    else:
+        rows.to_csv(file, index=False)
+        options = [word for name in columns for word in ("--column", f"{name}=tensor")]
+
+    silo.oml("dataset", "import", f"lists-{form}", file, *options)
+
+    _, version = silo.http("GET", f"/api/v1/datasets/lists-{form}/versions/1")
+    found = {column["name"]: (column.get("datatype"), column["shape"]) for column in version["schema"][1:]}
+    assert found == {"ids": ("INT64", [-1]), "grid": ("FP32", [-1, -1]), "cube": ("INT64", [1, 2, 2])}
+    silo.oml("dataset", "export", f"lists-{form}", tmp_path / "out.parquet")
+    assert pq.read_table(tmp_path / "out.parquet").to_pydict() == {"row": [0, 1, 2, 3]} | columns
+
+
+def test_an_append_turns_short_integer_vectors_into_exact_tensors(client):
+    lists = [[1, 2], [3, 4], [5, 2**40 + 1], [6]]
+    client.import_dataset("growing", pd.DataFrame({"ids": lists[:2]}))
+    client.append_dataset("growing", pd.DataFrame({"ids": lists[2:3]}))
+    client.append_dataset("growing", pd.DataFrame({"ids": lists[3:]}))
+
+    assert as_lists(client.export_dataset("growing").ids) == lists
+    assert client.export_dataset("growing@1").ids[0].dtype == np.int64
+
+
+def test_ragged_rows_train_like_padded_batches_and_are_scored_unpadded(client, silo, tmp_path):
+    torch.manual_seed(0)
+    module, rows = Hashed(), sequences(48)
+    inputs = {"ids": padded(rows.ids, -1), "frames": padded(rows.frames)}
+    labels = torch.tensor([CLASSES.index(label) for label in rows.y])
+    client.deploy(module, "hashed", inputs, classes=CLASSES, dynamic_length=True)
+    client.import_dataset("hashed", rows, validation=0, test=0)
+    config = {"model": "hashed-tuned", "dataset": "hashed", "output_features": TARGET, "trainer": PLAIN_SGD}
+
+    with pytest.raises(orleansml.OrleansMlError, match="Padding 'ids' with 0.* changes a row's result"):
+        client.train(config, start_from="hashed", input_features="all")
+    features = [
+        {"name": "ids", "type": "tensor", "preprocessing": {"pad_value": -1}},
+        {"name": "frames", "type": "tensor"},
+    ]
+    run = client.train(config, start_from="hashed", input_features=features)
+
+    expected = descend(module, lambda model: nn.functional.cross_entropy(model(**inputs), labels))
+    assert_same_weights(client, run.model, module, expected)
+    probabilities = expected(**inputs).softmax(1).detach().numpy()
+    predicted = np.array(CLASSES)[probabilities.argmax(1)].tolist()
+    accuracy = np.mean(rows.y == predicted)
+
+    frame = client.predict(run.model, rows)
+    np.testing.assert_allclose(frame.filter(like="probability_").to_numpy(), probabilities, atol=1e-4)
+    assert client.evaluate(run.model, "hashed", split="all").metrics.loc["accuracy"].iloc[0] == pytest.approx(accuracy)
+
+    silo.oml("dataset", "export", "hashed", tmp_path / "rows.csv")
+    silo.oml("dataset", "export", "hashed", tmp_path / "rows.parquet")
+    for file in ("rows.csv", "rows.parquet"):
+        scored = pd.read_csv(io.StringIO(silo.oml("predict", run.model, "--file", tmp_path / file).stdout))
+        assert scored.sort_values("row").predicted_y.tolist() == predicted
+
+
+def test_padding_does_not_hide_columns_of_unequal_length(client):
+    rows = sequences(8)
+    inputs = {"ids": padded(rows.ids, -1), "frames": padded(rows.frames)}
+    client.deploy(Hashed(), "unequal", inputs, classes=CLASSES, dynamic_length=True)
+    rows.at[0, "ids"] = rows.ids[0][:-1]
+    client.import_dataset("unequal", rows, validation=0, test=0)
+
+    with pytest.raises(orleansml.OrleansMlError, match="row 0.*'ids' has the length 5, but 'frames' has 6"):
+        client.train(
+            model="unequal", dataset="unequal", start_from="unequal", input_features="all", output_features=TARGET
+        )
