@@ -100,6 +100,9 @@ public sealed class Device : IDisposable
         set => field = value ?? throw new ArgumentNullException(nameof(value));
     } = [];
 
+    /// <summary>Where the device trains, and why it does not use the provider of <see cref="DeviceOptions.AppendProvider"/>.</summary>
+    public ProviderStatus Provider => _participation.ProviderStatus;
+
     /// <summary>Enrols the device and returns its number. The other methods enrol when they need to.</summary>
     /// <exception cref="OrleansMlException">The cluster is unreachable, or rejects the device.</exception>
     public Task<long> EnrolAsync(CancellationToken cancellationToken = default) =>

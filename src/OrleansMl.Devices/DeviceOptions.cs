@@ -1,3 +1,4 @@
+using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Secure;
 
@@ -27,6 +28,13 @@ public sealed record DeviceOptions
 
     /// <summary>The number of threads that ONNX Runtime uses, 1 to 256. The default is 1.</summary>
     public int Threads { get; init; } = 1;
+
+    /// <summary>
+    /// Adds an execution provider to each session that trains, as in <c>options => options.AppendExecutionProvider_CoreML()</c>. The app
+    /// references the provider's package. The device falls back to the CPU if this throws, or if the provider fails or differs from the
+    /// CPU; see <see cref="Device.Provider"/>. By default, the device trains on the CPU.
+    /// </summary>
+    public Action<SessionOptions>? AppendProvider { get; init; }
 
     /// <summary>
     /// How long a check-in waits for a task, 0 to 60 s. By default, <see cref="Device.TakePartAsync"/> does not wait, and

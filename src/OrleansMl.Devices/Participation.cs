@@ -3,6 +3,7 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
+using OrleansMl.Devices.Providers;
 
 namespace OrleansMl.Devices;
 
@@ -21,10 +22,15 @@ internal sealed class Participation(
 
     private static readonly TimeSpan RoundPoll = TimeSpan.FromSeconds(3);
 
+    private readonly Provider? _provider = options.AppendProvider is { } append
+        ? new(append)
+        : null;
     private (DeviceFile File, GraphModel Model)? _graphs;
 
     /// <summary>The round that accepted this device's update, until it is known to have finished.</summary>
     private int? _openRound;
+
+    public ProviderStatus ProviderStatus => _provider?.Status ?? new();
 
     /// <exception cref="NotSupportedException">The device cannot run the job.</exception>
     public async Task<RoundOutcome> TakePartAsync(
@@ -198,7 +204,10 @@ internal sealed class Participation(
         Unload();
         var manifest = await cache.ReadManifestAsync(graph.Manifest, cancellationToken);
         var spare = options.MemoryBytes - graph.MemoryBytes ?? FeatureBytes;
-        var model = new GraphModel(manifest, cache.Folder, options.Threads, spare);
+        var model = new GraphModel(manifest, cache.Folder, options.Threads, spare)
+        {
+            Provider = _provider,
+        };
         try
         {
             model.LoadTraining();

@@ -4,6 +4,7 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Inputs;
+using OrleansMl.Devices.Providers;
 
 namespace OrleansMl.Devices.Graphs;
 
@@ -14,7 +15,15 @@ internal sealed class BoundGraph : IDisposable
     private const int TokensPerRun = 48;
     private const int WeightsPerToken = 50_000;
 
-    private readonly InferenceSession _session;
+    // OrtMemoryInfo.DefaultInstance has the memory type CpuOutput, with which the WebGPU plug-in aborts the process for some graphs.
+    private static readonly OrtMemoryInfo CpuMemory = new(
+        OrtMemoryInfo.allocatorCPU,
+        OrtAllocatorType.DeviceAllocator,
+        0,
+        OrtMemType.Default
+    );
+
+    private readonly GraphSession _session;
     private readonly (IGraphBackend? Engine, DeviceFile Graph) _backend;
     private readonly Column[] _columns;
     private readonly int[] _padded;
@@ -39,19 +48,14 @@ internal sealed class BoundGraph : IDisposable
         interruption.Check();
         _session = model.Load(graph);
         _backend = (model.Backend, graph);
-        _columns =
-        [
-            .. model.Columns.Where(column =>
-                column.Tensors.Any(_session.InputMetadata.ContainsKey)
-            ),
-        ];
+        _columns = [.. model.Columns.Where(column => column.Tensors.Any(_session.Inputs.Contains))];
         _padded = [.. Enumerable.Range(0, _columns.Length).Where(i => _columns[i].IsPadded)];
         _unpadded = [.. Enumerable.Range(0, _columns.Length).Except(_padded)];
         _runCost = TokensPerRun + ((weights?.Values.Length ?? 0) / WeightsPerToken);
 
         var trained = model.Manifest.Parameters.Concat(model.Manifest.Statistics).ToHashSet();
-        _inputs = new OrtValue[_session.InputNames.Count];
-        foreach (var (input, name) in _session.InputNames.Index())
+        _inputs = new OrtValue[_session.Inputs.Count];
+        foreach (var (input, name) in _session.Inputs.Index())
         {
             if (weights is not null && trained.Contains(name))
                 _weights.Add(_inputs[input] = Pin(weights, name));
@@ -66,7 +70,7 @@ internal sealed class BoundGraph : IDisposable
         _cancellation = interruption.Token.Register(() => _options.Terminate = true);
     }
 
-    public IReadOnlyList<string> Outputs => _session.OutputNames;
+    public IReadOnlyList<string> Outputs => _session.Outputs;
 
     public EncodedRow Encode(IReadOnlyDictionary<string, object?> example, int index) =>
         new(index, Array.ConvertAll(_columns, column => column.Encode(example, index)));
@@ -100,7 +104,7 @@ internal sealed class BoundGraph : IDisposable
         {
             foreach (var (input, column) in _feeds)
             {
-                var name = _session.InputNames[input];
+                var name = _session.Inputs[input];
                 _inputs[input] =
                     column < 0
                         ? Column.Stack(
@@ -114,7 +118,7 @@ internal sealed class BoundGraph : IDisposable
                 ? BackendOutputs.Run(
                     backend,
                     graph,
-                    _session.InputNames.Zip(_inputs),
+                    _session.Inputs.Zip(_inputs),
                     outputs,
                     () => RunSession(outputs)
                 )
@@ -146,14 +150,14 @@ internal sealed class BoundGraph : IDisposable
     {
         var (start, length) = weights.IndexOf(name);
         return OrtValue.CreateTensorValueFromMemory(
-            OrtMemoryInfo.DefaultInstance,
+            CpuMemory,
             weights.Values.AsMemory(start, length),
             [.. weights.ShapeOf(name)]
         );
     }
 
     private IDisposableReadOnlyCollection<OrtValue> RunSession(IReadOnlyList<string> outputs) =>
-        _session.Run(_options, _session.InputNames, _inputs, outputs);
+        _session.Run(_options, _inputs, outputs);
 
     private bool HaveEqualShapes(EncodedRow first, EncodedRow second) =>
         Array.TrueForAll(_unpadded, i => first.Cells[i].Shape.SequenceEqual(second.Cells[i].Shape));

@@ -1,6 +1,6 @@
-using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Inputs;
+using OrleansMl.Devices.Providers;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Devices.Graphs;
@@ -9,7 +9,7 @@ namespace OrleansMl.Devices.Graphs;
 internal sealed class GraphModel : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<DeviceFile, InferenceSession> _sessions = [];
+    private readonly Dictionary<DeviceFile, GraphSession> _sessions = [];
     private readonly string _folder;
     private readonly int _threads;
 
@@ -34,6 +34,9 @@ internal sealed class GraphModel : IDisposable
 
     public DeviceManifest Manifest { get; }
 
+    /// <summary>The provider for the training graph and the frozen encoder. A model that has one serves a single device.</summary>
+    public Provider? Provider { get; init; }
+
     /// <summary>The inputs, followed by the targets.</summary>
     public IReadOnlyList<Column> Columns { get; }
 
@@ -44,33 +47,19 @@ internal sealed class GraphModel : IDisposable
 
     /// <summary>Returns a graph's session, and loads it on first use.</summary>
     /// <exception cref="NotSupportedException">The runtime cannot load the graph.</exception>
-    public InferenceSession Load(DeviceFile graph)
+    public GraphSession Load(DeviceFile graph)
     {
         lock (_lock)
         {
             if (_sessions.TryGetValue(graph, out var session))
                 return session;
 
-            // Failures arrive as exceptions; the runtime would also log each cancelled run as an error.
-            using var options = new SessionOptions
-            {
-                IntraOpNumThreads = _threads,
-                LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
-            };
-            options.AddSessionConfigEntry("session.force_spinning_stop", "1");
-            // A memory pattern is one more block for each distinct batch shape.
-            options.EnableMemoryPattern = false;
-            try
-            {
-                return _sessions[graph] = new InferenceSession(PathOf(graph), options);
-            }
-            catch (OnnxRuntimeException error)
-            {
-                throw new NotSupportedException(
-                    $"This device's ONNX Runtime cannot load the job's graph: {error.Message}",
-                    error
-                );
-            }
+            var isAccelerated = graph == Manifest.Training || graph == Manifest.Features;
+            return _sessions[graph] = new GraphSession(
+                PathOf(graph),
+                _threads,
+                isAccelerated ? Provider : null
+            );
         }
     }
 

@@ -2,6 +2,7 @@ import { ClusterError, DeclinedError, OfflineError, PausedError } from "./errors
 import { Dataset } from "./model/dataset.js";
 import { countExamples, type Examples, type Prediction } from "./model/examples.js";
 import { predict } from "./model/prediction.js";
+import { Provider, type ProviderStatus } from "./model/provider.js";
 import { findShortfall } from "./model/requirements.js";
 import { supportsSessionOptions } from "./model/runtime.js";
 import { disableTelemetry } from "./model/telemetry.js";
@@ -27,6 +28,7 @@ export class Device {
     examples: Examples = [];
 
     private readonly transport: Transport;
+    private readonly accelerator: Provider;
     private readonly models: ModelCache;
     private readonly mutex = new Mutex();
     private readonly pacing: Pacing;
@@ -39,8 +41,14 @@ export class Device {
         }
 
         this.transport = new Transport([options.url].flat(), options.fetch);
-        this.models = new ModelCache(options);
+        this.accelerator = new Provider(options.provider);
+        this.models = new ModelCache(options, this.accelerator);
         this.pacing = new Pacing(options.store, options.job);
+    }
+
+    /** Where the device trains, and why it does not use the provider of its options. */
+    get provider(): ProviderStatus {
+        return this.accelerator.status;
     }
 
     /** Registers the device and returns its number. Optional: the other calls enrol when they need to. */

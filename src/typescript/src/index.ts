@@ -4,6 +4,7 @@ export { Device } from "./device.js";
 export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./errors.js";
 export type { Example, Examples, Prediction, Value } from "./model/examples.js";
 export type { DecodedImage } from "./model/images.js";
+export type { ProviderStatus } from "./model/provider.js";
 export type { OnnxRuntime } from "./model/runtime.js";
 export type { CallOptions, DeviceOptions, Outcome, RunOptions } from "./options.js";
 export type { DeviceIdentity } from "./secure/identity.js";

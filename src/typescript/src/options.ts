@@ -26,6 +26,8 @@ export interface DeviceOptions {
     operators?: readonly string[];
     /** The number of ONNX Runtime's threads. Default: 1. In browsers, set `env.wasm.numThreads` of the runtime instead. React Native ignores it. */
     threads?: number;
+    /** Where to train. Default: "cpu". "webgpu" needs `onnxruntime-web` as the runtime; see `Device.provider` for the result. */
+    provider?: "cpu" | "webgpu";
     /** Returns the certified key for a device number. Secure aggregation's `active` mode requires it. */
     identity?: (device: number) => DeviceIdentity | Promise<DeviceIdentity>;
     /** Replaces the global `fetch`, for example to pin certificates. */
@@ -71,6 +73,7 @@ export function validateOptions(options: DeviceOptions): void {
     check("runtime", options.runtime?.InferenceSession, "an ONNX Runtime module");
     check("store", options.store?.read, "a FolderStore, an IndexedDbStore or another Store");
     check("mayTrain", options.mayTrain === undefined || typeof options.mayTrain === "function", "a function");
+    check("provider", [undefined, "cpu", "webgpu"].includes(options.provider), '"cpu" or "webgpu"');
     for (const name of ["memoryBytes", "threads"] as const) {
         const value = options[name] ?? 1;
         check(name, Number.isSafeInteger(value) && value > 0, "a positive integer");

@@ -2,5 +2,6 @@
 
 from ._custom_training import FlowerTraining, TorchTraining
 from ._device import Device, Outcome
+from ._provider import ProviderStatus
 
-__all__ = ["Device", "FlowerTraining", "Outcome", "TorchTraining"]
+__all__ = ["Device", "FlowerTraining", "Outcome", "ProviderStatus", "TorchTraining"]

@@ -23,6 +23,7 @@ from ._files import FileCache
 from ._graph_training import ALL_STRATEGIES, GraphTraining
 from ._interruption import Declined, Interrupted, Interruption
 from ._local_model import LocalModel
+from ._provider import CPU, Provider, ProviderStatus
 from ._secure import SecureRound
 from ._store import Store
 from ._training import Training
@@ -58,6 +59,7 @@ class Device:
     `folder` holds the device's secret, its models and an unfinished round. Set `examples` to train with the job's
     graph, or pass `training`: a `TorchTraining`, a `FlowerTraining` or a Flower `NumPyClient`. The device stops as soon
     as `may_train` returns False, and declines jobs that need more than `memory_bytes` or other `operators`.
+    `provider` names one of ONNX Runtime's execution providers, which is used while its results agree with the CPU's.
     """
 
     def __init__(
@@ -73,10 +75,20 @@ class Device:
         operators: Collection[str] | None = None,
         threads: int | None = None,
         training: object = None,
+        provider: str = CPU,
+        provider_options: Mapping[str, str] | None = None,
     ) -> None:
         urls = url.split(",") if isinstance(url, str) else url
         if not urls or not all(urls) or job in ("", ".", ".."):
             raise InvalidInputError(f"Expected a gateway's address and a job's name, got {url!r} and {job!r}.")
+        if not isinstance(provider, str):
+            raise InvalidInputError(f"provider: expected a name such as 'CUDAExecutionProvider', got {provider!r}.")
+        if provider != CPU and training is not None:
+            raise InvalidInputError(
+                "provider applies to the job's graph. With training=, your code chooses the hardware."
+            )
+        if provider == CPU and provider_options:
+            raise InvalidInputError("provider_options needs a provider other than the CPU.")
 
         self.examples: Examples | pd.DataFrame = []
         """A DataFrame, or a sequence of dicts from column name to value. The sequence may load its items lazily."""
@@ -91,10 +103,17 @@ class Device:
 
         self._store = Store(Path(folder).absolute())
         self._connection = Connection(urls, self._store, enrolment_token, labels or {})
-        self._model = LocalModel(job, self._store, FileCache(self._store.folder / "files", self._connection), threads)
+        self._provider = Provider(provider, provider_options)
+        files = FileCache(self._store.folder / "files", self._connection)
+        self._model = LocalModel(job, self._store, files, threads, self._provider)
         self._round = self._model.store.child("round")
         self._failures = 0
         self._awaited_round = 0
+
+    @property
+    def provider(self) -> ProviderStatus:
+        """Where the device trains, and why it does not use the requested provider."""
+        return self._provider.status
 
     def enrol(self) -> int:
         """Registers the device if necessary, and returns its number. The other methods do this too."""
@@ -232,7 +251,7 @@ class Device:
             raise Declined("The device has no examples.")
 
         graphs = self._model.graphs("training")
-        graphs.load("training")
+        graphs.sessions.inputs_of("training")
         for index in range(min(len(examples), _CHECKED_EXAMPLES)):
             graphs.encoder.encode(examples, index, with_targets=True)
         return GraphTraining(graphs, examples)

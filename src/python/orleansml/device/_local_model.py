@@ -13,6 +13,7 @@ from ._examples import Examples
 from ._files import FileCache
 from ._graphs import Graphs
 from ._interruption import Declined, Interruption
+from ._provider import Provider
 from ._store import Store
 from ._training import Tensors
 from ._update import local_weights
@@ -22,12 +23,13 @@ _PREDICTION_BATCH = 16
 
 
 class LocalModel:
-    def __init__(self, job: str, root: Store, files: FileCache, threads: int | None) -> None:
+    def __init__(self, job: str, root: Store, files: FileCache, threads: int | None, provider: Provider) -> None:
         self.route = f"jobs/{quote(job, safe='')}"
         self.store = root.child(self.route)
         self._job = job
         self._files = files
         self._threads = threads
+        self._provider = provider
         self._graphs: dict[str, Graphs] = {}
         # A round on another thread must not evict the files of a running prediction.
         self._lock = threading.Lock()
@@ -68,7 +70,8 @@ class LocalModel:
         if manifest is None:
             raise Declined(f"Job {self._job!r} has no graph for {purpose}. 'oml fl show' says why.")
         if purpose not in self._graphs or self._graphs[purpose].manifest != manifest:
-            self._graphs[purpose] = Graphs(manifest, self._files.path, self._threads)
+            provider = self._provider if purpose == "training" else Provider()
+            self._graphs[purpose] = Graphs(manifest, self._files.path, self._threads, provider)
         return self._graphs[purpose]
 
     def predict(self, examples: Examples) -> list[dict[str, Any]]:

@@ -7,7 +7,7 @@ const GRAPH_NODE = 1;
 const GRAPH_INITIALIZER = 5;
 const TENSOR = { rawData: 9, externalData: 13, dataLocation: 14 };
 const ENTRY = { key: 1, value: 2 };
-const NODE = { input: 1, output: 2, operator: 4, attribute: 5 };
+const NODE = { input: 1, output: 2, operator: 4, attribute: 5, docString: 6 };
 const ATTRIBUTE = { name: 1, text: 4 };
 
 const VARINT = 0;
@@ -57,6 +57,19 @@ export function takeOverLowercasing(model: Uint8Array): Set<string> {
         model.set(NONE, action.byteOffset - model.byteOffset - 1);
     }
     return inputs;
+}
+
+/** Returns a copy of a model that drops nothing, so that two runs can be compared. */
+export function disableDropout(model: Uint8Array): Uint8Array {
+    const copy = new Uint8Array(model);
+    for (const node of fields(fields(copy, MODEL_GRAPH)[0], GRAPH_NODE)) {
+        if (text(node, NODE.operator) !== "Dropout") continue;
+
+        // Retagging the input `training_mode` as a comment removes it without changing any length.
+        const trainingMode = parse(node).filter(({ number }) => number === NODE.input)[2];
+        trainingMode?.encoded.set([8 * NODE.docString + LENGTH_DELIMITED]);
+    }
+    return copy;
 }
 
 /** Returns a copy of a model whose initializers contain their external data. */

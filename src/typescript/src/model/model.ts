@@ -6,6 +6,7 @@ import { strip } from "../text/config.js";
 import { Tokenizer } from "../text/tokenizer.js";
 import { type Example, type Reject, readTarget, readTensor, type Value } from "./examples.js";
 import { readImage, resizeImage } from "./images.js";
+import type { Provider } from "./provider.js";
 import { RowCache } from "./row-cache.js";
 import { type SessionOptions, Sessions } from "./sessions.js";
 import { createTensor, rowOf, stack, type Tensors, tensorOf } from "./tensors.js";
@@ -24,10 +25,15 @@ export class Model {
         private readonly readers: [string, ColumnReader][],
     ) {}
 
-    static async open(manifest: Manifest, files: FileCache, options: SessionOptions): Promise<Model> {
+    static async open(
+        manifest: Manifest,
+        files: FileCache,
+        options: SessionOptions,
+        provider: Provider,
+    ): Promise<Model> {
         const readers: [string, ColumnReader][] = [];
         for (const input of manifest.inputs) readers.push([input.name, await createReader(input, files)]);
-        return new Model(manifest, new Sessions(manifest, files, options), readers);
+        return new Model(manifest, new Sessions(manifest, files, options, provider), readers);
     }
 
     /** Converts an example to tensors without a batch axis. */

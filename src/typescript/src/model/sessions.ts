@@ -2,9 +2,11 @@ import { DeclinedError, messageOf } from "../errors.js";
 import type { FileInfo, Manifest } from "../protocol/messages.js";
 import { Mutex } from "../scheduling.js";
 import type { FileCache } from "../storage/file-cache.js";
-import { containsText, inlineExternalData, takeOverLowercasing } from "./graph-file.js";
+import { containsText, disableDropout, inlineExternalData, takeOverLowercasing } from "./graph-file.js";
+import { type Provider, requireFinite, zerosOf } from "./provider.js";
 import { type OnnxRuntime, type RuntimeSession, supportsSessionOptions, supportsStrings } from "./runtime.js";
 import { type TensorData, type Tensors, tensorOf } from "./tensors.js";
+import { runOnGpu } from "./webgpu.js";
 
 const LARGE_BYTES = 16 << 20;
 const LOG_ERRORS_ONLY = 3;
@@ -17,9 +19,15 @@ export interface SessionOptions {
     threads?: number;
 }
 
-interface Session {
+interface Variant {
+    onGpu?: boolean;
+    withoutDropout?: boolean;
+}
+
+interface Session extends Required<Variant> {
     native: RuntimeSession;
     lowercased: Set<string>;
+    hasDropout: boolean;
     /** Each session copies the frozen weights, so only one large session besides the encoder's stays open. */
     isExclusive: boolean;
 }
@@ -28,11 +36,14 @@ interface Session {
 export class Sessions {
     private readonly open = new Map<string, Session>();
     private readonly inputs = new Map<string, readonly string[]>();
+    /** For each graph that passed its check, the outputs that have only been zero. */
+    private readonly unchecked = new Map<string, string[]>();
 
     constructor(
         private readonly manifest: Manifest,
         private readonly files: FileCache,
         private readonly options: SessionOptions,
+        private readonly provider: Provider,
     ) {}
 
     /** Throws a DeclinedError if the runtime cannot load the graph or the encoder that feeds it. */
@@ -49,27 +60,65 @@ export class Sessions {
 
     /** Feeds the graph those tensors that it declares as inputs. */
     run(graph: FileInfo, tensors: Tensors): Promise<Tensors> {
-        const { runtime } = this.options;
-        return runtimeMutex.run(async () => {
-            const { native, lowercased } = await this.load(graph);
-            const feeds = native.inputNames.map((name) => {
-                const { type, data, dims } = tensorOf(tensors, name);
-                const values = lowercased.has(name) ? (data as string[]).map(lowercaseAscii) : data;
-                return [name, new runtime.Tensor(type as never, values as never, dims)];
-            });
-
-            const outputs: Tensors = new Map();
-            for (const [name, { type, dims, data }] of Object.entries(
-                await native.run(Object.fromEntries(feeds), this.outputsOf(native)),
-            )) {
-                outputs.set(name, { type, dims, data: data as TensorData });
-            }
-            return outputs;
-        });
+        const { training, features } = this.manifest;
+        return runtimeMutex.run(() =>
+            this.provider.isUsable && (graph === training || graph === features)
+                ? this.runOrFallBack(graph, tensors)
+                : this.execute(graph, tensors),
+        );
     }
 
     release(): Promise<void> {
         return runtimeMutex.run(() => this.releaseWhere(() => true));
+    }
+
+    private async runOrFallBack(graph: FileInfo, tensors: Tensors): Promise<Tensors> {
+        try {
+            const zeros = this.unchecked.get(graph.sha256) ?? (await this.check(graph, tensors));
+            const outputs = requireFinite(await this.execute(graph, tensors, { onGpu: true }));
+            // A new adapter's first matrix has no gradient until the second step, so the first check says nothing about it.
+            const remaining = new Set(zerosOf(outputs));
+            if (zeros.some((name) => !remaining.has(name))) {
+                await this.check(graph, tensors);
+                this.unchecked.set(
+                    graph.sha256,
+                    zeros.filter((name) => remaining.has(name)),
+                );
+            }
+            return outputs;
+        } catch (error) {
+            // If the CPU fails too, the examples are at fault, and the provider stays.
+            const outputs = await this.execute(graph, tensors);
+            this.provider.fallBack(error);
+            await this.releaseWhere((session) => session.onGpu);
+            return outputs;
+        }
+    }
+
+    /** Compares one run with the CPU's, and returns the outputs that were zero. */
+    private async check(graph: FileInfo, tensors: Tensors): Promise<string[]> {
+        const expected = await this.execute(graph, tensors, { withoutDropout: true });
+        this.provider.approve(expected, await this.execute(graph, tensors, { withoutDropout: true, onGpu: true }));
+        const zeros = zerosOf(expected);
+        this.unchecked.set(graph.sha256, zeros);
+        return zeros;
+    }
+
+    private async execute(graph: FileInfo, tensors: Tensors, variant?: Variant): Promise<Tensors> {
+        const { runtime } = this.options;
+        const { native, lowercased, onGpu } = await this.load(graph, variant);
+        const feeds = native.inputNames.map((name) => {
+            const { type, data, dims } = tensorOf(tensors, name);
+            const values = lowercased.has(name) ? (data as string[]).map(lowercaseAscii) : data;
+            return [name, new runtime.Tensor(type as never, values as never, dims)];
+        });
+
+        const run = () => native.run(Object.fromEntries(feeds), this.outputsOf(native));
+        const outputs: Tensors = new Map();
+        for (const [name, { type, dims, data }] of Object.entries(await (onGpu ? runOnGpu(runtime, run) : run()))) {
+            outputs.set(name, { type, dims, data: data as TensorData });
+        }
+        return outputs;
     }
 
     private outputsOf(session: RuntimeSession): readonly string[] {
@@ -77,11 +126,17 @@ export class Sessions {
         return session.outputMetadata.filter((output) => output.type !== "string").map((output) => output.name);
     }
 
-    private async load(graph: FileInfo): Promise<Session> {
+    /** A graph has one session at a time, so that a check needs no more memory than a step. */
+    private async load(graph: FileInfo, { onGpu = false, withoutDropout = false }: Variant = {}): Promise<Session> {
         const existing = this.open.get(graph.sha256);
-        if (existing) return existing;
+        if (existing?.onGpu === onGpu && (!existing.hasDropout || existing.withoutDropout === withoutDropout)) {
+            return existing;
+        }
+        await this.releaseWhere((session) => session === existing);
 
-        const content = await this.files.read(graph);
+        const stored = await this.files.read(graph);
+        const hasDropout = this.provider.isUsable && containsText(stored, "Dropout");
+        const content = hasDropout && withoutDropout ? disableDropout(stored) : stored;
         const lowercased = takeOverLowercasing(content);
         const frozen = this.manifest.frozen.filter((file) => containsText(content, file.sha256));
         const isExclusive =
@@ -96,16 +151,17 @@ export class Sessions {
             // Memory patterns almost double the peak of a training step.
             enableMemPattern: false,
             logSeverityLevel: LOG_ERRORS_ONLY,
+            ...(onGpu && { executionProviders: ["webgpu"] }),
             ...(frozen.length > 0 && { externalData }),
         };
         const { runtime } = this.options;
         const mustInline = frozen.length > 0 && !supportsSessionOptions(runtime);
         const model = mustInline ? inlineExternalData(content, externalData.splice(0)) : content;
         const native = await runtime.InferenceSession.create(model, options).catch((error) => {
-            throw new DeclinedError(`ONNX Runtime cannot load the job's graph: ${messageOf(error)}`);
+            throw onGpu ? error : new DeclinedError(`ONNX Runtime cannot load the job's graph: ${messageOf(error)}`);
         });
 
-        const session = { native, lowercased, isExclusive };
+        const session = { native, lowercased, isExclusive, onGpu, hasDropout, withoutDropout };
         this.open.set(graph.sha256, session);
         this.inputs.set(graph.sha256, native.inputNames);
         return session;

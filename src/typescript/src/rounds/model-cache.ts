@@ -3,6 +3,7 @@ import { Safetensors } from "../encoding/safetensors.js";
 import { ClusterError, DeclinedError } from "../errors.js";
 import { Model } from "../model/model.js";
 import { ModelWeights } from "../model/model-weights.js";
+import type { Provider } from "../model/provider.js";
 import { checkManifest, graphOf } from "../model/requirements.js";
 import type { DeviceOptions } from "../options.js";
 import type { Connection } from "../protocol/connection.js";
@@ -33,7 +34,10 @@ export class ModelCache {
     private opened?: { hash: string; model: Model };
     private parsed?: { hash: string; file: Safetensors };
 
-    constructor(private readonly options: DeviceOptions) {
+    constructor(
+        private readonly options: DeviceOptions,
+        private readonly provider: Provider,
+    ) {
         this.files = new FileCache(options.store);
     }
 
@@ -98,7 +102,10 @@ export class ModelCache {
         const hash = graphOf(version.model).manifest.sha256;
         if (this.opened?.hash !== hash) {
             await this.opened?.model.sessions.release();
-            this.opened = { hash, model: await Model.open(await this.manifestOf(version), this.files, this.options) };
+            this.opened = {
+                hash,
+                model: await Model.open(await this.manifestOf(version), this.files, this.options, this.provider),
+            };
         }
         if (this.parsed?.hash !== version.weights.sha256) {
             this.parsed = {
