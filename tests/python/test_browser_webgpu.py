@@ -106,7 +106,7 @@ def test_a_cnn_gets_the_gradients_of_pytorch_on_webgpu_and_after_each_kind_of_fa
     reasons = {
         "wrong": "differs from the CPU's by 0.010",
         "idle": "ran none of the graph's operators",
-        "lost": "instead of webgpu",
+        "lost": "mapAsync",
         "missing": "Failed to get GPU adapter",
     }
     healthy, faulty = lab.job("healthy", "cnn"), lab.job("faulty", "cnn", len(reasons))

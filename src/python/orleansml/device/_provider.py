@@ -56,14 +56,17 @@ class Provider:
             raise ProviderError(f"providers need ONNX Runtime 1.24 or later, got {onnxruntime.__version__}")
 
         options.add_session_config_entry("session.record_ep_graph_assignment_info", "1")
-        built_in, devices = onnxruntime.get_available_providers(), onnxruntime.get_ep_devices()
-        providers = None
-        if self._name in built_in:
+        available, providers = onnxruntime.get_available_providers(), None
+        # A plug-in is selected by its device. By its name, it would be ignored.
+        if devices := [
+            device
+            for device in onnxruntime.get_ep_devices()
+            if device.ep_name == self._name and "library_path" in device.ep_metadata
+        ]:
+            options.add_provider_for_devices(devices[:1], self._options)
+        elif self._name in available:
             providers = [(self._name, self._options), CPU]
-        elif plugged_in := [device for device in devices if device.ep_name == self._name]:
-            options.add_provider_for_devices(plugged_in[:1], self._options)
         else:
-            available = sorted({*built_in, *(device.ep_name for device in devices)})
             raise ProviderError(f"this ONNX Runtime has only {', '.join(available)}")
 
         # By default, the runtime replaces a provider that fails with the CPU.
