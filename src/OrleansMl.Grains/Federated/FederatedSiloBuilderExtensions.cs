@@ -15,6 +15,10 @@ internal static class FederatedSiloBuilderExtensions
         services.AddCheckedOptions<FederatedOptions>(FederatedOptions.Section);
         services.AddFederatedRounds();
         services.AddSingleton<PrivacyGauges>();
+        services
+            .AddSingleton<CohortDraws>()
+            .AddSingleton<RoundCleanup>()
+            .AddSingleton<RoundServices>();
         services.AddHostedService<OfferFeed>();
         return builder;
     }

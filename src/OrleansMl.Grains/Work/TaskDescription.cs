@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Work;
 

@@ -3,7 +3,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;

@@ -1,12 +1,10 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;

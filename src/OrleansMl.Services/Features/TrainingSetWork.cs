@@ -5,7 +5,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;

@@ -5,7 +5,8 @@ namespace OrleansMl.Grains.Federated.Jobs;
 
 /// <summary>Runs the cleanup after each round and after the job's end, and tracks whether it is still outstanding.</summary>
 internal sealed class BackgroundCleanup(
-    IJobHost host,
+    string job,
+    Func<FederatedJobState> getState,
     Func<FederatedJobState, Task> cleanUp,
     ILogger logger
 )
@@ -13,7 +14,7 @@ internal sealed class BackgroundCleanup(
     private (int Round, bool Ended) _cleanedUp;
     private Task _cleanupTask = Task.CompletedTask;
 
-    public bool IsComplete => _cleanedUp == CleanupTarget(host.State);
+    public bool IsComplete => _cleanedUp == CleanupTarget(getState());
 
     /// <summary>Starts cleaning up after the last round without blocking the next one.</summary>
     public void Begin()
@@ -45,13 +46,13 @@ internal sealed class BackgroundCleanup(
         }
         catch (Exception error)
         {
-            logger.LogTidyFailed(error, host.Job);
+            logger.LogTidyFailed(error, job);
         }
     }
 
     private async Task CleanUpAsync()
     {
-        var state = host.State;
+        var state = getState();
         await cleanUp(state);
         _cleanedUp = CleanupTarget(state);
     }

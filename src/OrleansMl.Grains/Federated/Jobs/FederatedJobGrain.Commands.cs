@@ -31,7 +31,7 @@ internal sealed partial class FederatedJobGrain
         )
             await CommitAsync(state with { PauseRequested = true });
 
-        return CreateSnapshot();
+        return _rounds.CreateSnapshot();
     }
 
     public async Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken)
@@ -51,17 +51,17 @@ internal sealed partial class FederatedJobGrain
         else if (RoundTransitions.IsEnded(state.Phase))
             await RestartAsync(cancellationToken);
 
-        return CreateSnapshot();
+        return _rounds.CreateSnapshot();
     }
 
     /// <summary>Resumes a failed or cancelled job from its last weights, reacquiring the resources released when it ended.</summary>
     private async Task RestartAsync(CancellationToken cancellationToken)
     {
         // Finish the cleanup first, or it would later delete what the next rounds need.
-        await _cleanup.CompleteAsync();
+        await _rounds.CompleteCleanupAsync();
 
         var state = _state.Current.WithCaller();
-        await _inputs.HoldDatasetAsync(RoundDecisions.GetNextRoundSpec(state), cancellationToken);
+        await _calls.HoldDatasetAsync(RoundDecisions.GetNextRoundSpec(state), cancellationToken);
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await StartTraining.ResumeAsync(GrainFactory, Job, config, cancellationToken);
 
@@ -73,7 +73,7 @@ internal sealed partial class FederatedJobGrain
         );
         await CommitAsync(JobStateMachine.Restart(state));
 
-        _attempts.Reset();
+        _rounds.ResetAttempts();
         ScheduleAdvance();
     }
 
@@ -81,12 +81,12 @@ internal sealed partial class FederatedJobGrain
     {
         var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
-            return CreateSnapshot();
+            return _rounds.CreateSnapshot();
 
         if (!state.CancelRequested)
             await CommitAsync(state with { CancelRequested = true });
-        await _steps.EndCancelledAsync(cancellationToken);
-        return CreateSnapshot();
+        await _rounds.EndCancelledAsync(cancellationToken);
+        return _rounds.CreateSnapshot();
     }
 
     public async Task<FederatedJobSnapshot> ChangeAsync(
@@ -97,12 +97,12 @@ internal sealed partial class FederatedJobGrain
     {
         var state = RequireState();
         if (
-            JobStateMachine.ResolveChange(Job, state, next, expectedRevision, _options)
+            JobStateMachine.ResolveChange(Job, state, next, expectedRevision, _services.Options)
             is not { } spec
         )
-            return CreateSnapshot();
+            return _rounds.CreateSnapshot();
 
-        await _inputs.HoldDatasetAsync(spec, cancellationToken);
+        await _calls.HoldDatasetAsync(spec, cancellationToken);
         await CommitAsync(
             state.WithCaller() with
             {
@@ -111,7 +111,7 @@ internal sealed partial class FederatedJobGrain
             }
         );
         _logger.LogChanged(Job, spec.SubmittedBy);
-        return CreateSnapshot();
+        return _rounds.CreateSnapshot();
     }
 
     private FederatedJobState RequireState()

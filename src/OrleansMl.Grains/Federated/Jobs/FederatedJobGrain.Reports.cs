@@ -33,9 +33,9 @@ internal sealed partial class FederatedJobGrain
         if (state.Round?.Round != round || !state.IsIn(RoundPhase.Open, RoundPhase.Sealing))
             return Task.CompletedTask;
 
-        _progress.Count(leaf, accepted);
+        _rounds.Progress.Count(leaf, accepted);
         // This call interleaves with others, so the round is sealed in a separate turn.
-        if (state.RoundPhase is RoundPhase.Open && _progress.IsFull(state.Round))
+        if (state.RoundPhase is RoundPhase.Open && _rounds.Progress.IsFull(state.Round))
             ScheduleAdvance();
         return Task.CompletedTask;
     }
@@ -46,7 +46,7 @@ internal sealed partial class FederatedJobGrain
         if (state.Round?.Round != round || !state.IsIn(RoundPhase.Open))
             return Task.CompletedTask;
 
-        if (_progress.FinishSecureLeaf(leaf) && _progress.IsFull(state.Round))
+        if (_rounds.Progress.FinishSecureLeaf(leaf) && _rounds.Progress.IsFull(state.Round))
             ScheduleAdvance();
         return Task.CompletedTask;
     }
@@ -54,25 +54,25 @@ internal sealed partial class FederatedJobGrain
     public Task CountDevicesAsync(int round, string from, DeviceCounts counts)
     {
         if (_state.Current.Round?.Round == round)
-            _progress.DeviceReports.Take(from, counts);
+            _rounds.Progress.DeviceReports.Take(from, counts);
         return Task.CompletedTask;
     }
 
     public Task PreparedAsync(PreparedModel model, CancellationToken cancellationToken) =>
-        _results.PreparedAsync(model, cancellationToken);
+        _rounds.PreparedAsync(model, cancellationToken);
 
     public Task SealedAsync(int round, LeafResult leaf, CancellationToken cancellationToken) =>
-        _results.SealedAsync(round, leaf, cancellationToken);
+        _rounds.SealedAsync(round, leaf, cancellationToken);
 
     public Task CombinedAsync(
         int round,
         CombinedRound result,
         CancellationToken cancellationToken
-    ) => _results.CombinedAsync(round, result, cancellationToken);
+    ) => _rounds.CombinedAsync(round, result, cancellationToken);
 
     public Task ReportWaitingAsync(int round, string reason)
     {
-        _results.Blocked(round, reason);
+        _rounds.Blocked(round, reason);
         return Task.CompletedTask;
     }
 
@@ -81,5 +81,5 @@ internal sealed partial class FederatedJobGrain
         string error,
         bool mayRetry,
         CancellationToken cancellationToken
-    ) => _results.FailedAsync(round, error, mayRetry, cancellationToken);
+    ) => _rounds.FailedAsync(round, error, mayRetry, cancellationToken);
 }

@@ -24,13 +24,12 @@ internal sealed partial class FederatedJobGrain : ITrashableGrain
                 $"Federated job '{Job}' {PhaseText.WithVerb(_state.Current.Phase)}. Delete it after it has ended."
             );
 
-        await _cleanup.CompleteAsync();
-        await _roundCleanup.ForgetAsync(Job);
+        await _rounds.CompleteCleanupAsync();
+        await _services.Cleanup.ForgetAsync(Job);
         if (await this.GetReminder(Reminder, cancellationToken) is { } reminder)
             await this.UnregisterReminder(reminder, cancellationToken);
 
-        _timer?.Dispose();
-        _timer = null;
+        StopTimer();
         await _state.CommitAsync(new FederatedJobState { Trashed = _state.Current });
         DeactivateOnIdle();
         await ServiceProvider
@@ -55,7 +54,7 @@ internal sealed partial class FederatedJobGrain : ITrashableGrain
         await ServiceProvider
             .GetRequiredService<IResourceRows>()
             .PurgeAsync(new(DeletionKinds.FederatedJob, Job), cancellationToken);
-        await _references.ReleaseAsync(RoundCleanup.Owner(Job), cancellationToken);
+        await _services.References.ReleaseAsync(RoundCleanup.Owner(Job), cancellationToken);
         await _state.CommitAsync(new FederatedJobState { Trashed = new() });
     }
 

@@ -1,29 +1,19 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
-using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Coordinates a federated job from its submission to its last model version.</summary>
-/// <remarks>
-/// The state includes the current round, so ending one round and opening the next is usually a single write. Every step
-/// is persisted before it runs and is idempotent: a one-second timer inspects the state and retries unacknowledged steps.
-/// Calls to models, datasets and the database are awaited. Leaves and long-running work are only started, and call back.
-/// </remarks>
+/// <summary>Stores a federated job, accepts its commands, and hosts the <see cref="RoundStateMachine"/> that runs its rounds.</summary>
 [GrainType("federated-job")]
 internal sealed partial class FederatedJobGrain
     : Grain,
@@ -44,21 +34,11 @@ internal sealed partial class FederatedJobGrain
     private readonly DurableState<FederatedJobState> _state;
     private readonly CatalogPublisher _catalog;
     private readonly IRoundHistory _history;
-    private readonly IArtifactReferences _references;
-    private readonly JobInputs _inputs;
-    private readonly RoundProgress _progress;
-    private readonly RoundCollector _collector;
-    private readonly RoundLifecycle _rounds;
-    private readonly StepAttempts _attempts;
-    private readonly JobSteps _steps;
-    private readonly StepResults _results;
-    private readonly RoundCleanup _roundCleanup;
-    private readonly BackgroundCleanup _cleanup;
-    private readonly OfferPublisher _offers;
-    private readonly FederatedOptions _options;
+    private readonly RoundServices _services;
+    private readonly JobCalls _calls;
+    private readonly RoundStateMachine _rounds;
     private readonly LongPoll _polls;
     private readonly PrivacyGauges _privacy;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private TaskCompletionSource _changed = new();
     private IGrainTimer? _timer;
@@ -69,59 +49,32 @@ internal sealed partial class FederatedJobGrain
         [PersistentState("federated-job", GrainStorageNames.Default)]
             IPersistentState<FederatedJobState> state,
         ICatalog catalog,
-        IArtifactReferences references,
-        IUpdateLedger ledger,
-        ISecureMessages messages,
         IRoundHistory history,
-        IDeviceRegistry devices,
-        IProjects projects,
-        IRoundWork work,
+        RoundServices services,
         RunSubmission runs,
-        IClusterMembershipService membership,
-        IOptions<FederatedOptions> options,
         LongPoll polls,
         PrivacyGauges privacy,
-        TimeProvider time,
         ILogger<FederatedJobGrain> logger
     )
     {
         _state = new DurableState<FederatedJobState>(state, GrainContext, logger, NotifyWaiters);
         _catalog = new CatalogPublisher(this, catalog, logger);
         _history = history;
-        _references = references;
-        _options = options.Value;
+        _services = services;
         _polls = polls;
         _privacy = privacy;
-        _time = time;
         _logger = logger;
-
-        var grains = GrainFactory;
-        var directory = grains.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key);
-        var opener = new RoundOpener(
-            Job,
-            new(devices, projects),
-            membership,
-            _options,
-            time,
-            logger
-        );
-        _offers = new(directory, Job, time, logger);
-        _inputs = new(Job, grains);
-        _progress = new(time);
-        _attempts = new(_options.MaxWorkAttempts, time);
-        _roundCleanup = new(history, ledger, messages, devices, references);
-        _cleanup = new(this, CleanUpAsync, logger);
-        _collector = new(Job, _progress, _offers, ledger, grains, membership, time, logger);
-        _rounds = new(this, opener, _collector, _cleanup, _attempts, _options, time, logger);
-        _steps = new(this, _rounds, _collector, _attempts, work, runs, grains, time);
-        _results = new(this, _rounds, _progress, _attempts, references, grains, logger);
+        _calls = new(Job, GrainFactory, runs);
+        _rounds = new(this, _calls, services, logger);
     }
 
     public string Job => this.GetPrimaryKeyString();
 
     FederatedJobState IJobHost.State => _state.Current;
 
-    private DateTimeOffset Now => _time.GetUtcNow();
+    bool IJobHost.IsPublishDue => _catalogStale && Now - _catalogPublishedAt >= CatalogInterval;
+
+    private DateTimeOffset Now => _services.Time.GetUtcNow();
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -134,7 +87,7 @@ internal sealed partial class FederatedJobGrain
         _privacy.Show(Job, state);
         await _catalog.PublishAsync(BuildCatalogRow);
 
-        _collector.Recover(state);
+        _rounds.Recover();
         ScheduleAdvance();
     }
 
@@ -155,21 +108,21 @@ internal sealed partial class FederatedJobGrain
     {
         if (_state.Current.Spec is { } existing)
             return FederatedSpecs.AreSame(existing, spec)
-                ? CreateSnapshot()
+                ? _rounds.CreateSnapshot()
                 : throw new ConflictException(
                     $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job."
                 );
 
         RequireUnusedName();
-        FederatedSpecs.Check(Job, spec, _options);
+        FederatedSpecs.Check(Job, spec, _services.Options);
         if (spec.Privacy is not null)
             spec = await DedicatedThread.RunAsync(
                 () => FederatedPlanner.FindNoise(spec),
                 cancellationToken
             );
 
-        await _inputs.CheckStartAsync(spec, cancellationToken);
-        await _inputs.HoldDatasetAsync(spec, cancellationToken);
+        await _calls.CheckStartAsync(spec, cancellationToken);
+        await _calls.HoldDatasetAsync(spec, cancellationToken);
 
         await this.RegisterOrUpdateReminder(
             Reminder,
@@ -188,13 +141,13 @@ internal sealed partial class FederatedJobGrain
 
         _logger.LogSubmitted(Job, spec.Model.Start, spec.Strategy.Type);
         ScheduleAdvance();
-        return CreateSnapshot();
+        return _rounds.CreateSnapshot();
     }
 
     public Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken)
     {
         RequireCaller();
-        return Task.FromResult(_state.Current.Spec is null ? null : CreateSnapshot());
+        return Task.FromResult(_state.Current.Spec is null ? null : _rounds.CreateSnapshot());
     }
 
     public Task<PublishedModel?> GetModelAsync(CancellationToken cancellationToken)
@@ -220,7 +173,7 @@ internal sealed partial class FederatedJobGrain
         {
             // Return the unchanged snapshot when the poll times out.
             if (!await _polls.WaitAsync(_changed.Task, LongPoll.Longest, cancellationToken))
-                return CreateSnapshot();
+                return _rounds.CreateSnapshot();
         }
 
         return await GetAsync(cancellationToken);
@@ -258,47 +211,11 @@ internal sealed partial class FederatedJobGrain
         {
             if (Now - state.EndedAt < UpdateRetention)
                 return;
-            await _roundCleanup.ForgetAsync(Job);
+            await _services.Cleanup.ForgetAsync(Job);
         }
 
         if (await this.GetReminder(Reminder) is { } reminder)
             await this.UnregisterReminder(reminder);
-    }
-
-    public async Task AdvanceAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _steps.RunPendingStepAsync(cancellationToken);
-            if (_catalogStale && Now - _catalogPublishedAt >= CatalogInterval)
-            {
-                _catalogStale = false;
-                _catalogPublishedAt = Now;
-                // Publishing also waits for the database, so an outage here extends the open round too.
-                if (_state.Current.IsIn(RoundPhase.Open))
-                    await _collector.CallDatabaseAsync(
-                        _state.Current,
-                        () => _catalog.PublishAsync(BuildCatalogRow)
-                    );
-                else
-                    await _catalog.PublishAsync(BuildCatalogRow);
-            }
-        }
-        catch (Exception error)
-        {
-            _logger.LogAdvanceFailed(error, Job, _state.Current.Phase, _state.Current.RoundPhase);
-        }
-
-        if (_state.Current.Phase is not FederatedJobPhase.Running && _offers.IsOpen)
-            _offers.Publish(null);
-        _offers.Repeat();
-        _cleanup.Begin();
-
-        if (!_state.Current.HasPendingSteps() && _offers.IsWithdrawn && _cleanup.IsComplete)
-        {
-            _timer?.Dispose();
-            _timer = null;
-        }
     }
 
     public async Task CommitAsync(FederatedJobState next)
@@ -323,27 +240,36 @@ internal sealed partial class FederatedJobGrain
         }
     }
 
-    /// <summary>Schedules <see cref="AdvanceAsync"/> to run immediately in its own turn, and then every second.</summary>
+    Task IJobHost.PublishAsync()
+    {
+        _catalogStale = false;
+        _catalogPublishedAt = Now;
+        return _catalog.PublishAsync(BuildCatalogRow);
+    }
+
+    async Task IJobHost.ReleaseAsync(FederatedSpec spec)
+    {
+        await _calls.ReleaseDatasetAsync(spec);
+        // The reminder fires once more, to delete the updates kept for device retries.
+        await this.RegisterOrUpdateReminder(Reminder, UpdateRetention, UpdateRetention);
+    }
+
+    public void StopTimer()
+    {
+        _timer?.Dispose();
+        _timer = null;
+    }
+
+    /// <summary>Schedules <see cref="RoundStateMachine.AdvanceAsync"/> to run immediately in its own turn, and then every second.</summary>
     private void ScheduleAdvance()
     {
         if (_timer is null)
             _timer = this.RegisterGrainTimer(
-                AdvanceAsync,
+                _rounds.AdvanceAsync,
                 new GrainTimerCreationOptions(TimeSpan.Zero, Tick) { KeepAlive = true }
             );
         else
             _timer.Change(TimeSpan.Zero, Tick);
-    }
-
-    private async Task CleanUpAsync(FederatedJobState state)
-    {
-        await _roundCleanup.CleanUpAsync(state, _options.KeepRounds);
-        if (!RoundTransitions.IsEnded(state.Phase))
-            return;
-
-        await _inputs.ReleaseDatasetAsync(state.Spec!);
-        // The reminder fires once more, to delete the updates kept for device retries.
-        await this.RegisterOrUpdateReminder(Reminder, UpdateRetention, UpdateRetention);
     }
 
     private void NotifyWaiters()
@@ -353,8 +279,5 @@ internal sealed partial class FederatedJobGrain
         changed.TrySetResult();
     }
 
-    private FederatedJobSnapshot CreateSnapshot() =>
-        JobViews.Snapshot(_state.Current, _progress, _offers.Selected, _attempts.BlockedReason);
-
-    private CatalogChange BuildCatalogRow() => FederatedSpecs.Row(CreateSnapshot());
+    private CatalogChange BuildCatalogRow() => FederatedSpecs.Row(_rounds.CreateSnapshot());
 }

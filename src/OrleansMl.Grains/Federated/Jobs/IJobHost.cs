@@ -1,15 +1,24 @@
+using OrleansMl.Contracts.Federated;
+
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>What a job's steps need from the grain that runs them.</summary>
+/// <summary>The storage and timers of a <see cref="RoundStateMachine"/>.</summary>
 internal interface IJobHost
 {
     string Job { get; }
 
     FederatedJobState State { get; }
 
+    /// <summary>Whether the job's catalog row is out of date and may be written again.</summary>
+    bool IsPublishDue { get; }
+
     /// <summary>Persists the state and notifies waiters.</summary>
     Task CommitAsync(FederatedJobState next);
 
-    /// <summary>Runs the step that the state requires. Failures are retried by the next tick or activation.</summary>
-    Task AdvanceAsync(CancellationToken cancellationToken);
+    Task PublishAsync();
+
+    /// <summary>Releases the dataset of a job that has ended, and schedules the deletion of its updates.</summary>
+    Task ReleaseAsync(FederatedSpec spec);
+
+    void StopTimer();
 }

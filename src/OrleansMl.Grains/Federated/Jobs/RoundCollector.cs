@@ -13,7 +13,7 @@ internal sealed class RoundCollector(
     RoundProgress progress,
     OfferPublisher offers,
     IUpdateLedger ledger,
-    IGrainFactory grains,
+    IJobCalls calls,
     IClusterMembershipService membership,
     TimeProvider time,
     ILogger logger
@@ -81,7 +81,7 @@ internal sealed class RoundCollector(
         );
         if (plan.Plan.Secure is not null)
             for (var leaf = 0; leaf < plan.Leaves; leaf++)
-                _ = Leaf(plan, leaf).ContinueAsync();
+                _ = calls.Leaf(plan.Round, leaf).ContinueAsync();
 
         // A leaf on a failed silo may have accepted updates that it never reported.
         if (_recountMembership != membership.CurrentSnapshot.Version)
@@ -119,7 +119,7 @@ internal sealed class RoundCollector(
     {
         for (var leaf = 0; leaf < plan.Leaves; leaf++)
             if (!progress.IsSealed(leaf))
-                _ = SealLeafAsync(Leaf(plan, leaf));
+                _ = SealLeafAsync(calls.Leaf(plan.Round, leaf));
     }
 
     /// <summary>Returns the packed numbers of the devices whose updates were accepted in a sealed round.</summary>
@@ -202,7 +202,4 @@ internal sealed class RoundCollector(
             logger.LogSealFailed(error, leaf.GetPrimaryKeyString());
         }
     }
-
-    private IRoundLeafGrain Leaf(RoundPlan plan, int leaf) =>
-        grains.GetGrain<IRoundLeafGrain>(RoundLeaves.Key(job, plan.Round, leaf));
 }

@@ -6,12 +6,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion.Planning;
-using OrleansMl.Services.Features;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 

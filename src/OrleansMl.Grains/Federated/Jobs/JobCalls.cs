@@ -2,14 +2,36 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Checks a job's initial model, and protects its evaluation dataset from deletion.</summary>
-internal sealed class JobInputs(string job, IGrainFactory grains)
+/// <summary>A job's calls to other grains: its models, its evaluation dataset, its leaves and the directory.</summary>
+internal sealed class JobCalls(string job, IGrainFactory grains, RunSubmission runs) : IJobCalls
 {
     private string Owner => RoundCleanup.Owner(job);
+
+    public IFederatedDirectoryGrain Directory =>
+        grains.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key);
+
+    public IRoundLeafGrain Leaf(int round, int leaf) =>
+        grains.GetGrain<IRoundLeafGrain>(RoundLeaves.Key(job, round, leaf));
+
+    public Task<ModelVersionId?> AdvanceStartAsync(
+        string config,
+        CancellationToken cancellationToken
+    ) => StartTraining.AdvanceAsync(grains, runs, job, config, cancellationToken);
+
+    public Task CancelStartAsync(string config, CancellationToken cancellationToken) =>
+        StartTraining.CancelAsync(grains, job, config, cancellationToken);
+
+    public Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    ) => RoundVersions.RegisterAsync(grains, state, cancellationToken);
 
     public async Task CheckStartAsync(FederatedSpec spec, CancellationToken cancellationToken)
     {

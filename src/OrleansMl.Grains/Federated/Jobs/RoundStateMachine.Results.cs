@@ -1,42 +1,32 @@
-using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Applies the results that leaves and background work report. Results of a step that is no longer current are ignored.</summary>
-internal sealed class StepResults(
-    IJobHost host,
-    RoundLifecycle rounds,
-    RoundProgress progress,
-    StepAttempts attempts,
-    IArtifactReferences references,
-    IGrainFactory grains,
-    ILogger logger
-)
+// The results of leaves and background work. Results of a step that is no longer current are ignored.
+internal sealed partial class RoundStateMachine
 {
-    private string Owner => RoundCleanup.Owner(host.Job);
+    private string Owner => RoundCleanup.Owner(_host.Job);
 
     public async Task PreparedAsync(PreparedModel model, CancellationToken cancellationToken)
     {
-        var state = host.State;
+        var state = _host.State;
         if (state.Spec is null || state.Phase is not FederatedJobPhase.Preparing)
             return;
 
         // A resumed job keeps its current weights.
         var bases = state.Bases.Count > 0 ? state.Bases : [model.Base];
-        await references.AddAsync(
+        await _services.References.AddAsync(
             Owner,
             [.. model.PackageFiles().Union([.. bases, model.Layout])],
             cancellationToken
         );
-        logger.LogPrepared(host.Job, model.Start, model.Elements);
+        _logger.LogPrepared(_host.Job, model.Start, model.Elements);
 
-        await rounds.StartNextRoundAsync(
+        await StartNextRoundAsync(
             state with
             {
                 Phase = FederatedJobPhase.Running,
@@ -49,16 +39,16 @@ internal sealed class StepResults(
 
     public async Task SealedAsync(int round, LeafResult leaf, CancellationToken cancellationToken)
     {
-        var state = host.State;
+        var state = _host.State;
         if (state.Round?.Round != round || !state.IsIn(RoundPhase.Sealing))
             return;
 
-        if (progress.AddSealed(state.Round, leaf) is not { } leaves)
+        if (Progress.AddSealed(state.Round, leaf) is not { } leaves)
             return;
 
         var closed = state with { Leaves = leaves };
         var updates = closed.Leaves.Sum(result => result.Updates);
-        progress.MissedQuorumMessage = null;
+        Progress.MissedQuorumMessage = null;
         if (updates < state.Round.Quorum)
         {
             var error =
@@ -68,12 +58,12 @@ internal sealed class StepResults(
                 RoundDecisions.GetNextRoundSpec(state).Stop
             );
             if (!counts)
-                progress.MissedQuorumMessage =
+                Progress.MissedQuorumMessage =
                     $"{JobViews.WaitingPrefix} too few devices took part in round {state.Round.Round}: {error}";
-            await rounds.FailRoundAsync(closed, error, counts, cancellationToken);
+            await FailRoundAsync(closed, error, counts, cancellationToken);
         }
         else
-            await rounds.TransitionAsync(
+            await TransitionAsync(
                 closed with
                 {
                     RoundPhase = RoundPhase.Combining,
@@ -88,7 +78,7 @@ internal sealed class StepResults(
         CancellationToken cancellationToken
     )
     {
-        var state = host.State;
+        var state = _host.State;
         if (state.Round?.Round != round)
             return;
 
@@ -103,7 +93,7 @@ internal sealed class StepResults(
         if (!state.IsIn(RoundPhase.Combining))
             return;
 
-        await references.AddAsync(
+        await _services.References.AddAsync(
             Owner,
             RoundDecisions.GetProducedArtifacts(result),
             cancellationToken
@@ -120,7 +110,7 @@ internal sealed class StepResults(
             );
 
         if (due)
-            await rounds.TransitionAsync(
+            await TransitionAsync(
                 state with
                 {
                     RoundPhase = RoundPhase.Registering,
@@ -130,18 +120,18 @@ internal sealed class StepResults(
                 cancellationToken
             );
         else
-            await rounds.SucceedAsync(state, result, [], null, cancellationToken);
+            await SucceedAsync(state, result, [], null, cancellationToken);
     }
 
     public void Blocked(int round, string reason)
     {
-        var state = host.State;
+        var state = _host.State;
         if (
             round == 0
                 ? state.Phase is FederatedJobPhase.Preparing
                 : state.Round?.Round == round && state.IsClosing()
         )
-            attempts.BlockedReason = $"{JobViews.WaitingPrefix} {reason}";
+            _attempts.BlockedReason = $"{JobViews.WaitingPrefix} {reason}";
     }
 
     public async Task FailedAsync(
@@ -151,7 +141,7 @@ internal sealed class StepResults(
         CancellationToken cancellationToken
     )
     {
-        var state = host.State;
+        var state = _host.State;
         var preparing =
             round == 0 && state is { Spec: not null, Phase: FederatedJobPhase.Preparing };
         var isLast = state.Round?.Round == round && RoundDecisions.HasUnregisteredWeights(state);
@@ -162,19 +152,19 @@ internal sealed class StepResults(
         )
             return;
 
-        logger.LogWorkFailed(host.Job, round, error, mayRetry);
-        if (mayRetry && attempts.CountFailure())
+        _logger.LogWorkFailed(_host.Job, round, error, mayRetry);
+        if (mayRetry && _attempts.CountFailure())
         {
             Blocked(round, error);
             return;
         }
 
         if (preparing)
-            await rounds.EndAsync(state, FederatedJobPhase.Failed, error);
+            await EndAsync(state, FederatedJobPhase.Failed, error);
         else if (isLast)
             await AbandonFinalWeightsAsync(state, error);
         else
-            await rounds.FailRoundAsync(state, error, counts: true, cancellationToken);
+            await FailRoundAsync(state, error, counts: true, cancellationToken);
     }
 
     /// <summary>
@@ -187,7 +177,7 @@ internal sealed class StepResults(
         CancellationToken cancellationToken
     )
     {
-        await references.AddAsync(
+        await _services.References.AddAsync(
             Owner,
             RoundDecisions.GetProducedArtifacts(result),
             cancellationToken
@@ -196,8 +186,7 @@ internal sealed class StepResults(
         IReadOnlyList<ModelVersionId> versions;
         try
         {
-            versions = await RoundVersions.RegisterAsync(
-                grains,
+            versions = await _calls.RegisterAsync(
                 state with
                 {
                     Result = result,
@@ -212,7 +201,7 @@ internal sealed class StepResults(
             return;
         }
 
-        await references.RemoveAsync(
+        await _services.References.RemoveAsync(
             Owner,
             [
                 .. RoundDecisions
@@ -223,11 +212,11 @@ internal sealed class StepResults(
             ],
             CancellationToken.None
         );
-        await host.CommitAsync(state with { Unversioned = false, Version = versions[0] });
+        await _host.CommitAsync(state with { Unversioned = false, Version = versions[0] });
     }
 
     private Task AbandonFinalWeightsAsync(FederatedJobState state, string error) =>
-        host.CommitAsync(
+        _host.CommitAsync(
             state with
             {
                 Unversioned = false,

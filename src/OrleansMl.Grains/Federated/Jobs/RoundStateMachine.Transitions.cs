@@ -1,34 +1,13 @@
-using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Services.Federated;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Persists the transitions that open, seal and end rounds, and the one that ends the job.</summary>
-internal sealed class RoundLifecycle(
-    IJobHost host,
-    RoundOpener opener,
-    RoundCollector collector,
-    BackgroundCleanup cleanup,
-    StepAttempts attempts,
-    FederatedOptions options,
-    TimeProvider time,
-    ILogger logger
-)
+// The transitions that open, seal and end rounds, and the one that ends the job.
+internal sealed partial class RoundStateMachine
 {
-    private DateTimeOffset Now => time.GetUtcNow();
-
-    /// <summary>Persists a new phase and immediately runs its first step.</summary>
-    public async Task TransitionAsync(FederatedJobState next, CancellationToken cancellationToken)
-    {
-        await host.CommitAsync(next);
-        attempts.Reset();
-        await host.AdvanceAsync(cancellationToken);
-    }
-
     /// <summary>Persists the state between two rounds and, if possible, opens the next round in the same write.</summary>
-    public async Task StartNextRoundAsync(
+    private async Task StartNextRoundAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
     )
@@ -64,7 +43,7 @@ internal sealed class RoundLifecycle(
         // budgets, the next round therefore opens in a second write, which TransitionAsync starts immediately.
         var hasDeviceBudget = next.Spec!.Privacy is { DeviceEpsilon: > 0 };
         var mustPersistFirst =
-            hasDeviceBudget && next.LastRound?.Round != host.State.LastRound?.Round;
+            hasDeviceBudget && next.LastRound?.Round != _host.State.LastRound?.Round;
 
         if (next.PauseRequested)
             next = next with { Phase = FederatedJobPhase.Paused, PauseRequested = false };
@@ -73,26 +52,26 @@ internal sealed class RoundLifecycle(
             try
             {
                 if (hasDeviceBudget)
-                    await cleanup.CompleteAsync();
-                next = await opener.OpenAsync(next, cancellationToken);
+                    await _cleanup.CompleteAsync();
+                next = await _opener.OpenAsync(next, cancellationToken);
             }
             catch (Exception error)
             {
                 // A failure to sample the next cohort must not prevent the finished round from being persisted.
-                logger.LogOpenFailed(error, host.Job);
+                _logger.LogOpenFailed(error, _host.Job);
                 next = next with { OpenAt = Now + StepAttempts.RetryInterval };
             }
         }
 
         if (next.IsIn(RoundPhase.Open))
-            collector.Reset();
+            _collector.Reset();
         await TransitionAsync(next, cancellationToken);
     }
 
-    public async Task SealAsync(FederatedJobState state, CancellationToken cancellationToken)
+    private async Task SealAsync(FederatedJobState state, CancellationToken cancellationToken)
     {
         if (!state.IsBuffered())
-            collector.WithdrawOffer();
+            _collector.WithdrawOffer();
         await TransitionAsync(
             state with
             {
@@ -103,7 +82,7 @@ internal sealed class RoundLifecycle(
         );
     }
 
-    public async Task SucceedAsync(
+    private async Task SucceedAsync(
         FederatedJobState state,
         CombinedRound result,
         IReadOnlyList<ModelVersionId> versions,
@@ -111,7 +90,7 @@ internal sealed class RoundLifecycle(
         CancellationToken cancellationToken
     )
     {
-        await cleanup.CompleteAsync();
+        await _cleanup.CompleteAsync();
 
         if (state.Spec!.Privacy is not null && result.Privacy is null)
             result = result with
@@ -119,13 +98,13 @@ internal sealed class RoundLifecycle(
                 Privacy = await RoundAccounting.SpendAsync(state, cancellationToken),
             };
 
-        var record = collector.RecordRound(state, RoundPhase.Done, null) with
+        var record = _collector.RecordRound(state, RoundPhase.Done, null) with
         {
             Result = result,
             Version = versions.Count > 0 ? versions[0] : null,
             Versions = versions.Count > 1 ? versions : [],
         };
-        var next = RoundDecisions.Succeed(state, record, options.KeepBases);
+        var next = RoundDecisions.Succeed(state, record, _services.Options.KeepBases);
 
         if (
             RoundDecisions.GetNextRoundSpec(state).Cohort is
@@ -137,7 +116,7 @@ internal sealed class RoundLifecycle(
                 [
                     .. state
                         .Earlier.Prepend(
-                            await collector.FindDevicesAsync(state.Round!, cancellationToken)
+                            await _collector.FindDevicesAsync(state.Round!, cancellationToken)
                         )
                         .Take(rounds),
                 ],
@@ -149,19 +128,19 @@ internal sealed class RoundLifecycle(
             await EndAsync(next, FederatedJobPhase.Succeeded, end.Length == 0 ? null : end);
     }
 
-    public async Task FailRoundAsync(
+    private async Task FailRoundAsync(
         FederatedJobState state,
         string error,
         bool counts,
         CancellationToken cancellationToken
     )
     {
-        await cleanup.CompleteAsync();
-        logger.LogRoundFailed(host.Job, state.Round!.Round, error);
+        await _cleanup.CompleteAsync();
+        _logger.LogRoundFailed(_host.Job, state.Round!.Round, error);
 
         var next = await RoundAccounting.FailAsync(
             state,
-            collector.RecordRound(state, RoundPhase.Failed, error),
+            _collector.RecordRound(state, RoundPhase.Failed, error),
             counts
         );
         if (counts && next.FailedRounds >= RoundDecisions.GetNextRoundSpec(state).Stop.FailedRounds)
@@ -175,33 +154,19 @@ internal sealed class RoundLifecycle(
     }
 
     /// <summary>Fails the current round and, with it, the job.</summary>
-    public async Task FailJobAsync(FederatedJobState state, string failure)
+    private async Task FailJobAsync(FederatedJobState state, string failure)
     {
-        await cleanup.CompleteAsync();
+        await _cleanup.CompleteAsync();
         await EndAsync(
             await RoundAccounting.FailAsync(
                 state,
-                collector.RecordRound(state, RoundPhase.Failed, failure)
+                _collector.RecordRound(state, RoundPhase.Failed, failure)
             ),
             FederatedJobPhase.Failed,
             failure
         );
     }
 
-    public async Task CancelAsync(FederatedJobState state)
-    {
-        collector.WithdrawOffer();
-        await cleanup.CompleteAsync();
-
-        var cancelled = state.IsBetweenRounds()
-            ? state
-            : await RoundAccounting.FailAsync(
-                state,
-                collector.RecordRound(state, RoundPhase.Failed, "The job was cancelled.")
-            );
-        await EndAsync(cancelled, FederatedJobPhase.Cancelled, null);
-    }
-
-    public Task EndAsync(FederatedJobState state, FederatedJobPhase phase, string? error) =>
+    private Task EndAsync(FederatedJobState state, FederatedJobPhase phase, string? error) =>
         TransitionAsync(JobStateMachine.End(state, phase, error, Now), CancellationToken.None);
 }

@@ -1,0 +1,24 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Federated.Selection;
+using OrleansMl.Services.Federated.Updates;
+
+namespace OrleansMl.Grains.Federated.Jobs;
+
+/// <summary>The calls of a <see cref="RoundStateMachine"/> to other grains.</summary>
+internal interface IJobCalls
+{
+    IFederatedDirectoryGrain Directory { get; }
+
+    IRoundLeafGrain Leaf(int round, int leaf);
+
+    /// <summary>Trains the job's initial version. Returns null until it exists.</summary>
+    Task<ModelVersionId?> AdvanceStartAsync(string config, CancellationToken cancellationToken);
+
+    Task CancelStartAsync(string config, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="RoundVersions.RegisterAsync"/>
+    Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    );
+}

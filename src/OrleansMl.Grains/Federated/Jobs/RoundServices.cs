@@ -1,0 +1,23 @@
+using Microsoft.Extensions.Options;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Federated;
+using OrleansMl.Services.Federated;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Federated.Selection;
+
+namespace OrleansMl.Grains.Federated.Jobs;
+
+/// <summary>The silo's services that a <see cref="RoundStateMachine"/> uses.</summary>
+internal sealed record RoundServices(
+    IRoundWork Work,
+    IUpdateLedger Ledger,
+    IArtifactReferences References,
+    CohortDraws Draws,
+    RoundCleanup Cleanup,
+    IClusterMembershipService Membership,
+    IOptions<FederatedOptions> Configured,
+    TimeProvider Time
+)
+{
+    public FederatedOptions Options => Configured.Value;
+}

@@ -1,0 +1,271 @@
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Federated.Selection;
+using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Grains.Federated.Jobs;
+
+/// <summary>Takes a job through its rounds, each of which is open, sealing, combining, perhaps registering, and then done or failed.</summary>
+/// <remarks>
+/// The state includes the current round, so ending one round and opening the next is usually a single write. Every step
+/// is persisted before it runs and is idempotent: the host calls <see cref="AdvanceAsync"/> every second, which retries unacknowledged steps.
+/// Calls to models, datasets and the database are awaited. Leaves and long-running work are only started, and call back.
+/// </remarks>
+internal sealed partial class RoundStateMachine
+{
+    private readonly IJobHost _host;
+    private readonly IJobCalls _calls;
+    private readonly RoundServices _services;
+    private readonly ILogger _logger;
+    private readonly OfferPublisher _offers;
+    private readonly RoundOpener _opener;
+    private readonly RoundCollector _collector;
+    private readonly BackgroundCleanup _cleanup;
+    private readonly StepAttempts _attempts;
+
+    public RoundStateMachine(IJobHost host, IJobCalls calls, RoundServices services, ILogger logger)
+    {
+        (_host, _calls, _services, _logger) = (host, calls, services, logger);
+        Progress = new(services.Time);
+        _offers = new(calls.Directory, host.Job, services.Time, logger);
+        _opener = new(
+            host.Job,
+            services.Draws,
+            services.Membership,
+            services.Options,
+            services.Time,
+            logger
+        );
+        _collector = new(
+            host.Job,
+            Progress,
+            _offers,
+            services.Ledger,
+            calls,
+            services.Membership,
+            services.Time,
+            logger
+        );
+        _cleanup = new(host.Job, () => host.State, CleanUpAsync, logger);
+        _attempts = new(services.Options.MaxWorkAttempts, services.Time);
+    }
+
+    public RoundProgress Progress { get; }
+
+    private DateTimeOffset Now => _services.Time.GetUtcNow();
+
+    /// <summary>Takes over the stored round in a new activation.</summary>
+    public void Recover() => _collector.Recover(_host.State);
+
+    public void ResetAttempts() => _attempts.Reset();
+
+    public Task CompleteCleanupAsync() => _cleanup.CompleteAsync();
+
+    public FederatedJobSnapshot CreateSnapshot() =>
+        JobViews.Snapshot(_host.State, Progress, _offers.Selected, _attempts.BlockedReason);
+
+    /// <summary>Runs the step that the state requires. Failures are retried by the next tick or activation.</summary>
+    public async Task AdvanceAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunPendingStepAsync(cancellationToken);
+            if (_host.IsPublishDue)
+            {
+                // Publishing also waits for the database, so an outage here extends the open round too.
+                if (_host.State.IsIn(RoundPhase.Open))
+                    await _collector.CallDatabaseAsync(_host.State, _host.PublishAsync);
+                else
+                    await _host.PublishAsync();
+            }
+        }
+        catch (Exception error)
+        {
+            _logger.LogAdvanceFailed(error, _host.Job, _host.State.Phase, _host.State.RoundPhase);
+        }
+
+        if (_host.State.Phase is not FederatedJobPhase.Running && _offers.IsOpen)
+            _offers.Publish(null);
+        _offers.Repeat();
+        _cleanup.Begin();
+
+        if (!_host.State.HasPendingSteps() && _offers.IsWithdrawn && _cleanup.IsComplete)
+            _host.StopTimer();
+    }
+
+    /// <summary>Persists a new phase and immediately runs its first step.</summary>
+    public async Task TransitionAsync(FederatedJobState next, CancellationToken cancellationToken)
+    {
+        await _host.CommitAsync(next);
+        _attempts.Reset();
+        await AdvanceAsync(cancellationToken);
+    }
+
+    private async Task RunPendingStepAsync(CancellationToken cancellationToken)
+    {
+        var state = _host.State;
+        if (state.CancelRequested && !RoundTransitions.IsEnded(state.Phase))
+            await EndCancelledAsync(cancellationToken);
+        else if (state.Phase is FederatedJobPhase.Preparing && state.Spec is not null)
+        {
+            if (_attempts.TryBegin() && await FindStartAsync(state, cancellationToken) is { } spec)
+                _services.Work.Prepare(
+                    new PreparationSpec
+                    {
+                        Job = _host.Job,
+                        Spec = spec,
+                        Previous = state.Start,
+                    }
+                );
+        }
+        else if (RoundDecisions.HasUnregisteredWeights(state))
+        {
+            if (_attempts.TryBegin())
+                _services.Work.Combine(CreateCombineRequest(state) with { Made = state.Newest });
+        }
+        else if (state.Phase is FederatedJobPhase.Running)
+            await AdvanceRoundAsync(state, cancellationToken);
+    }
+
+    /// <summary>Completes a requested cancellation. Idempotent.</summary>
+    public async Task EndCancelledAsync(CancellationToken cancellationToken)
+    {
+        var state = _host.State;
+        _services.Work.Abandon(_host.Job);
+        if (state.Spec!.Model is { Start: null, Config: { } config })
+            await _calls.CancelStartAsync(config, cancellationToken);
+
+        _collector.WithdrawOffer();
+        await _cleanup.CompleteAsync();
+
+        var cancelled = state.IsBetweenRounds()
+            ? state
+            : await RoundAccounting.FailAsync(
+                state,
+                _collector.RecordRound(state, RoundPhase.Failed, "The job was cancelled.")
+            );
+        await EndAsync(cancelled, FederatedJobPhase.Cancelled, null);
+    }
+
+    /// <summary>
+    /// Returns the spec with its initial model version, or null while that version is being trained or if its training
+    /// failed.
+    /// </summary>
+    private async Task<FederatedSpec?> FindStartAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    )
+    {
+        var spec = state.Spec!;
+        if (spec.Model.Start is not null)
+            return spec;
+
+        Initiators.Set(state.Initiators, spec.SubmittedBy);
+        try
+        {
+            if (
+                await _calls.AdvanceStartAsync(spec.Model.Config!, cancellationToken)
+                is not { } start
+            )
+                return null;
+            spec = spec with { Model = spec.Model with { Start = start } };
+        }
+        catch (Exception error) when (WorkError.IsFinal(error))
+        {
+            await EndAsync(state, FederatedJobPhase.Failed, error.Message);
+            return null;
+        }
+
+        await _host.CommitAsync(
+            state with
+            {
+                Spec = spec,
+                NextSpec = state.NextSpec is { } next
+                    ? next with
+                    {
+                        Model = next.Model with { Start = spec.Model.Start },
+                    }
+                    : null,
+            }
+        );
+        return spec;
+    }
+
+    private async Task AdvanceRoundAsync(
+        FederatedJobState state,
+        CancellationToken cancellationToken
+    )
+    {
+        if (state.IsBetweenRounds())
+        {
+            if (state.OpenAt is not { } opening || Now >= opening)
+                await StartNextRoundAsync(state, cancellationToken);
+            return;
+        }
+
+        if (state.RoundPhase is RoundPhase.Open)
+        {
+            if (await _collector.CollectAsync(state, cancellationToken))
+                await SealAsync(state, cancellationToken);
+            return;
+        }
+
+        if (!_attempts.TryBegin())
+            return;
+
+        if (state.RoundPhase is RoundPhase.Sealing)
+            _collector.SealLeaves(state.Round!);
+        else if (state.RoundPhase is RoundPhase.Combining)
+            _services.Work.Combine(CreateCombineRequest(state));
+        else
+            await RegisterAsync(state, cancellationToken);
+    }
+
+    private static CombineRound CreateCombineRequest(FederatedJobState state) =>
+        new()
+        {
+            Round = state.Round!,
+            Spec = state.Spec!,
+            Leaves = state.Leaves,
+            ServerState = state.ServerState,
+            Start = state.Start!.Start,
+            Template = state.Start.Template(),
+            Statistics = state.Start.Statistics,
+            Register =
+                RoundDecisions.MayRegister(state) || RoundDecisions.HasUnregisteredWeights(state),
+            Evaluate =
+                RoundDecisions.MustEvaluate(state) && !RoundDecisions.HasUnregisteredWeights(state),
+            Population = state.Population,
+            Privacy = state.Privacy,
+        };
+
+    private async Task RegisterAsync(FederatedJobState state, CancellationToken cancellationToken)
+    {
+        var result = state.Result!;
+        IReadOnlyList<ModelVersionId> versions;
+        try
+        {
+            versions = await _calls.RegisterAsync(state, cancellationToken);
+        }
+        catch (Exception error) when (error is InvalidInputException or ConflictException)
+        {
+            await FailJobAsync(state, $"the round's model was rejected: {error.Message}");
+            return;
+        }
+
+        await SucceedAsync(state, result, versions, state.Last, cancellationToken);
+    }
+
+    private async Task CleanUpAsync(FederatedJobState state)
+    {
+        await _services.Cleanup.CleanUpAsync(state, _services.Options.KeepRounds);
+        if (RoundTransitions.IsEnded(state.Phase))
+            await _host.ReleaseAsync(state.Spec!);
+    }
+}

@@ -1,0 +1,174 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Grains.Federated.Jobs;
+using OrleansMl.Services.Federated.Submission;
+
+namespace OrleansMl.Grains.Tests.Federated.Jobs;
+
+public sealed class RoundStateMachineTests
+{
+    private readonly ScriptedJobHost _host = new(
+        JobWorld.Spec(
+            "job",
+            spec =>
+                spec with
+                {
+                    Stop = new() { Rounds = 2, FailedRounds = 2 },
+                }
+        )
+    );
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private int Round => _host.State.Round!.Round;
+
+    [Fact]
+    public async Task Every_step_is_written_before_its_side_effects()
+    {
+        await PrepareAsync();
+        Assert.Equal(["prepare", "write Running 1 Open", "offer 1"], _host.TakeEffects());
+
+        await FillAsync();
+        Assert.Equal(["withdraw", "write Running 1 Sealing", "seal"], _host.TakeEffects());
+
+        await SealAsync(updates: 3);
+        Assert.Equal(["write Running 1 Combining", "combine"], _host.TakeEffects());
+
+        await CombineAsync();
+        Assert.Equal(["write Running 2 Open", "offer 2"], _host.TakeEffects());
+
+        await FillAsync();
+        await SealAsync(updates: 3);
+        _host.TakeEffects();
+        await CombineAsync();
+        Assert.Equal(
+            ["write Running 2 Registering", "register", "write Succeeded 2 Done", "release"],
+            _host.TakeEffects().Except(["stop"])
+        );
+        Assert.Equal("fashion@2", $"{_host.State.Version}");
+    }
+
+    [Fact]
+    public async Task A_step_whose_write_failed_starts_only_after_a_later_write()
+    {
+        await PrepareAsync();
+        _host.IsStorageDown = true;
+        await FillAsync();
+        Assert.DoesNotContain("seal", _host.TakeEffects());
+
+        _host.IsStorageDown = false;
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Equal(["withdraw", "write Running 1 Sealing", "seal"], _host.TakeEffects());
+    }
+
+    [Fact]
+    public async Task An_unacknowledged_step_is_repeated_after_a_delay_or_a_restart()
+    {
+        await PrepareAsync();
+        await FillAsync();
+        await SealAsync(updates: 3);
+        _host.TakeEffects();
+
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Empty(_host.TakeEffects());
+
+        _host.Time.Advance(StepAttempts.RetryInterval);
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Equal(["combine"], _host.TakeEffects());
+
+        _host.Restart();
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Equal(["combine"], _host.TakeEffects());
+    }
+
+    [Fact]
+    public async Task Results_of_another_round_or_phase_are_ignored()
+    {
+        await PrepareAsync();
+        await FillAsync();
+        _host.TakeEffects();
+
+        await CombineAsync();
+        await _host.Machine.SealedAsync(2, new() { Leaf = 0, Updates = 3 }, Token);
+        await _host.Machine.FailedAsync(1, "late", mayRetry: false, Token);
+
+        Assert.Empty(_host.TakeEffects());
+    }
+
+    [Fact]
+    public async Task Overdue_rounds_below_the_quorum_fail_until_the_job_does()
+    {
+        await PrepareAsync();
+        for (var round = 1; round <= 2; round++)
+        {
+            Assert.Equal((FederatedJobPhase.Running, round), (_host.State.Phase, Round));
+            _host.Time.SetUtcNow(_host.State.Round!.Deadline);
+            await _host.Machine.AdvanceAsync(Token);
+            await SealAsync(updates: 1);
+        }
+
+        Assert.Equal(FederatedJobPhase.Failed, _host.State.Phase);
+        Assert.StartsWith(
+            "2 consecutive rounds failed. Last error: only 1 of the 2",
+            _host.State.Error,
+            StringComparison.Ordinal
+        );
+        Assert.DoesNotContain("combine", _host.TakeEffects());
+    }
+
+    [Fact]
+    public async Task A_stored_cancellation_ends_the_job_and_registers_its_last_weights()
+    {
+        await PrepareAsync();
+        await FillAsync();
+        await SealAsync(updates: 3);
+        await CombineAsync();
+        await _host.CommitAsync(_host.State with { CancelRequested = true });
+        _host.Restart();
+
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Equal(
+            ["abandon", "withdraw", "write Cancelled 2 Failed", "combine", "release"],
+            _host.TakeEffects()
+        );
+
+        await _host.Machine.CombinedAsync(2, _host.State.Newest!, Token);
+        await _host.Machine.AdvanceAsync(Token);
+        Assert.Equal(["register", "write Cancelled 2 Failed", "stop"], _host.TakeEffects());
+    }
+
+    private async Task PrepareAsync()
+    {
+        await _host.Machine.AdvanceAsync(Token);
+        var model = new PreparedModel
+        {
+            Start = _host.State.Spec!.Model.Start!.Value,
+            Base = ScriptedWork.Artifact("first weights"),
+            BaseBytes = 100,
+            Layout = ScriptedWork.Artifact("layout"),
+            Model = ScriptedWork.Model,
+            Elements = 2,
+        };
+        await _host.Machine.PreparedAsync(model, Token);
+    }
+
+    private Task FillAsync()
+    {
+        _host.Machine.Progress.Count(leaf: 0, accepted: 3);
+        return _host.Machine.AdvanceAsync(Token);
+    }
+
+    private Task SealAsync(int updates) =>
+        _host.Machine.SealedAsync(Round, new() { Leaf = 0, Updates = updates }, Token);
+
+    private Task CombineAsync() =>
+        _host.Machine.CombinedAsync(
+            Round,
+            new()
+            {
+                Updates = 3,
+                Base = ScriptedWork.Artifact($"weights {Round}"),
+                Onnx = ScriptedWork.Artifact($"onnx {Round}"),
+            },
+            Token
+        );
+}
