@@ -31,7 +31,7 @@ internal static class GraphQlEndpoint
         try
         {
             response["data"] = await new GraphQlExecutor(context).RunAsync(
-                GraphQlParser.Parse(query, variables)
+                GraphQlQuery.Read(query, variables)
             );
         }
         catch (Exception error) when (error is InvalidInputException or NotFoundException)
