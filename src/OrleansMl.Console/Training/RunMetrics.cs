@@ -15,7 +15,7 @@ internal static class RunMetrics
         MetricNames.MicroF1,
         MetricNames.MicroPrecision,
         MetricNames.MicroRecall,
-        MetricNames.Matched,
+        MetricNames.Matched, MetricNames.Perplexity,
         MetricNames.Pinball,
         MetricNames.Covered,
         MetricNames.RocAuc,

@@ -56,6 +56,11 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PositiveClass { get; init; }
 
+    /// <summary>The output type of a version that was trained on its graph's own loss or on a named task, such as <c>loss</c> or <c>causal_lm</c>; otherwise null.</summary>
+    [Id(21)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Objective { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

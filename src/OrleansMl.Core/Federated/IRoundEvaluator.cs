@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Federated;
 
@@ -19,6 +20,13 @@ public interface IRoundEvaluator
         IReadOnlyList<HeadPlan> heads,
         DatasetManifest dataset,
         string split,
-        CancellationToken cancellationToken
-    );
+        CancellationToken cancellationToken );
+
+    /// <summary>Returns the objective of a model file that was trained on one, and its statistics for each row of a split.</summary>
+    /// <param name="model">The path of the ONNX file.</param>
+    /// <param name="dataset">A dataset version with the columns that the model was trained on.</param>
+    /// <param name="split">The split's name; null for all rows.</param>
+    /// <param name="cancellationToken">Stops the work.</param>
+    /// <exception cref="Contracts.InvalidInputException">A column is missing, or the split is empty.</exception>
+    Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken);
 }

@@ -42,6 +42,14 @@ public static class GraphEdits
             node.OpType == "Resize" && node.Find("mode")?.S.ToStringUtf8() == "cubic";
     }
 
+    /// <summary>Puts the nodes into an order in which they can run.</summary>
+    public static void SortNodes(this GraphProto graph)
+    {
+        var nodes = new GraphIndex(graph).NodesFor(graph.Node.SelectMany(node => node.Output));
+        graph.Node.Clear();
+        graph.Node.AddRange(nodes);
+    }
+
     /// <summary>Renames a tensor that a node computes, wherever it is mentioned.</summary>
     public static void Rename(this GraphProto graph, string tensor, string name)
     {

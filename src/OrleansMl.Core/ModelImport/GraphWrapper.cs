@@ -85,7 +85,8 @@ internal sealed class GraphWrapper
     /// <summary>Replaces the original outputs with the added ones, and removes the nodes that only they needed.</summary>
     public void Complete()
     {
-        var graph = _model.Graph;
+        StoredLoss.Discard(_model);
+var graph = _model.Graph;
         graph.Output.Clear();
         foreach (var (name, tensor, width) in _outputs)
         {

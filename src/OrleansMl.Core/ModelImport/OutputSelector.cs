@@ -36,7 +36,10 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
     /// <exception cref="InvalidInputException">No output fits.</exception>
     public InferenceTensor Choose(IReadOnlyList<InferenceTensor> results)
     {
-        var usable = results.Where(result =>
+        if (LanguageModelWrapping.FindLogits(files, results) is { } logits)
+return logits;
+
+var usable = results.Where(result =>
             result
                 is {
                     Datatype: "FP16" or "FP32" or "FP64",
@@ -59,7 +62,7 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
             || (chosen.Name == "logits" && !IsVector(chosen));
         return isOtherTask
             ? throw new InvalidInputException(
-                $"Expected an encoder or a classifier, but the graph returns {Describe(results)}. Export the model with 'optimum-cli export onnx --task feature-extraction', or import the ONNX file alone to serve its tensors."
+                $"Expected an encoder, a classifier or a causal language model, but the graph returns {Describe(results)}. Export the model with 'optimum-cli export onnx --task feature-extraction', or import the ONNX file alone to serve its tensors."
             )
             : chosen!;
     }

@@ -138,10 +138,13 @@ public sealed class PretrainedImport(
                     "The model needs a prompt or stripped texts, which silos of the previous release cannot load. Finish the cluster's upgrade first, or set text.prompt_name to none and text.strip to false in a preprocessing file."
                 );
 
-            var labels = new OutputWrapping(graph, files, input, notes).Apply(
-                TestRun(session, input),
-                task
-            );
+            var results = TestRun(session, input);
+            IReadOnlyList<string> labels = [];
+            if (input.Preprocessing is TextInput prompt && LanguageModelWrapping.FindLogits(files, results) is { } logits)
+                LanguageModelWrapping.Apply(onnx, graph, files, prompt, logits, notes);
+            else
+                labels = new OutputWrapping(graph, files, input, notes).Apply(results, task);
+
             graph.Complete();
             onnx.SetMetadata(
                 ModelPreprocessing.MetadataKey,

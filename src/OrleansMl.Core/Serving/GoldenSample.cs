@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving;
@@ -10,6 +11,13 @@ public sealed record GoldenSample(
     IReadOnlyList<InferenceTensor> Outputs
 )
 {
+    /// <summary>The most elements that a sample holds of a raw tensor.</summary>
+    public const int MaxRawValues = 1 << 14;
+
+    /// <summary>Whether the outputs are a graph's own tensors, which may be large and have any scale. The sample then holds only their first elements.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRawOutputs { get; init; }
+
     /// <summary>Parses the output of <see cref="ToJson"/>.</summary>
     /// <exception cref="InvalidDataException">The JSON is not a golden sample.</exception>
     public static GoldenSample Parse(ReadOnlySpan<byte> json)

@@ -1,6 +1,7 @@
 using System.Numerics.Tensors;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Devices.Graphs;
@@ -34,6 +35,8 @@ internal sealed class GraphTrainer(
     /// <summary>Batch normalization makes rows depend on each other, and has no variance for a single row.</summary>
     private bool NormalizesBatches => _manifest.Statistics.Count > 0;
 
+private bool HasBatchLoss => _manifest.BatchLoss == true;
+
     /// <summary>Returns session options that announce the <c>graph</c> capability if ONNX Runtime is available.</summary>
     public static DeviceSessionOptions Announce(DeviceSessionOptions options) =>
         options with
@@ -58,10 +61,7 @@ internal sealed class GraphTrainer(
 
         var sums = new double[names.Length];
         foreach (
-            var rows in Enumerable
-                .Range(0, _count)
-                .Chunk(_rows)
-                .SelectMany(batch => graph.Split(reader.Read(batch)))
+            var rows in EvaluationBatches().SelectMany(batch => HasBatchLoss ? [Whole(graph, reader.Read(batch))] : graph.Split(reader.Read(batch)))
         )
         {
             using var outputs = graph.Run(rows, names);
@@ -70,6 +70,21 @@ internal sealed class GraphTrainer(
         }
         return (sums[0] / _count, sums.Length > 1 ? sums[1] / _count : double.NaN);
     }
+
+    /// <summary>A batch-level loss may be undefined for a single row, so such a remainder joins the last batch.</summary>
+    private IEnumerable<int[]> EvaluationBatches()
+    {
+        var batches = Enumerable.Range(0, _count).Chunk(_rows).ToList();
+        return HasBatchLoss && batches is [.., [_, _, ..] previous, [var last]] ? batches[..^2].Append([.. previous, last]) : batches;
+    }
+
+    private static EncodedRow[] Whole(BoundGraph graph, List<EncodedRow> rows) =>
+        graph.Split(rows, byLength: false).ToList() switch
+        {
+            [var whole] => whole,
+            var groups => throw new InvalidInputException(
+                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them to the same shape."),
+        };
 
     private int Train(DeviceWork work)
     {
@@ -83,8 +98,7 @@ internal sealed class GraphTrainer(
         );
 
         var steps = 0;
-        foreach (var batch in LocalSgd.Batches(work, _count, smallest: NormalizesBatches ? 2 : 1))
-        {
+        foreach (var batch in LocalSgd.Batches(work, _count, smallest: NormalizesBatches || (HasBatchLoss && work.Batch != 1) ? 2 : 1)) {
             // A full batch runs in chunks of even size, so that its memory does not grow with the number of examples.
             var chunks = work.Batch == 0 ? (batch.Length + DefaultRows - 1) / DefaultRows : 1;
             var groups = Enumerable
@@ -97,7 +111,7 @@ internal sealed class GraphTrainer(
                     ]
                 )
                 .SelectMany(chunk => graph.Split(reader.Read(chunk), byLength: !NormalizesBatches));
-            Step(graph, groups, batch.Length, work);
+            Step(graph, HasBatchLoss ? [Whole(graph, reader.Read(batch))] : groups, batch.Length, work);
             steps++;
         }
         return steps;

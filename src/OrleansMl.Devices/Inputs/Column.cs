@@ -12,6 +12,9 @@ internal abstract class Column(string name, string tensor, string datatype)
     /// <summary>The graph inputs that the column feeds.</summary>
     public virtual IEnumerable<string> Tensors => [tensor];
 
+    /// <summary>The columns of an example that it reads.</summary>
+    public virtual IReadOnlyList<string> Names => [name];
+
     /// <summary>Whether cells of different lengths can share a batch.</summary>
     public virtual bool IsPadded => false;
 
@@ -52,10 +55,7 @@ internal abstract class Column(string name, string tensor, string datatype)
                 $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}. Use null for a missing value."
             );
 
-        try
-        {
-            return value as Cell ?? Encode(RawValue.Unwrap(value));
-        }
+        try { return value as Cell ?? EncodeExample(example, RawValue.Unwrap(value)); }
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
@@ -71,5 +71,11 @@ internal abstract class Column(string name, string tensor, string datatype)
     /// <summary>Creates one of <see cref="Tensors"/> for a batch.</summary>
     public virtual OrtValue CreateTensor(string tensorName, Cell[] cells) => Stack(Type, cells);
 
+    /// <summary>Returns the column as a graph with these inputs reads it.</summary>
+    public virtual Column ForInputs(IReadOnlyList<string> inputs) => this;
+
     protected abstract Cell Encode(object? value);
+
+    /// <summary>Encodes an example whose value in this column is known.</summary>
+    protected virtual Cell EncodeExample(IReadOnlyDictionary<string, object?> example, object? value) => Encode(value);
 }

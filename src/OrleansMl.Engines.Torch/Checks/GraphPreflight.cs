@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Serving;
@@ -8,6 +9,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Graphs;
@@ -120,13 +122,9 @@ internal sealed class GraphPreflight(
         var path = Path.Combine(job.ScratchDirectory, "reference.onnx");
         try
         {
-            IReadOnlyList<string> outputs;
-            using (var file = File.Create(path))
-                outputs = GraphExporter.WriteTrunk(_source, Graph, file);
-
-            using var session = reference.Load(path, SignatureOf(outputs));
-            var served = session
-                .Run(tables.RawInputs, [.. outputs.Distinct()])
+            var (outputs, signature) = WriteReference(path);
+            using var session = reference.Load(path, signature);
+            var served = session.Run(Graph.Inputs[0].IsEncoded() ? EncodedInputs(tables) : tables.RawInputs, [.. outputs.Distinct()])
                 .ToDictionary(output => output.Name);
             foreach (var (i, readout) in Graph.Readouts().Index())
             {
@@ -146,6 +144,29 @@ internal sealed class GraphPreflight(
         {
             File.Delete(path);
         }
+    }
+
+    private (IReadOnlyList<string> Outputs, ModelSignature Signature) WriteReference(string path)
+    {
+        using var file = File.Create(path);
+        if (Graph.Objective is null)
+        {
+            var outputs = GraphExporter.WriteTrunk(_source, Graph, file);
+            return (outputs, SignatureOf(outputs));
+        }
+
+        var (model, signature) = ObjectiveScoring.Of(_source, Graph);
+        model.Write(file);
+        return ([signature.Outputs[0].Name], signature);
+    }
+
+    private List<InferenceTensor> EncodedInputs(TrainingTables tables)
+    {
+        using var scope = torch.NewDisposeScope();
+        using var assembler = new BatchAssembler(tables.RawSplit, Model);
+        var batch = assembler.Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])]);
+
+        return [.. Graph.Inputs[0].TensorNames().Zip(GraphFeed.Of(Model, batch), (name, tensor) => ObjectiveGolden.ToTensor(name, tensor))];
     }
 
     private static string? FindDifference(ReadOnlySpan<float> expected, ReadOnlySpan<float> actual)
@@ -174,6 +195,11 @@ internal sealed class GraphPreflight(
         var batch = assembler
             .Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])])
             .To(device);
+
+        // The reference graph holds zeros for a task's new head.
+        foreach (var parameter in model.Parameters.All.Skip(Graph.Objective is null ? int.MaxValue : Graph.AllWeights().Count()))
+            parameter.Set(new float[parameter.Spec.Elements]);
+
         CheckActivations(model, TensorBatches.PadToLongest(Model, batch));
         PaddingWarning = PaddingCheck.Run(
             model,
@@ -190,15 +216,13 @@ internal sealed class GraphPreflight(
             );
 
         var last = batch.Rows - 1;
-        if (
-            FindDifference(
-                Floats(model.Combine(batch.Slice(last, 1), training: false)),
+        if (Graph.Objective?.IsBatchLevel != true && FindDifference( Floats(model.Combine(batch.Slice(last, 1), training: false)),
                 Floats(together.narrow(0, last, 1))
             ) is
             { } difference
         )
             throw new InvalidInputException(
-                $"The graph's result for a row depends on the other rows of its batch ({difference}). Its inputs must have the batch as their first dimension, as with batch_first=True in PyTorch."
+                $"The graph's result for a row depends on the other rows of its batch ({difference}). Its inputs must have the batch as their first dimension, as with batch_first=True in PyTorch.{(Graph.Objective is null ? "" : " If the loss compares the rows of a batch, return its mean as a scalar.")}"
             );
 
         return

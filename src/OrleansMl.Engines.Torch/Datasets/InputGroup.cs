@@ -80,7 +80,7 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             VectorTransform vector => vector.Length,
             DateTransform date => date.Width,
             TextTransform text => text.Width,
-            TokenTransform tokens => tokens.MaxTokens,
+            TokenTransform tokens => tokens.Width,
             TensorTransform tensor => tensor.Width,
             TagsTransform tags => tags.Values.Count,
             _ => 0,

@@ -12,7 +12,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? images = null)
 {
     private const long MaxGraphValues = 1 << 18;
-    private const int ImageFileRows = 2;
+    private const int FewRows = 2;
 
     private readonly List<MemoryStream> _data = [.. plan.Inputs.Select(_ => new MemoryStream())];
     private readonly List<List<TensorCell?>> _cells =
@@ -24,7 +24,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
 
     /// <summary>Returns how many of at most <paramref name="max"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
     public static int RowsFor(ModelPlan plan, int max) =>
-        plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile) ? ImageFileRows
+        plan.Graph?.Objective is not null || plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile) ? FewRows
         : plan.Graph is null ? max
         : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, max);
 

@@ -3,6 +3,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -12,6 +14,7 @@ internal sealed class TableFiller
     private readonly ModelPlan _plan;
     private readonly IReadOnlyList<HeadPlan> _heads;
     private readonly int[] _targets;
+private readonly (TokenEncoder Encoder, int[] Columns)? _task;
     private readonly DatasetVersionId _dataset;
     private readonly SplitTable[] _tables;
     private readonly IReadOnlyList<InputGroup> _groups;
@@ -53,7 +56,9 @@ internal sealed class TableFiller
         _heads = plan.Predicting();
         var columns = TargetColumns(plan);
         _targets = [.. _heads.Select(head => plan.Inputs.Count + columns.IndexOf(head.Column))];
-        _dataset = dataset;
+        if (plan.Inputs is [{ Transform: TokenTransform { Encoding: { } encoding } tokens }])
+            _task = (TokenEncoder.Create(encoding, tokens.Tokenizer!, tokens.MaxTokens), [.. encoding.Columns.Select(name => plan.Inputs.Count + columns.IndexOf(name))]);
+_dataset = dataset;
         _tables = tables;
         _groups = InputGroup.Of(_plan);
         _vocabularies =
@@ -75,9 +80,9 @@ internal sealed class TableFiller
         ];
     }
 
-    /// <summary>Lists the distinct target columns, which follow the input columns. Several outputs may share one.</summary>
+    /// <summary>Lists the distinct columns of the targets and of a task, which follow the input columns. Several outputs may share one.</summary>
     public static List<string> TargetColumns(ModelPlan plan) =>
-        [.. plan.Predicting().Select(head => head.Column).Distinct()];
+        [.. plan.Predicting().Select(head => head.Column).Union(plan.Inputs.SelectMany(input => (input.Transform as TokenTransform)?.Encoding?.Columns ?? []))];
 
     /// <summary>The dataset version that added the next rows.</summary>
     public int Version { get; set; }
@@ -239,7 +244,7 @@ internal sealed class TableFiller
         {
             if (member.Transform is CategoryTransform)
                 values[0] = IndexOf(input, columns[input], row);
-            else if (member.Transform is TagsTransform tags)
+            else if (member.Transform is TokenTransform { Encoding: not null } tokens) tokens.Write(EncodeTokens(columns, row), values); else if (member.Transform is TagsTransform tags)
                 WriteTags(tags, input, columns[input].Texts![row] ?? "", values);
             else
                 TableColumnWriter.WriteDense(member.Transform, columns[input], row, values);
@@ -253,6 +258,19 @@ internal sealed class TableFiller
             ];
         }
         return input;
+    }
+
+    private EncodedTokens EncodeTokens(IReadOnlyList<ColumnBatch> columns, int row)
+    {
+        var (encoder, positions) = _task!.Value;
+        try
+        {
+            return encoder.Encode(Array.ConvertAll(positions, position => columns[position].Texts![row]));
+        }
+        catch (InvalidInputException error)
+        {
+            throw new InvalidInputException($"Row {_place + 1:N0} of {_dataset}: {error.Message}", error);
+        }
     }
 
     private static Dictionary<string, int> PlacesOf(IReadOnlyList<string> values) =>

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
@@ -23,6 +24,9 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
 
     /// <summary>Called after each forward pass. A large model may need longer for one epoch's evaluation than a worker may stay silent.</summary>
     public Action? Pulse { get; init; }
+
+    /// <summary>Whether the model's loss depends on the whole batch, so that a batch which does not fit is an error.</summary>
+    public bool NeverSplits { get; init; }
 
     /// <summary>Whether batches always run whole and on the CPU, so that a training step need not go through this class.</summary>
     public bool IsPlainCpu => device.type == DeviceType.CPU && afterForward is null;
@@ -68,6 +72,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
             }
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > 1)
             {
+RequireSplittable(batch, "evaluation_batch_size", e);
                 _inferenceLimit = HalfOf(parts[^1]);
             }
         }
@@ -100,7 +105,8 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
             }
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > minimum)
             {
-                TrainingLimit = Math.Max(minimum, HalfOf(parts[^1]));
+                RequireSplittable(batch, "batch_size", e);
+TrainingLimit = Math.Max(minimum, HalfOf(parts[^1]));
                 _splitsBatchNorm |= statistics.InTrunk;
 
                 statistics.Restore();
@@ -147,6 +153,13 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
                 torch.manual_seed(value ^ index);
             return Observe(part, network.Combine(part, training: true));
         }
+    }
+
+    private void RequireSplittable(Batch batch, string key, Exception error)
+    {
+        if (NeverSplits)
+            throw new InvalidInputException(
+                $"A batch of {batch.Rows:N0} rows does not fit into the device's memory, and cannot be split into micro-batches, because the model's loss is a scalar for the whole batch. Lower trainer.{key}, or return one loss per row.", error);
     }
 
     private T Observe<T>(Batch part, T result)

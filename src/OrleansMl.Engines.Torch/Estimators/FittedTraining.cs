@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Estimators.Trees;
@@ -210,7 +211,13 @@ internal sealed class FittedTraining : ITrainingAttempt
             );
         if (_models.Count == 0)
             return;
-        var rows = (int)_tables[0].RawInputs[0].Shape[0];
+        if (Model.Graph?.Objective is not null)
+        {
+            files.Write([_models[0].Trained], ObjectiveGolden.Of(_models[0].Trained, _tables[0]));
+            return;
+        }
+
+var rows = (int)_tables[0].RawInputs[0].Shape[0];
         files.Write(
             [
                 .. _models.Select(

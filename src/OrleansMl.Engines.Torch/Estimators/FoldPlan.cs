@@ -219,7 +219,7 @@ internal sealed class FoldPlan
     }
 
     private static int ClassOf(SplitTable table, int row) =>
-        table.Targets[0] switch
+        table.Targets.ElementAtOrDefault(0) switch
         {
             TargetColumn.Category category => category.Classes[row][0],
             TargetColumn.Binary binary => (int)binary.Flags[row][0],

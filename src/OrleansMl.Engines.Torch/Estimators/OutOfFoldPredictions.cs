@@ -37,7 +37,7 @@ internal sealed class OutOfFoldPredictions
         _tunesThreshold = [.. heads.Select(head => head.ThresholdGoal is not null)];
         _values =
         [
-            .. heads.Select(head => new float[table.Rows * Math.Max(1, head.Classes.Count)]),
+            .. heads.Select(head => new float[table.Rows * WidthOf(head)]),
         ];
         foreach (var values in _values)
             values.AsSpan().Fill(float.NaN);
@@ -49,7 +49,7 @@ internal sealed class OutOfFoldPredictions
         var rows = _folds.HeldOut(fold);
         for (var i = 0; i < _heads.Count; i++)
         {
-            var width = Math.Max(1, _heads[i].Classes.Count);
+            var width = WidthOf(_heads[i]);
             for (var place = 0; place < rows.Length; place++)
                 predictions[i]
                     .Values.AsSpan(place * width, width)
@@ -140,8 +140,7 @@ internal sealed class OutOfFoldPredictions
         );
 
     /// <summary>Returns the ground truth as arrays: a class, 0 or 1, or a number.</summary>
-    public IEnumerable<SafetensorsTensor> TargetsToArrays() =>
-        _heads.Select(
+    public IEnumerable<SafetensorsTensor> TargetsToArrays() => _heads.Take(_table.Targets.Count).Select(
             (head, i) =>
                 SafetensorsTensor.Of(
                     $"truths.{head.Name}",
@@ -199,7 +198,9 @@ internal sealed class OutOfFoldPredictions
             .GroupBy(score => score.Key, score => score.Value)
             .ToDictionary(metric => metric.Key, metric => statistic([.. metric]));
 
-    private static double StandardDeviation(double[] values)
+    private static int WidthOf(HeadPlan head) => head.Objective?.Width ?? Math.Max(1, head.Classes.Count);
+
+private static double StandardDeviation(double[] values)
     {
         if (values.Length < 2)
             return 0;
@@ -211,8 +212,7 @@ internal sealed class OutOfFoldPredictions
     private int CountOneClassFolds(int head, int folds) =>
         Enumerable.Range(0, folds).Count(fold => HasOneClass(head, _folds.HeldOut(fold)));
 
-    private bool HasOneClass(int head, IEnumerable<int> rows) =>
-        _table.Targets[head] switch
+    private bool HasOneClass(int head, IEnumerable<int> rows) => _table.Targets.ElementAtOrDefault(head) switch
         {
             TargetColumn.Category category => !rows.DistinctBy(row => category.Classes[row][0])
                 .Skip(1)
@@ -237,7 +237,7 @@ internal sealed class OutOfFoldPredictions
 
     private static HeadPrediction GetPredictions(HeadPlan head, float[] values, int[] rows)
     {
-        var width = Math.Max(1, head.Classes.Count);
+        var width = WidthOf(head);
         var taken = new float[rows.Length * width];
         for (var place = 0; place < rows.Length; place++)
             values.AsSpan(rows[place] * width, width).CopyTo(taken.AsSpan(place * width));

@@ -23,7 +23,15 @@ internal static class PredictionScorer
         IReadOnlyList<ModelMetrics> into
     )
     {
-        var (loss, rows) = (0.0, 0);
+        if (heads[0].Objective is not null)
+        {
+            foreach (var metrics in into)
+                metrics.Objective().Add(predictions[0].Values);
+
+            return;
+        }
+
+var (loss, rows) = (0.0, 0);
         for (var i = 0; i < heads.Count; i++)
         {
             var (head, prediction) = (heads[i], predictions[i]);

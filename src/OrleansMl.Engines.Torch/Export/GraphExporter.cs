@@ -11,17 +11,22 @@ namespace OrleansMl.Engines.Torch.Export;
 internal static class GraphExporter
 {
     /// <exception cref="InvalidInputException">The model does not fit into one ONNX file.</exception>
-    public static void Write(TrainedModelParameters trained, Stream destination) =>
-        Write(Build(trained).Model, destination);
+    public static void Write(TrainedModelParameters trained, Stream destination)
+    {
+        var model = Build(trained).Model;
+        GraphAssembly.DetachObjective(model, trained.Graph!, trained.Plan.Graph!);
+        Write(model, destination);
+    }
 
-    /// <summary>Builds the model.</summary>
+    /// <summary>Builds the model, which still has the nodes and the targets of an objective.</summary>
     public static ExportedModel Build(TrainedModelParameters trained)
     {
         var (plan, source) = (trained.Plan, trained.Graph!);
         var assembly = GraphAssembly.ForServing(source, plan.Graph!);
         var arrays = trained.Parameters.ToDictionary(array => array.Name);
         WriteWeights(assembly.Model, plan.Graph!, arrays);
-        var scores = WriteHeads(assembly, plan, arrays);
+        var scores = plan.Graph!.Objective is null ? WriteHeads(assembly, plan, arrays) : WriteObjective(assembly, plan.Heads[0], arrays);
+DeclareOutputs(assembly.Model.Graph, plan);
 
         // The list spares the next fine-tuning from guessing. It keeps the names of removed parameters, which a PyTorch module still has.
         var weights = source.ListWeights();
@@ -186,8 +191,24 @@ internal static class GraphExporter
             );
         }
 
-        var kept = graph.Output.ToDictionary(output => output.Name);
-        var isKept = plan.Graph.KeptOutputs.Select(output => output.Name).ToHashSet();
+        return decoder.Scores;
+    }
+
+    private static Dictionary<string, string> WriteObjective(GraphAssembly assembly, HeadPlan head, Dictionary<string, NamedParameter> arrays)
+    {
+        var initializers = assembly.Model.Graph.Initializer;
+        foreach (var array in ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers))
+        {
+            initializers.RemoveWhere(tensor => tensor.Name == array.Name);
+            initializers.Add(TensorProtos.Floats(array.Name, array.Shape, arrays[array.Name].Values.Span));
+        }
+
+        return new() { [head.Name] = assembly.Readouts[0] };
+    }
+
+    private static void DeclareOutputs(GraphProto graph, ModelPlan plan)
+    {
+        var kept = graph.Output.ToDictionary(output => output.Name); var isKept = plan.Graph!.KeptOutputs.Select(output => output.Name).ToHashSet();
         graph.Output.Clear();
         graph.Output.AddRange(
             PlanSignature
@@ -195,9 +216,6 @@ internal static class GraphExporter
                 .Outputs.Select(output =>
                     isKept.Contains(output.Name)
                         ? kept[output.Name]
-                        : OnnxExporter.ValueInfo(output, nameBatch: false)
-                )
-        );
-        return decoder.Scores;
+                        : OnnxExporter.ValueInfo(output, nameBatch: false)));
     }
 }

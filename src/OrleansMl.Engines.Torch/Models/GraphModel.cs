@@ -34,9 +34,8 @@ internal sealed class GraphModel : TrainableModel
         var assembly = GraphAssembly.ForTraining(source, _graph);
         List<string> inputs = [.. _graph.Inputs.SelectMany(input => input.TensorNames())];
         List<string> embeddings = [.. _graph.Inputs.SelectMany(input => input.Embeddings)];
-        var weights = _graph
-            .AllWeights()
-            .ToDictionary(weight => weight.Name, weight => parameters[weight.Name]);
+        // An objective applies its new head inside the graph.
+        var weights = (_graph.Objective is null ? _graph.Parameters() : ParameterNames.Of(plan)).ToDictionary(weight => weight.Name, weight => parameters[weight.Name]);
         _lookups =
             embeddings.Count == 0
                 ? null
@@ -59,7 +58,7 @@ internal sealed class GraphModel : TrainableModel
                     (
                         (long)_graph.StartOf(read),
                         (long)read.Width,
-                        compiler.Compile(ParameterNames.Head(head.Name), head.Layers)
+                        compiler.Compile(ParameterNames.Head(head.Name), head.Objective is null ? head.Layers : [])
                     )
             ),
         ];
@@ -118,7 +117,7 @@ internal sealed class GraphModel : TrainableModel
             .Where(pair => pair.First.Preprocessing?.HasVariableLength() == true)
             .Select(pair => (pair.First.Preprocessing!, pair.Second))
             .ToList();
-        if (texts.Count == 0 || TokenBatches.Group(texts) is not [_, _, ..] groups)
+        if (texts.Count == 0 || _graph.Objective?.IsBatchLevel == true || TokenBatches.Group(texts) is not [_, _, ..] groups)
             return RunTogether(features);
 
         var indices = groups.Select(rows => torch.tensor(rows).to(features[0].device)).ToList();

@@ -64,8 +64,10 @@ internal sealed class HeadLoss : IDisposable
     public torch.Tensor OfHead(int index, torch.Tensor output, Batch batch)
     {
         var head = _heads[index];
-        var loss =
-            head.Loss is LossKind.Contrastive
+        if (head.Objective is not null)
+            return WeightedMean(output.select(1, 0).sum(), output.select(1, 1).sum().detach());
+
+        var loss = head.Loss is LossKind.Contrastive
                 ? ContrastiveLoss.Of(head, output)
                 : Of(
                     index,

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Training.FineTuning;
 using TorchSharp;
 
@@ -15,20 +16,21 @@ internal static class TokenBatches
     /// <param name="tokens">Rows in the form of <see cref="TokenTransform"/>.</param>
     public static IEnumerable<torch.Tensor> Pad(GraphPreprocessing input, torch.Tensor tokens)
     {
-        var length = input.HasVariableLength() ? LengthsOf(tokens).Max() : input.Values.Shape[1];
-        var ids =
-            length <= tokens.shape[1]
-                ? tokens.narrow(1, 0, length)
-                : torch.nn.functional.pad(
-                    tokens,
-                    [0, length - tokens.shape[1]],
-                    value: TokenTransform.NoToken
-                );
+        var length = input.HasVariableLength() ? LengthsOf(input, tokens).Max() : input.Values.Shape[1];
+        var ids = Fit(0, TokenTransform.NoToken);
         yield return ids.masked_fill(ids.lt(0), input.PadId!.Value);
         if (input.Mask is not null)
             yield return ids.ge(0);
         if (input.TypeIds is not null)
-            yield return ids.zeros_like();
+            yield return input.Labels is null ? ids.zeros_like() : Fit(2, 0);
+        if (input.Labels is not null)
+            yield return Fit(1, TokenEncoding.IgnoredLabel);
+
+        torch.Tensor Fit(int block, int padding)
+        {
+            var values = BlockOf(input, tokens, block);
+            return length <= values.shape[1] ? values.narrow(1, 0, length) : torch.nn.functional.pad(values, [0, length - values.shape[1]], value: padding);
+        }
     }
 
     /// <summary>Divides a batch's rows into groups of similar length, so that one long text does not slow down all others.</summary>
@@ -37,7 +39,7 @@ internal static class TokenBatches
         IReadOnlyList<(GraphPreprocessing Input, torch.Tensor Tokens)> texts
     )
     {
-        var lengths = texts.Select(text => LengthsOf(text.Tokens)).ToList();
+        var lengths = texts.Select(text => LengthsOf(text.Input, text.Tokens)).ToList();
         long[] rows =
         [
             .. Enumerable
@@ -66,6 +68,11 @@ internal static class TokenBatches
         long SavedTokens(int count) => count * (lengths[sorted[^1]] - lengths[sorted[count - 1]]);
     }
 
-    private static long[] LengthsOf(torch.Tensor tokens) =>
-        MemoryMarshal.Cast<byte, long>(tokens.ge(0).sum(1).clamp_min(1).cpu().bytes).ToArray();
+    private static torch.Tensor BlockOf(GraphPreprocessing input, torch.Tensor tokens, int block)
+    {
+        var width = tokens.shape[1] / (input.Labels is null ? 1 : TokenTransform.EncodedBlocks);
+        return tokens.narrow(1, block * width, width);
+    }
+
+    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens) => MemoryMarshal.Cast<byte, long>(BlockOf(input, tokens, 0).ge(0).sum(1).clamp_min(1).cpu().bytes).ToArray();
 }

@@ -49,7 +49,10 @@ internal sealed class LossExporter(OnnxModel model)
         IReadOnlyDictionary<string, string> scores
     )
     {
-        foreach (var target in heads.Select(TargetOf).DistinctBy(target => target.Tensor))
+        if (heads is [{ Objective: not null } only])
+            return (WeightedMean(scores[only.Name]), null);
+
+foreach (var target in heads.Select(TargetOf).DistinctBy(target => target.Tensor))
             model.Graph.Input.Add(
                 GraphValues.Batched(
                     target.Tensor,
@@ -68,6 +71,14 @@ internal sealed class LossExporter(OnnxModel model)
             loss,
             hits.Count == 0 ? null : Mean(_graph.Node("Concat", hits, [Integer("axis", 0)]))
         );
+    }
+
+    /// <summary>Returns the loss of an objective's statistics. A batch without any weight has the loss 0.</summary>
+    private string WeightedMean(string statistics)
+    {
+        return Apply("Div", SumOf(0), Apply("Max", SumOf(1), 1e-12f));
+
+        string SumOf(long column) => Sum(_graph.Node("Gather", [statistics, _graph.Integers(column)], [Integer("axis", 1)]));
     }
 
     private string Loss(HeadPlan head, string scores)

@@ -10,6 +10,8 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
@@ -68,7 +70,9 @@ internal sealed class PackageBuilder
         _weightInputs = PackageGraphs.ToInputs(_weights);
     }
 
-    /// <summary>Writes a job's files.</summary>
+    private Objective? Objective => _plan.Model.Graph?.Objective;
+
+/// <summary>Writes a job's files.</summary>
     /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
     public static PackageOutcome Run(
         PackageJob job,
@@ -128,9 +132,9 @@ internal sealed class PackageBuilder
 
         var rows = bytesPerExample > LargeExampleBytes ? FewSampleRows : SampleRows;
 
-        // A device's last batch may have a single example.
+        // A device's last batch may have a single example, unless the loss needs several.
         var batch = WithEmbeddings(SampleBatch.Of(_plan, _forward, rows, SampleTokens));
-        SampleBatch[] samples = [batch, batch.Last()];
+        SampleBatch[] samples = Objective?.IsBatchLevel == true ? [batch] : [batch, batch.Last()];
         var features = shapes.FindFrozenFeatures() is [_, ..] tensors
             ? _forward.Detach(tensors)
             : null;
@@ -144,14 +148,28 @@ internal sealed class PackageBuilder
             ];
 
         var (inference, evaluation) = (_forward.Inference(), _forward.Evaluation());
-        RequireIndependentRows(_graphs.RunEach(inference, samples.Select(InputsOf)), rows);
+        if (_graphs.RunEach(inference, samples.Select(InputsOf)) is [_, _] predictions)
+RequireIndependentRows(predictions, rows);
+
         var training = Differentiate(samples[0]);
         RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
         RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
+        if (Objective is { IsBatchLevel: false })
+            RequireIndependentRows(_graphs.RunEach(_forward.Select(_forward.Scores), samples.Select(InputsOf)), rows);
 
-        var manifest = new DeviceManifest
-        {
-            Format = DeviceManifest.FormatOf(_forward.Columns.Select(column => column.Input)),
+
+        return Complete(
+            Describe(training, evaluation, inference, features),
+            [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()], start, bytesPerExample);
+    }
+
+    private DeviceManifest Describe(OnnxModel training, OnnxModel evaluation, OnnxModel inference, OnnxModel? features)
+    {
+        var hasBatchLoss = Objective?.IsMeanOverRows() == false;
+
+        return new DeviceManifest {
+  Format = Math.Max(DeviceManifest.FormatOf(_forward.Columns.Select(column => column.Input)), hasBatchLoss ? DeviceManifest.OwnLossFormat : 0),
+  BatchLoss = hasBatchLoss ? true : null,
             Training = _graphs.Store(training),
             Evaluation = _graphs.Store(evaluation),
             Inference = _graphs.Store(inference),
@@ -162,17 +180,11 @@ internal sealed class PackageBuilder
             Inputs = [.. _forward.Columns.Select(WithTokenizer)],
             Targets =
             [
-                .. _plan
-                    .Model.Heads.Select(LossExporter.TargetOf)
+                .. _plan.Model.Predicting().Select(LossExporter.TargetOf)
                     .DistinctBy(target => target.Tensor),
             ],
         };
-        return Complete(
-            manifest,
-            [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()],
-            start,
-            bytesPerExample
-        );
+        
     }
 
     private DevicePackage Complete(

@@ -56,7 +56,7 @@ internal sealed class ReferenceModel : IDisposable
         {
             _model = GraphModel.Create(
                 plan.Model,
-                ReadWithoutDropout(start.OnnxPath),
+                ReadWithoutDropout(start.OnnxPath, plan.Model.Graph!.Objective is not null),
                 plan.Training.Trainer.Seed,
                 torch.CPU
             );
@@ -146,9 +146,7 @@ internal sealed class ReferenceModel : IDisposable
             ),
         ];
 
-    private static TrainableGraph ReadWithoutDropout(string path)
-    {
-        var source = TrainableGraph.Read(() => File.OpenRead(path));
+    private static TrainableGraph ReadWithoutDropout(string path, bool withLoss) { var model = OnnxModel.Read(() => File.OpenRead(path)); var source = TrainableGraph.Of(withLoss ? StoredLoss.Restore(model) : model);
         foreach (
             var node in source
                 .Model.Graph.Node.SelectMany(OnnxNodes.WithNested)

@@ -2,6 +2,7 @@ using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Export;
 
 namespace OrleansMl.Engines.Torch.Packaging;
@@ -46,6 +47,9 @@ internal sealed class ServedTemplate(PackagePlan plan, IReadOnlyList<NamedParame
         }
 
         var model = Build(withDropout: false).Model;
+if (plan.Model.Graph is { } graph)
+ GraphAssembly.DetachObjective(model, plan.Start.Graph!.Source, graph);
+
         model.SetMetadata(PlanFile.Key, PlanFile.Write(plan.Model));
         model.Literals.ExceptWith(ServedTensors.Names(plan.Model).Values);
         model.Literals.ExceptWith(

@@ -33,7 +33,7 @@ internal static class LinearProbe
     public static void Fit(StepContext context, ITrainingObserver observer)
     {
         var (plan, model, train) = (context.Plan, context.Plan.Model, context.Tables.Train);
-        if (!model.RunsEncoders() || model.Combiner.Count > 0)
+        if (!model.RunsEncoders() || model.Combiner.Count > 0 || model.Graph?.Objective is not null)
             return;
 
         var count = Math.Clamp(MaxValues / model.CombinerWidth, 1, MaxRows);

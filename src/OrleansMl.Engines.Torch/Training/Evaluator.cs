@@ -63,6 +63,14 @@ internal sealed class Evaluator(
             var there = batch.To(batcher.Device);
             var outputs = batcher.Infer(there, part => network.Forward(part, training: false));
             var predictions = HeadPrediction.Of(network.Plan.Heads, outputs);
+            if (network.Plan.Heads[0].Objective is not null)
+            {
+                foreach (var metrics in into)
+                    metrics.Objective().Add(predictions[0].Values);
+
+                continue;
+            }
+
             for (var i = 0; i < outputs.Count; i++)
             {
                 var mean = loss.OfHead(i, outputs[i], there).item<float>();

@@ -32,7 +32,7 @@ internal static class Forgetting
             var prefix = MetricNames.Prefix(head.Name, plan.Heads.Count);
             var score = prefix + MetricNames.ScoreOf(head.Type);
             if (then.TryGetValue(score, out var had) && now.TryGetValue(score, out var has))
-                lost[prefix + MetricNames.Forgetting] = had - has;
+                lost[prefix + MetricNames.Forgetting] = MetricNames.HigherIsBetter(score) ? had - has : has - had;
         }
         return lost;
     }

@@ -8,7 +8,7 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>A head's predictions for some rows, matching the exported graph.</summary>
-/// <param name="Values">Category: probabilities, rows × classes. Binary: the probability of true. Number: the value in its own unit, less <see cref="HeadPlan.TargetOffset"/>. Representation: rows × width.</param>
+/// <param name="Values">Category: probabilities, rows × classes. Binary: the probability of true. Number: the value in its own unit, less <see cref="HeadPlan.TargetOffset"/>. Representation: rows × width. Objective: each row's statistics.</param>
 /// <param name="Classes">Category: the class of the largest logit; else empty.</param>
 internal sealed record HeadPrediction(float[] Values, int[] Classes)
 {

@@ -7,6 +7,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export;
@@ -45,7 +46,14 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
     )
     {
-        using var scope = torch.NewDisposeScope();
+        if (network.Plan.Graph?.Objective is not null)
+        {
+            var trained = network.Export();
+            Write([trained], ObjectiveGolden.Of(trained, tables), kept);
+            return;
+        }
+
+using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();
         using var assembler = new BatchAssembler(tables.RawSplit, network.Plan);
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
@@ -70,7 +78,16 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
     )
     {
-        using (var stream = File.Create(OnnxPath))
+        var signature = PlanSignature.Of(models[0].Plan).Outputs.ToDictionary(o => o.Name);
+        var outputs = models[0].Plan.Heads.SelectMany((head, i) => Outputs(head, predictions[i], signature));
+
+        Write(models, new GoldenSample(inputs, [.. outputs]), kept);
+    }
+
+    /// <summary>Writes the ONNX model and the weights of one or more models, with a given golden sample.</summary>
+    public void Write(IReadOnlyList<TrainedModelParameters> models, GoldenSample golden, (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null)
+    {
+using (var stream = File.Create(OnnxPath))
             OnnxExporter.Write(
                 models,
                 stream,
@@ -95,19 +112,7 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
                 ["format"] = "pt",
             }
         ).Write(WeightsPath);
-        var signature = PlanSignature.Of(models[0].Plan).Outputs.ToDictionary(o => o.Name);
-        File.WriteAllBytes(
-            GoldenPath,
-            new GoldenSample(
-                inputs,
-                [
-                    .. models[0]
-                        .Plan.Heads.SelectMany(
-                            (head, i) => Outputs(head, predictions[i], signature)
-                        ),
-                ]
-            ).ToJson()
-        );
+        File.WriteAllBytes(GoldenPath, golden.ToJson());
     }
 
     private static IEnumerable<SafetensorsTensor> Arrays(

@@ -29,7 +29,10 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
     public void Add(long step, torch.Tensor loss, IReadOnlyList<torch.Tensor> outputs, Batch batch)
     {
         AddLoss(step, loss.item<float>(), batch.Rows);
-        for (var i = 0; i < heads.Count; i++)
+        if (heads[0].Objective is not null)
+return;
+
+for (var i = 0; i < heads.Count; i++)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
                     ? ContrastiveLoss.Matched(outputs[i].detach())

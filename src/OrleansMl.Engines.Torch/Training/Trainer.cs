@@ -400,7 +400,8 @@ internal sealed class Trainer : TrainingAttempt
         {
             var metrics = Clock.Pause(() => Evaluate(Tables.Validation)).Compute();
             points.Add(Point("validation", metrics));
-            _recorder?.AddValidationLoss(metrics[MetricNames.Loss]);
+            if (metrics.TryGetValue(MetricNames.Loss, out var loss))
+_recorder?.AddValidationLoss(loss);
             _earlyStopping?.Observe(metrics, Network.Parameters.ToArrays);
         }
         Observer.OnProgress(Progress, points);

@@ -106,7 +106,11 @@ internal abstract class TrainingAttempt : ITrainingAttempt
             var evaluation = Clock.Pause(() =>
                 table == Tables.Judge ? ScoreParts(table) : Score(table).ToEvaluation(table)
             );
-            evaluations.Add(evaluation);
+            // No constant predicts what an objective measures, so its baseline is the model before training.
+            if (Model.Graph?.Objective is not null && table != Tables.Train && evaluation.Baseline.Count == 0)
+                evaluation = evaluation with { Baseline = Clock.Pause(() => WithStartWeights(() => Evaluate(table).Compute())) };
+
+evaluations.Add(evaluation);
             if (table == Tables.Test)
                 Observer.OnProgress(Progress, [Point(table.Split, evaluation.Metrics)]);
         }
@@ -148,16 +152,17 @@ internal abstract class TrainingAttempt : ITrainingAttempt
                     _evaluator.Evaluate(table, part.Start, part.Rows, into, Observer.Stop)
             );
 
-        PerVersionScores Before(int? since)
-        {
-            var trained = Network.Parameters.ToArrays();
-            Network.Parameters.Set(
-                StartWeights.SuppressNewClasses(Network.Plan, _continuation!, _start)
-            );
-            var scores = Scores(since);
-            Network.Parameters.Set(trained);
-            return scores;
-        }
+        PerVersionScores Before(int? since) => WithStartWeights(() => Scores(since));
+    }
+
+    private T WithStartWeights<T>(Func<T> score)
+    {
+        var trained = Network.Parameters.ToArrays();
+        Network.Parameters.Set(StartWeights.SuppressNewClasses(Network.Plan, _continuation!, _start));
+        var scores = score();
+        Network.Parameters.Set(trained);
+
+        return scores;
     }
 
     /// <summary>Returns a split's reported scores, from weights that were not trained on it.</summary>

@@ -109,7 +109,9 @@ internal static class WarmStartWarnings
 
     private static string[] MetricsOf(HeadPlan head)
     {
-        if (head.Share is not null)
+        if (head.Objective is not null)
+return [MetricNames.Loss];
+if (head.Share is not null)
             return [MetricNames.Pinball];
         // Class weights give up accuracy and calibration on purpose.
         return head.ClassWeights.Count > 0
@@ -122,14 +124,17 @@ internal static class WarmStartWarnings
         if (MetricNames.HigherIsBetter(metric))
             return score < reference - AbsoluteTolerance;
         var floor = metric == MetricNames.LogLoss ? AbsoluteTolerance : 0;
-        return score - reference > Math.Max(floor, RelativeTolerance * reference);
+        return score - reference > Math.Max(floor, RelativeTolerance * Math.Abs(reference));
     }
 
     private static string Advice(ModelPlan plan, Continuation continuation)
     {
         if (continuation is { Since: not null, Replay: 0 })
             return "Set 'replay' to train on earlier rows too, or remove 'rows: new'.";
-        var settings = plan.Trees is null
+        if (plan.Graph?.Objective is not null)
+            return "Change the epochs or the learning rate.";
+
+var settings = plan.Trees is null
             ? "the epochs or the learning rate"
             : "num_iterations or early_stopping_rounds";
         return $"Change {settings}, or remove start_from to train from scratch.";

@@ -10,6 +10,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Hosting.Federated;
 
@@ -37,7 +38,14 @@ internal sealed class OnnxRoundEvaluator(
             throw new InvalidInputException(
                 $"'{split}' is not a valid split. Use a split name such as 'test'."
             );
-        var inputs = DatasetInputs.Of(signature, dataset.Schema);
+        if (heads is [{ Objective: not null }])
+        {
+            var metrics = new ModelMetrics(heads);
+            metrics.Objective().Add((await ScoreObjectiveAsync(model, dataset, split, cancellationToken)).Statistics);
+            return metrics.ToEvaluation(DatasetSplits.Names[wanted]);
+        }
+
+var inputs = DatasetInputs.Of(signature, dataset.Schema);
         var targets = heads.Select(head => ScoredHead.Of(head, dataset.Schema)).ToList();
         using var images = inputs.ReadsImageFiles
             ? await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken)
@@ -92,6 +100,10 @@ internal sealed class OnnxRoundEvaluator(
                 );
         }
     }
+
+    /// <inheritdoc/>
+    public Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken) =>
+        new ObjectiveEvaluator(engine, shards, artifacts).ScoreAsync(model, dataset, split, cancellationToken);
 
     /// <summary>Returns the split's rows that have all target values. Training skips the other rows too.</summary>
     /// <param name="batch">The input columns, followed by the target columns.</param>

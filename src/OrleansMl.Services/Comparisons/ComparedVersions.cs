@@ -3,15 +3,17 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Federated;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>Finds the versions that a document names, and compares them.</summary>
-public sealed class ComparedVersions(IGrainFactory grains, ModelComparer comparer)
+public sealed class ComparedVersions(IGrainFactory grains, ModelComparer comparer, ILocalArtifacts artifacts, IRoundEvaluator? evaluator = null)
 {
     private const string Model = "model/";
 
@@ -57,7 +59,13 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
         UnseenRows.RequireHoldOut(models, rows, document);
         found[^1] = LineageNodeIds.Of(rows.Id);
-        comparer.PrepareSlices(document, rows)?.Dispose();
+        if (models[0].Signature.Objective is not null)
+        {
+            ObjectiveComparer.Check(models, document);
+            return found;
+        }
+
+comparer.PrepareSlices(document, rows)?.Dispose();
         found.InsertRange(
             found.Count - 1,
             await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)
@@ -68,10 +76,10 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
     /// <inheritdoc cref="ModelComparer.WithModel"/>
     internal ComparedVersions WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
-    ) => new(grains, comparer.WithModel(model));
+    ) => new(grains, comparer.WithModel(model), artifacts, evaluator);
 
     /// <inheritdoc cref="ModelComparer.OnSlot"/>
-    internal ComparedVersions OnSlot(ISlotModels? slot) => new(grains, comparer.OnSlot(slot));
+    internal ComparedVersions OnSlot(ISlotModels? slot) => new(grains, comparer.OnSlot(slot), artifacts, evaluator);
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -90,7 +98,10 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
     )
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
-        return await comparer.CompareAsync(
+        if (models[0].Signature.Objective is not null)
+            return await new ObjectiveComparer(artifacts, evaluator).CompareAsync(models, rows, document, cancellationToken);
+
+return await comparer.CompareAsync(
             models[0],
             models.ElementAtOrDefault(1),
             rows,

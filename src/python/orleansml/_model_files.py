@@ -61,6 +61,21 @@ def read(path: Path, onnx_file: str | None) -> tuple[dict[str, Path], dict[str, 
     return {name: path.parent / name for name in _with_weights(path.name, os.listdir(path.parent))}, {}
 
 
+def of_tokenizer(model: Any, tokenizer: Any) -> dict[str, bytes]:
+    """Returns the configuration files that the folder of a `transformers` model and its tokenizer would have."""
+    if not hasattr(model, "config") or not getattr(tokenizer, "is_fast", False):
+        raise InvalidInputError(
+            "tokenizer: expected a transformers model and its fast tokenizer, "
+            f"got {type(model).__name__} and {type(tokenizer).__name__}."
+        )
+
+    with tempfile.TemporaryDirectory(prefix="oml-tokenizer-") as folder:
+        tokenizer.save_pretrained(folder)
+        files = {file.name: file.read_bytes() for file in Path(folder).iterdir() if _CONFIGURATION.fullmatch(file.name)}
+    config = json.loads(model.config.to_json_string(use_diff=False)) | {"architectures": [type(model).__name__]}
+    return files | {"config.json": json.dumps(config).encode()}
+
+
 def _with_weights(graph: str, names: Collection[str]) -> list[str]:
     return [graph, *(name for name in names if name != graph and name.startswith(graph))]
 

@@ -14,6 +14,9 @@ PARAMETERS_KEY = "orleansml.parameters"
 LABELS_KEY = "orleansml.labels"
 """The ONNX metadata that names the scores of a module that was deployed without `classes`."""
 
+LOSS_KEY = "orleansml.loss"
+"""The ONNX metadata with the nodes, inputs and outputs that only a module's scalar losses need."""
+
 ESCAPE = "_oml/own/"
 """The prefix of a tensor whose own name is that of an input or output."""
 

@@ -59,4 +59,13 @@ public sealed record DeviceInput
 
     /// <summary>For images: the conversion to the graph's image size.</summary>
     public DeviceImageResize? Resize { get; init; }
+
+    /// <summary>For text: how a task encodes examples for the graphs that take <see cref="Labels"/>, or null. Requires format 4.</summary>
+    public TokenEncoding? Encoding { get; init; }
+
+    /// <summary>With <see cref="Encoding"/>: the graph's input for each token's label, padded with <see cref="TokenEncoding.IgnoredLabel"/>.</summary>
+    public string? Labels { get; init; }
+
+    /// <summary>True if only the loss reads the column, so that predictions do not need it. Requires format 3.</summary>
+    public bool? LossOnly { get; init; }
 }

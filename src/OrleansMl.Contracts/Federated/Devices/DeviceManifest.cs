@@ -6,8 +6,14 @@ public sealed record DeviceManifest
     /// <summary>The <see cref="Format"/> of a job whose inputs need no prompt or stripping.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>The format that adds <see cref="DeviceInput.Prompt"/> and <see cref="DeviceInput.Strip"/>; the newest that this release reads.</summary>
+    /// <summary>The format that adds <see cref="DeviceInput.Prompt"/> and <see cref="DeviceInput.Strip"/>.</summary>
     public const int PromptFormat = 2;
+
+    /// <summary>The format that adds <see cref="BatchLoss"/> and <see cref="DeviceInput.LossOnly"/>.</summary>
+    public const int OwnLossFormat = 3;
+
+    /// <summary>The format that adds <see cref="DeviceInput.Encoding"/>; the newest that this release reads.</summary>
+    public const int EncodingFormat = 4;
 
     /// <summary>The name of the output that holds the batch's mean loss.</summary>
     public const string Loss = "loss";
@@ -51,6 +57,9 @@ public sealed record DeviceManifest
     /// <summary>The columns of an example that the model predicts.</summary>
     public required IReadOnlyList<DeviceTarget> Targets { get; init; }
 
+    /// <summary>True if a batch's loss is not the mean of its parts' losses, so that each batch must run whole. Requires format 3.</summary>
+    public bool? BatchLoss { get; init; }
+
     /// <summary>Returns each file that the manifest names, once.</summary>
     public IReadOnlyList<DeviceFile> Files() =>
         [
@@ -63,7 +72,9 @@ public sealed record DeviceManifest
 
     /// <summary>Returns the oldest format that can describe the inputs. Apps that would ignore a prompt must decline the job, but others need no update.</summary>
     public static int FormatOf(IEnumerable<DeviceInput> inputs) =>
-        inputs.Any(input => input.Prompt is not null || input.Strip == true)
-            ? PromptFormat
-            : CurrentFormat;
+        inputs.Select(input => input switch {
+ { Encoding: not null } => EncodingFormat,
+ { LossOnly: true } => OwnLossFormat,
+ { Prompt: not null } or { Strip: true } => PromptFormat,
+ _ => CurrentFormat }).Append(CurrentFormat).Max();
 }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Packaging;
@@ -256,6 +257,12 @@ internal sealed class DeclaredColumns
     private void AddOutput(DeclaredOutput output, string path)
     {
         var (type, name) = (output.Type, output.Column ?? output.Name);
+        if (Objective.Covers(type))
+        {
+            AddObjective(output, name);
+            return;
+        }
+
         IReadOnlyList<string> classes = type switch
         {
             FeatureType.Number => [],
@@ -311,6 +318,14 @@ internal sealed class DeclaredColumns
                         : new TargetPreprocessing { Scaling = ScalingKind.None },
             }
         );
+    }
+
+    private void AddObjective(DeclaredOutput output, string column)
+    {
+        if (output.Type is not FeatureType.Loss)
+            _columns.TryAdd(column, (new DatasetColumn { Name = column, Kind = ColumnKind.Text }, []));
+
+        Outputs.Add(new OutputFeatureConfig { Name = output.Name, Column = column, Type = output.Type });
     }
 
     private static string? FindProblem(FeatureType type, IReadOnlyList<string> classes)

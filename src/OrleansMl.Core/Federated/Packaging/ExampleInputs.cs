@@ -4,6 +4,7 @@ using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Images;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
@@ -39,7 +40,7 @@ public sealed class ExampleInputs
                 inputs.BindGraphInput(
                     input,
                     [.. plan.Inputs.Skip(columns.Count).Take(input.Features)]
-                )
+                ).Select(column => input.IsLossOnly ? column with { Input = column.Input with { LossOnly = true } } : column)
             );
         return columns;
     }
@@ -135,6 +136,8 @@ public sealed class ExampleInputs
             Ids = Tokens(text.Ids, "ids", tokenizer.PadId),
             Mask = Tokens(text.Mask, "mask", 0),
             TypeIds = Tokens(text.TypeIds, "types", 0),
+Encoding = (feature.Transform as TokenTransform)?.Encoding,
+Labels = Tokens(feature.Transform is TokenTransform { Encoding: not null } ? ObjectiveGraph.LabelsInput : null, "labels", TokenEncoding.IgnoredLabel),
         };
         return new ExampleColumn(feature, input) { Tokenizer = (text.Tokenizer, tokenizer) };
 

@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Updates.Safetensors;
@@ -31,7 +32,8 @@ public static class PackagePlanner
             TrainingConfigLimits.Default,
             new Dictionary<string, (int, int)>()
         );
-        var config = new TrainingConfig
+        start = ObjectivePlanner.Prepare(start, tuning.Outputs.Count == 0 ? start.Plan.Graph?.Objective is not null : tuning.Outputs.Any(output => Objective.Covers(output.Type)));
+var config = new TrainingConfig
         {
             Model = start.Version,
             Dataset = new("examples", Version: null),
@@ -110,7 +112,9 @@ public static class PackagePlanner
                 $"{start.Version} keeps the inputs that it was trained with; remove this setting."
             );
 
-        if (tuning.Outputs.Count > 0)
+        if (tuning.Outputs.Any(output => Objective.Covers(output.Type)) && tuning is not { Outputs.Count: 1, Cut: null, Take: StartPart.All, Pooling: GraphPooling.Mean })
+            reading.ReportKey("output_features", "a graph's own loss or a named task must be the only output, and takes no 'cut', 'take' or 'pooling'.");
+if (tuning.Outputs.Count > 0)
             return;
 
         if (isImported)

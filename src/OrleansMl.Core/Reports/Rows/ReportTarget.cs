@@ -27,6 +27,9 @@ internal sealed record ReportTarget(
         if (version.Pipeline is not null)
             return $"{version.Id} is a pipeline; request a report on each of its models instead";
 
+        if (version.Signature.Objective is { } objective)
+            return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml evaluate' report its loss";
+
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";

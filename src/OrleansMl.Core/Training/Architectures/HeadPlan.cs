@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -39,6 +40,9 @@ public sealed record HeadPlan
     public required IReadOnlyList<Layer> Layers { get; init; }
 
     public required LossKind Loss { get; init; }
+
+    /// <summary>The loss inside an imported graph, whose statistics are the head's output; null for a head that predicts.</summary>
+    public Objective? Objective { get; init; }
 
     /// <summary>Category: the labels by class index, as text. Binary: empty.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
@@ -87,6 +91,9 @@ public sealed record HeadPlan
 
     /// <summary>The goal that the threshold is still to be tuned for; otherwise null.</summary>
     public ThresholdConfig? ThresholdGoal { get; init; }
+
+    /// <summary>Returns whether the head predicts one value of its column per row, which training compares with the true one.</summary>
+    public bool HasTarget() => Type is not FeatureType.Representation && Objective is null;
 
     /// <summary>Returns the labels by class index: <see cref="Classes"/>, or <c>false</c> and <c>true</c> for a binary output.</summary>
     public IReadOnlyList<string> Labels() =>

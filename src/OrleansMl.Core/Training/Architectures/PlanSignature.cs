@@ -18,6 +18,13 @@ public static class PlanSignature
     public static ModelSignature Of(ModelPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
+        if (plan.Graph is { Served: { } served } graph)
+            return served with
+            {
+                Inputs = [.. graph.Inputs.Where(input => !input.IsLossOnly).Select(input => input.Tensor)],
+                RowByRow = graph.IsRowByRow,
+            };
+
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature
         {

@@ -11,6 +11,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.WarmStart;
@@ -64,6 +65,9 @@ public static class TrainingPlanner
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
         var withRealStatistics = dataset;
         dataset = DeclaredStatistics.Apply(config, dataset, reading);
+ObjectiveRules.Check(config, dataset, start, reading);
+start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
+
         if (reading.Failed)
         {
             (plan, errors) = (null, reading.Errors());

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -63,11 +64,9 @@ public static class TrainingCheck
             {
                 Name = name,
                 Column = column,
-                Type = $"{type}".ToLowerInvariant(),
+                Type = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{type}"),
                 Values =
-                    type is FeatureType.Representation
-                        ? "trained without labels"
-                        : Summarize(column),
+                    type switch { FeatureType.Representation => "trained without labels", FeatureType.Loss => "computed by the graph", _ => Summarize(column) },
                 Width = width,
             };
     }

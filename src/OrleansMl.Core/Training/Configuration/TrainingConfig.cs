@@ -10,6 +10,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Work;
 
@@ -216,6 +217,9 @@ public sealed record TrainingConfig : IUsesResources
             key is "lora" or "start_from.cut" or "start_from.pooling"
             || key.EndsWith("trainer.precision", StringComparison.Ordinal)
         );
+
+    /// <summary>Whether the loss is computed inside an imported graph.</summary>
+    internal bool HasObjective => Outputs.Any(output => Objective.Covers(output.Type));
 
     /// <summary>Whether training is self-supervised.</summary>
     internal bool LearnsRepresentation =>

@@ -4,6 +4,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -18,6 +19,7 @@ internal static class TrainingConfigRules
         CheckTrainer(config, reading);
         CheckStart(config, reading);
         RepresentationRules.Check(config, reading);
+ObjectiveRules.Check(config, reading);
         Privacy.PrivacyRules.Check(config, reading);
         ModelKindRules.Check(config with { Places = reading.Places }, reading);
         if (config.Promotion is { } promotion)
@@ -34,6 +36,11 @@ internal static class TrainingConfigRules
         {
             var output = config.Outputs[i];
             var path = $"output_features[{i}]";
+
+            // An objective names no served tensor, and a language model may predict its own input.
+            if (Objective.Covers(output.Type))
+                continue;
+
             CheckName(output.Name, path);
             if (output.Type is FeatureType.Representation)
                 continue;

@@ -52,7 +52,7 @@ internal sealed record OutputFit(
             .MaxBy(scores => scores.Examples);
         foreach (var (index, head) in model.Heads.Index())
         {
-            if (head is { Type: not FeatureType.Representation, Share: null, Tag: null })
+            if (head.HasTarget() && head is { Share: null, Tag: null })
                 yield return (
                     index,
                     new OutputFit(

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -30,6 +31,14 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
         model.Graph.Input.RemoveWhere(input => plan.Inputs.All(bound => !bound.Fills(input.Name)));
 
         PreprocessedInputs.UpdateMetadata(model, plan);
+        StoredLoss.Discard(model);
+        if (plan.Objective is { } objective)
+        {
+            var graph = new ObjectiveGraph(model, plan);
+            objective.WriteOutputs(graph);
+            return new(model, [objective.WriteStatistics(graph).Name]);
+        }
+
         var writer = new GraphWriter(model.Graph);
         return new(
             model,
@@ -47,6 +56,18 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
         AddAdapters(assembly.Model.Graph, plan.Adapters);
         assembly.Model.Graph.KeepOnly(assembly.Readouts);
         return assembly;
+    }
+
+    /// <summary>Removes an objective's nodes and targets from a model that is about to be served. A graph's own loss is stored in its metadata.</summary>
+    public static void DetachObjective(OnnxModel model, TrainableGraph source, GraphPlan plan)
+    {
+        if (plan.Objective is null)
+            return;
+
+        StoredLoss.Detach(
+            model,
+            plan.Objective is OwnLoss loss ? source.Index.DeclarationOf(loss.Tensor) : null,
+            [ObjectiveGraph.LabelsInput, .. plan.Inputs.Where(input => input.IsLossOnly).SelectMany(input => input.TensorNames())]);
     }
 
     /// <summary>Adds adapters of zeros to a graph, whose nodes must be sorted afterwards.</summary>

@@ -20,11 +20,11 @@ internal static class GraphColumns
         if (config.InputsExcept is not { } except)
             return (config, [], []);
 
-        var targets = config.Outputs.Select(output => output.Column).ToList();
+        var targets = config.Outputs.Where(output => output.Type is not FeatureType.Loss).Select(output => output.Column).ToList();
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used = Choose(
+        var used = config.Outputs is [{ Type: FeatureType.CausalLm } text] ? ChoosePrompt(available, dataset, text) : Choose(
             available.FindAll(column =>
                 TypeOf(column) is not null && IsReadable(column, start.Signature)
             ),
@@ -62,6 +62,10 @@ internal static class GraphColumns
     /// <summary>Returns whether a name of the graph or its signature refers to a column or feature.</summary>
     public static bool Matches(string expected, string name) =>
         expected == name || ColumnNames.Normalize(expected) == ColumnNames.Normalize(name);
+
+    // Any other text column is more likely an ID or a source than a prompt.
+    private static List<DatasetColumn> ChoosePrompt(List<DatasetColumn> available, DatasetManifest dataset, OutputFeatureConfig text) =>
+        [.. available.Where(column => column.Name == "prompt").Concat(dataset.Schema.Where(column => column.Name == text.Column)).Where(column => column.Kind is ColumnKind.Text).Take(1)];
 
     private static List<DatasetColumn> Choose(List<DatasetColumn> columns, ModelSignature signature)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 
@@ -23,6 +24,13 @@ public sealed record GraphInput(
 
     /// <summary>How the rows of a tensor column are stored; null for other features. <see cref="RowShape"/> is then the largest shape.</summary>
     public TensorTransform? Layout { get; init; }
+
+    /// <summary>Whether only the loss reads it, so that the served model does not take it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLossOnly { get; init; }
+
+    /// <summary>Returns whether it takes a task's tokens and labels in training.</summary>
+    public bool IsEncoded() => Preprocessing?.Labels is not null;
 
     /// <summary>Returns the names of the graph inputs that it fills.</summary>
     public IEnumerable<string> TensorNames() =>

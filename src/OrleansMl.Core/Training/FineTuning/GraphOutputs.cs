@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -18,6 +19,9 @@ internal static class GraphOutputs
     )
     {
         var (graph, source) = (model.Graph!, start.Graph!.Source);
+        if (graph.Served is { } served)
+            return graph with { KeptOutputs = ObjectivePlanner.KeptOutputs(served, start.Graph) };
+
         var tensors = graph.Readouts().Select(readout => readout.Tensor).ToList();
         var kept = Candidates(start)
             .Where(output => IsKept(model, source, tensors, output.Name))

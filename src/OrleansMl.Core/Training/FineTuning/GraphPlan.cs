@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -31,6 +32,12 @@ public sealed record GraphPlan(
 
     /// <summary>The value of <c>start_from.cut</c> that created the heads, in this run or an earlier one; otherwise null.</summary>
     public string? Cut { get; init; }
+
+    /// <summary>The loss inside the graph, whose statistics are the only readout; null if the heads predict.</summary>
+    public Objective? Objective { get; init; }
+
+    /// <summary>With an objective: the version's signature, without its inputs.</summary>
+    public ModelSignature? Served { get; init; }
 
     /// <summary>Returns the distinct readouts. The trunk's output is their values side by side.</summary>
     public IReadOnlyList<GraphReadout> Readouts() =>

@@ -3,6 +3,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -29,6 +30,14 @@ internal static class GraphPlanner
         var inputPlanner = new GraphInputPlanner(config, columns, start.Graph!, notes);
         if (inputPlanner.Plan() is not { } inputs)
             return null;
+
+        if (config.HasObjective)
+        {
+            var request = new ObjectiveRequest(config.Outputs[0], start, columns, [.. inputPlanner.Features], [.. inputs], notes);
+            return ObjectivePlanner.Plan(config, request) is { } head && !reading.Failed
+                ? Connect(config, start, (request.Features, request.Inputs), [head], reading, notes)
+                : null;
+        }
 
         var headPlanner = new GraphHeadPlanner(
             config,
@@ -67,7 +76,7 @@ internal static class GraphPlanner
             IsRowByRow = source.Model.Graph.Input.Any(input =>
                 input.Shape() is [1, ..] && inputs.Any(each => each.Fills(input.Name))
             ),
-            Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut,
+            Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut, Objective = heads[0].Head.Objective, Served = heads[0].Served,
         };
         var weights = new GraphWeightPlanner(
             config,
@@ -228,7 +237,7 @@ internal static class GraphPlanner
                 "start_from",
                 $"no gradient reaches any parameter of {start.Version}, because its module runs under no_grad or detaches its result. Deploy it without that, or train a new head with start_from.take: trunk."
             );
-        if (config.Lora is not null && !weights.HasFinalLayer)
+        if (config.Lora is not null && !weights.HasFinalLayer && !config.HasObjective)
             notes.Add(
                 "No final layer was found in the graph, so only the adapters are trained. If its classifier is untrained, name the classifier's input in start_from.cut."
             );

@@ -14,9 +14,12 @@ public sealed record GraphPreprocessing(
     int? PadId
 )
 {
+    /// <summary>The input for the tokens' labels, which a task adds for training; otherwise null.</summary>
+    public TensorSignature? Labels { get; init; }
+
     /// <summary>Returns the inputs that exist, in this order.</summary>
     public IReadOnlyList<TensorSignature> Tensors() =>
-        [.. new[] { Values, Mask, TypeIds }.OfType<TensorSignature>()];
+        [.. new[] { Values, Mask, TypeIds, Labels }.OfType<TensorSignature>()];
 
     /// <summary>Returns whether the graph takes token sequences of any length.</summary>
     public bool HasVariableLength() => PadId is not null && Values.Shape[1] < 0;

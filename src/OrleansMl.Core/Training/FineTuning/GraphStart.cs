@@ -22,6 +22,8 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
 
     private string[] FileLabels { get; init; } = [];
 
+private Func<Stream>? Open { get; init; }
+
     /// <summary>
     /// Runs the graph and returns the dimensions of one row of a tensor. Only a worker can do that. Without it, a plan assumes a width of
     /// 1 where the file declares none.
@@ -48,7 +50,7 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
             {
                 Graph = new(source, signature)
                 {
-                    FileLabels = plan.Graph is null ? ReadLabels(source.Model) : [],
+                    FileLabels = plan.Graph is null ? ReadLabels(source.Model) : [], Open = open,
                 },
             };
         }
@@ -58,6 +60,33 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
                 $"{version} cannot be trained, because {error.Message}",
                 error
             );
+        }
+    }
+
+    /// <summary>Returns the graph with the loss that its file stores, and a signature that lists the loss and its targets.</summary>
+    /// <exception cref="InvalidInputException">The stored loss is malformed.</exception>
+    internal GraphStart WithLoss(string version)
+    {
+        if (Open is null || Source.Model.FindMetadata(StoredLoss.Key) is null)
+            return this;
+
+        try
+        {
+            var source = TrainableGraph.Of(StoredLoss.Restore(OnnxModel.Read(Open)));
+            var (before, after) = (Source.Model.Graph, source.Model.Graph);
+            return this with
+            {
+                Source = source,
+                Signature = Signature with
+                {
+                    Inputs = [.. Signature.Inputs, .. after.Input.Skip(before.Input.Count).Select(PreprocessedInputs.SignatureOf)],
+                    Outputs = [.. Signature.Outputs, .. after.Output.Skip(before.Output.Count).Select(PreprocessedInputs.SignatureOf)],
+                },
+            };
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException($"{version} cannot be trained, because {error.Message}", error);
         }
     }
 

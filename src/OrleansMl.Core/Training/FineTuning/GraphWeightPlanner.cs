@@ -19,6 +19,9 @@ internal sealed class GraphWeightPlanner
     private readonly IReadOnlySet<string> _detached;
     private readonly LearningRateMultipliers _rates;
 
+    /// <summary>Whether the final layer is a language model's. It is pretrained and large, so LoRA leaves it frozen, as PEFT does.</summary>
+    private readonly bool _predictsTokens;
+
     /// <summary>The weights and the statistics that a multiplier can address.</summary>
     private readonly List<GraphWeight> _addressable;
 
@@ -37,9 +40,8 @@ internal sealed class GraphWeightPlanner
         var final = heads
             .Where(head => head.Head.Layers.Count == 0)
             .SelectMany(head =>
-                FinalLayer.ParametersBehind(graph.Index, head.Source.Readout.Tensor)
-            )
-            .ToHashSet();
+                FinalLayer.ParametersBehind(graph.Index, head.Scores ?? head.Source.Readout.Tensor)).ToHashSet();
+        _predictsTokens = heads is [{ Scores: { } scores }] && PredictsTokens(graph, scores);
         _weights =
         [
             .. _parameters
@@ -128,7 +130,7 @@ internal sealed class GraphWeightPlanner
         frozen.ExceptWith([.. parts.Where(frozen.IsSupersetOf).SelectMany(part => part)]);
 
         return _weights.FindAll(weight =>
-            (_config.Lora is null || weight.IsHead)
+            (_config.Lora is null || (weight.IsHead && !_predictsTokens))
             && !frozen.Contains(weight.Name)
             && HasRate(weight)
         );
@@ -179,6 +181,10 @@ internal sealed class GraphWeightPlanner
             && (lora.Targets.Count == 0 || lora.Targets.Any(target => IsTarget(adapter, target)))
         );
     }
+
+    private static bool PredictsTokens(TrainableGraph graph, string scores) =>
+        FinalLayer.Find(graph.Index, scores) is { } layer
+        && graph.InputsOf([scores]).Any(input => GraphInputRange.Of(graph, PreprocessedInputs.SignatureOf(input))?.High + 1 == layer.Outputs);
 
     private static bool IsTarget(LoraAdapter adapter, string target) =>
         $".{adapter.Matrix.Path.Replace('/', '.')}.".Contains(

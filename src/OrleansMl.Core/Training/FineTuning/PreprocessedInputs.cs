@@ -128,14 +128,13 @@ internal static class PreprocessedInputs
             );
     }
 
-    private static TensorSignature SignatureOf(ValueInfoProto input) =>
+    /// <summary>Describes a graph's input or output.</summary>
+public static TensorSignature SignatureOf(ValueInfoProto input) =>
         new()
         {
             Name = input.Name,
-            Shape = input.Shape()!,
+            Shape = input.Shape() ?? [],
             Datatype =
-                input.Type() is TensorProto.Types.DataType.Float
-                    ? "FP32"
-                    : input.Type().ToString().ToUpperInvariant(),
+                input.Type() switch { TensorProto.Types.DataType.Float => "FP32", TensorProto.Types.DataType.Double => "FP64", var type => type.ToString().ToUpperInvariant() },
         };
 }

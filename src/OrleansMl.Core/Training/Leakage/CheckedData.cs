@@ -56,7 +56,7 @@ internal sealed class CheckedData
         Targets =
         [
             .. plan
-                .Model.Heads.Where(head => head.Type is not FeatureType.Representation)
+                .Model.Heads.Where(head => head.HasTarget())
                 .DistinctBy(head => head.Column),
         ];
 

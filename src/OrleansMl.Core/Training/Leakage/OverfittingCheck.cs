@@ -37,7 +37,7 @@ internal static class OverfittingCheck
         // A quantile is not meant to have a high R², and one rare tag says little about its model.
         return model
             .Heads.Where(head =>
-                head is { Type: not FeatureType.Representation, Share: null, Tag: null }
+                head.HasTarget() && head is { Share: null, Tag: null }
             )
             .SelectMany(head =>
                 heldOut

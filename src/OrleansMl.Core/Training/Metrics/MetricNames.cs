@@ -72,6 +72,9 @@ public static class MetricNames
     /// <summary>Representation: the fraction of augmented views whose nearest neighbor in the batch is the same row's other view, 0 to 1.</summary>
     public const string Matched = "matched";
 
+    /// <summary>Language models: the exponential of the mean cross-entropy per token, 1 or more. Lower is better.</summary>
+    public const string Perplexity = "perplexity";
+
     /// <summary>Fine-tuning: the drop in accuracy (r2 for regression) on the old rows relative to the base version. Lower is better.</summary>
     public const string Forgetting = "forgetting";
 
@@ -117,8 +120,7 @@ public static class MetricNames
         MeanAbsoluteError,
         RootMeanSquaredError,
         Pinball,
-        ClassesOff,
-        Forgetting,
+        ClassesOff, Perplexity, Forgetting,
     ];
 
     /// <summary>Returns the unprefixed metric names for an output type.</summary>
@@ -130,6 +132,8 @@ public static class MetricNames
             FeatureType.Tags => Tags,
             FeatureType.Binary => Binary,
             FeatureType.Representation => Representation,
+FeatureType.Loss => [],
+FeatureType.CausalLm => [Perplexity],
             _ => Number,
         };
 
@@ -142,6 +146,7 @@ public static class MetricNames
         {
             FeatureType.Number => R2,
             FeatureType.Representation => Matched,
+FeatureType.Loss or FeatureType.CausalLm => Loss,
             _ => Accuracy,
         };
 

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.Metrics;
 
@@ -41,6 +42,7 @@ public sealed class ModelMetrics
                             h.Share
                         ),
                         FeatureType.Representation => new MatchMetrics(),
+_ when h.Objective is { } objective => new ObjectiveMetrics(objective),
                         _ => throw new ArgumentException(
                             $"the output '{h.Name}' has the type {h.Type}, for which no metrics are defined.",
                             nameof(heads)
@@ -56,6 +58,7 @@ public sealed class ModelMetrics
         {
             ClassMetrics classes => classes.Confusion.Total,
             MatchMetrics match => match.Total,
+ObjectiveMetrics objective => objective.Total,
             var number => ((NumberMetrics)number).Total,
         };
 
@@ -70,6 +73,9 @@ public sealed class ModelMetrics
 
     /// <summary>The accumulator of a representation.</summary>
     public MatchMetrics Match(int head) => (MatchMetrics)_metrics[head];
+
+    /// <summary>The accumulator of a model's objective, which is its only head.</summary>
+    public ObjectiveMetrics Objective() => (ObjectiveMetrics)_metrics[0];
 
     /// <summary>Applies the decision thresholds of the same heads after tuning, also to the rows that were already added.</summary>
     public void UseThresholds(IReadOnlyList<HeadPlan> heads)
@@ -96,9 +102,11 @@ public sealed class ModelMetrics
     }
 
     /// <summary>Every metric by its full name, the loss included if any was added.</summary>
-    public IReadOnlyDictionary<string, double> Compute()
-    {
-        var all = new Dictionary<string, double>();
+    public IReadOnlyDictionary<string, double> Compute() {
+ if (_metrics[0] is ObjectiveMetrics objective)
+ return objective.Compute();
+
+ var all = new Dictionary<string, double>();
         if (_losses.Count > 0)
             all[MetricNames.Loss] = _losses.Values.Sum(loss =>
                 loss.Weight > 0 ? loss.Sum / loss.Weight : 0
@@ -110,8 +118,8 @@ public sealed class ModelMetrics
         );
     }
 
-    /// <summary>The baseline's metrics on the same rows. Requires baselines.</summary>
-    public IReadOnlyDictionary<string, double> ComputeBaseline() =>
+    /// <summary>The baseline's metrics on the same rows. Empty without baselines.</summary>
+public IReadOnlyDictionary<string, double> ComputeBaseline() => _baselines.Count == 0 ? [] :
         Named(
             [],
             i =>
@@ -164,7 +172,7 @@ public sealed class ModelMetrics
             Metrics = metrics,
             Labels = first < 0 ? [] : _heads[first].Labels(),
             ConfusionMatrix = first < 0 ? [] : Classes(first).Confusion.ToRows(),
-            Baseline = _baselines.Count == 0 ? new Dictionary<string, double>() : ComputeBaseline(),
+            Baseline = ComputeBaseline(),
             BeatsBaseline = withBaseline.ToDictionary(
                 i => _heads[i].Name,
                 i => IsBetterThanBaseline(i, metrics)

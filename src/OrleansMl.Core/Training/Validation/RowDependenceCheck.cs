@@ -61,7 +61,7 @@ public sealed partial class RowDependenceCheck
         _heads =
         [
             .. model
-                .Heads.Where(head => head.Type is not FeatureType.Representation)
+                .Heads.Where(head => head.HasTarget())
                 .DistinctBy(head => head.Column)
                 .Take(MaxColumns),
         ];

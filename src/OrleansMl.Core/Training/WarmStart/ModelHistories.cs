@@ -15,8 +15,7 @@ public static class ModelHistories
     [
         MetricNames.Accuracy,
         MetricNames.R2,
-        MetricNames.Matched,
-    ];
+        MetricNames.Matched, MetricNames.Perplexity, ];
 
     /// <param name="versions">Newest first.</param>
     public static ModelHistory Of(string model, IReadOnlyList<ModelVersionSnapshot> versions)
@@ -27,10 +26,9 @@ public static class ModelHistories
                 .Select(FindEvaluation)
                 .OfType<Evaluation>()
                 .SelectMany(evaluation => evaluation.Metrics.Keys)
-                .FirstOrDefault(IsScore)
-            ?? MetricNames.Accuracy;
+                .FirstOrDefault(IsScore) ?? (versions is [{ Signature.Objective: not null }, ..] ? MetricNames.Loss : MetricNames.Accuracy);
         var forgetting =
-            metric[..^Scores.First(score => IsScoreOf(metric, score)).Length]
+            metric[..^Scores.FirstOrDefault(score => IsScoreOf(metric, score), metric).Length]
             + MetricNames.Forgetting;
         if (versions.Select(FindEvaluation).FirstOrDefault() is { } newest)
             metric = FindRankingSubstitute(metric, newest) ?? metric;

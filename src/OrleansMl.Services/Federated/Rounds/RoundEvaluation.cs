@@ -79,7 +79,10 @@ internal sealed class RoundEvaluation(
     private static double LossOf(ModelPlan plan, IReadOnlyDictionary<string, double> scores) =>
         plan.Heads.Sum(head =>
         {
-            var name = MetricNames.Prefix(head.Name, plan.Heads.Count);
+            if (head.Objective is not null)
+return scores[MetricNames.Loss];
+
+var name = MetricNames.Prefix(head.Name, plan.Heads.Count);
             if (head.Type is not FeatureType.Number)
                 return scores[name + MetricNames.LogLoss];
             var error = scores[name + MetricNames.RootMeanSquaredError];

@@ -32,6 +32,7 @@ class DeploymentCalls(ModelCalls):
         tolerance: float = 1e-5,
         dynamic_length: bool | None = None,
         check_training: bool = True,
+        tokenizer: Any = None,
     ) -> ModelVersion:
         """Registers a fitted scikit-learn, LightGBM, XGBoost, CatBoost or PyTorch model as the next version of `name`.
 
@@ -51,6 +52,10 @@ class DeploymentCalls(ModelCalls):
         step of the module is compared with the cluster's, and a DeploymentWarning names each tensor that differs.
         The sample may also be a tuple or dict of `forward`'s arguments. `dynamic_length` lets the version accept
         sequences of any length that the module does; it is the default for a tuple, and for a dict with `input_ids`.
+
+        A scalar that the module returns, such as the loss of a `transformers` model whose sample has `labels`, is kept
+        for training with `type: loss`. The version serves the other outputs, and does not take `labels`.
+        With the `tokenizer` of a `transformers` model, the version takes plain text, as after `import_model`.
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
@@ -78,6 +83,9 @@ class DeploymentCalls(ModelCalls):
         ):
             warn(problem, DeploymentWarning)
 
+        if tokenizer is not None:
+            files = given(labels=converted.labels or None) | _model_files.of_tokenizer(model, tokenizer)
+            body = multipart(files, {"model.onnx": converted.onnx})
         registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
         version = ModelVersion(self._transport, registered, " ".join([summary, *converted.remarks]))
         if alias is not None:

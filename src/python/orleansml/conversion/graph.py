@@ -1,5 +1,6 @@
 """An ONNX graph under construction."""
 
+import base64
 from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Any
@@ -9,6 +10,7 @@ import onnx
 from onnx import TensorProto, compose, helper, numpy_helper
 
 from .._version import VERSION
+from ..weights import LOSS_KEY
 
 ML = "ai.onnx.ml"
 OPSETS = {"": 18, ML: 3}
@@ -26,6 +28,7 @@ class Graph:
     def __init__(self) -> None:
         self._inputs: list[onnx.ValueInfoProto] = []
         self._outputs: list[onnx.ValueInfoProto] = []
+        self._losses: list[onnx.ValueInfoProto] = []
         self._nodes: list[onnx.NodeProto] = []
         self._constants: list[TensorProto] = []
         self._functions: list[onnx.FunctionProto] = []
@@ -52,6 +55,11 @@ class Graph:
             tensor = self.reshape(tensor, -1, *(size for size in shape if size is not None))
         self._nodes.append(helper.make_node("Identity", [tensor], [name]))
         self._outputs.append(helper.make_tensor_value_info(name, dtype, [_BATCH, *shape]))
+
+    def loss(self, name: str, tensor: str) -> None:
+        """Adds a scalar that training can minimize. It is not served, nor are the inputs that only it reads."""
+        self._nodes.append(helper.make_node("Identity", [self.cast(tensor, FLOAT)], [name]))
+        self._losses.append(helper.make_tensor_value_info(name, FLOAT, []))
 
     def constant(self, value: Any, dtype: int) -> str:
         name = self._name("constant")
@@ -116,17 +124,19 @@ class Graph:
 
     def build(self) -> onnx.ModelProto:
         """Returns the model without the inputs and nodes that no output depends on."""
-        needed = {output.name for output in self._outputs}
-        nodes = []
-        for node in reversed(self._nodes):
-            if needed.intersection(node.output):
-                nodes.append(node)
-                needed.update(_reads(node))
-
+        nodes, needed = self._select(self._outputs)
         inputs = [tensor for tensor in self._inputs if tensor.name in needed]
+        if self._losses:
+            all_nodes, with_losses = self._select([*self._outputs, *self._losses])
+            own_nodes = [node for node in all_nodes if needed.isdisjoint(node.output)]
+            targets = [tensor for tensor in self._inputs if tensor.name in with_losses and tensor.name not in needed]
+            stored = helper.make_graph(own_nodes, "loss", targets, self._losses)
+            self.metadata[LOSS_KEY] = base64.b64encode(stored.SerializeToString()).decode()
+            needed = with_losses
+
         constants = [tensor for tensor in self._constants if tensor.name in needed or tensor.name in self.retained]
         model = helper.make_model(
-            helper.make_graph(nodes[::-1], "model", inputs, self._outputs, constants),
+            helper.make_graph(nodes, "model", inputs, self._outputs, constants),
             opset_imports=[helper.make_opsetid(domain, version) for domain, version in self._opsets.items()],
             functions=self._functions,
             ir_version=_IR_VERSION,
@@ -135,6 +145,16 @@ class Graph:
         )
         helper.set_model_props(model, self.metadata)
         return model
+
+    def _select(self, outputs: Sequence[onnx.ValueInfoProto]) -> tuple[list[onnx.NodeProto], set[str]]:
+        """Returns the nodes and the tensors that some outputs depend on."""
+        needed = {output.name for output in outputs}
+        nodes = []
+        for node in reversed(self._nodes):
+            if needed.intersection(node.output):
+                nodes.append(node)
+                needed.update(_reads(node))
+        return nodes[::-1], needed
 
     def _name(self, kind: str) -> str:
         return f"_oml/{kind}{next(self._numbers)}"

@@ -20,6 +20,7 @@ from .sample import Sample
 from .torch_export import Axes, Call, Exported, export, rename
 from .torch_heads import find_labels
 from .torch_lengths import Shapes
+from .torch_losses import BATCH_LOSS, LOSS, detach_losses
 from .torch_marks import Layers, mark_padding
 from .torch_step import TrainingCheck
 from .torch_training import enable_dropout, find_layers, find_trained
@@ -72,16 +73,20 @@ def convert(
         inputs = [sample.declare(graph).matrix(_onnx_type(tensors["input"]))]
     else:
         inputs = _declare_inputs(graph, tensors, axes, exported.model)
-    results = _add(graph, module, layers, exported.model, inputs, {*reserved, *sample.arrays, *expected})
+    results = _add(graph, module, layers, exported.model, inputs, {*reserved, *sample.arrays, *expected, LOSS, BATCH_LOSS})
     outputs = dict(zip(expected, results, strict=True))
+
+    # A training step is compared through the served outputs, of which a classifier has only the first.
+    checked = [name for name, value in expected.items() if value.ndim] or list(expected)
+    scores = {name: outputs[name] for name in (checked if classes is None else checked[:1])}
+    scores = {name: tensor for name, tensor in scores.items() if expected[name].is_floating_point()}
+    outputs, expected = detach_losses(graph, outputs, expected, inputs[0], len(next(iter(tensors.values()))))
+    shapes = {name: shape for name, shape in shapes.items() if name in expected}
 
     first = next(iter(expected))
     if labels := find_labels(module, expected[first], classes):
         graph.metadata[LABELS_KEY] = json.dumps(labels)
 
-    # A classifier returns only its first output.
-    scores = {name: outputs[name] for name in (expected if classes is None else [first])}
-    scores = {name: tensor for name, tensor in scores.items() if expected[name].is_floating_point()}
     is_trained = scores and _has_gradients(call, example)
     check = TrainingCheck(call, list(tensors.values()), scores, modes) if is_trained else None
 

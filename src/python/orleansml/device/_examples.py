@@ -55,6 +55,8 @@ class ExampleEncoder:
 
         tensors: Tensors = {}
         for column in self._inputs + (self._targets if with_targets else []):
+            if column.get("lossOnly") and not with_targets:
+                continue
             name = column["name"]
             if name not in example:
                 raise InvalidInputError(

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from .._transport import Json
+from ..errors import InvalidInputError
 from ._examples import Examples
 from ._graphs import Graphs
 from ._training import Array, LocalTask, Tensors, Trained
@@ -55,8 +56,15 @@ class GraphTraining:
 
     def _mean(self, graph: str, task: LocalTask, weights: Tensors, indices: Array) -> Tensors:
         mean: Tensors = {}
-        for rows in self._split(indices, task.work["batch"] or _FULL_BATCH_PART):
+        is_whole = self.graphs.manifest.get("batchLoss")
+        size = len(indices) if is_whole and graph == "training" else task.work["batch"] or _FULL_BATCH_PART
+        for rows in self._split(indices, size):
             for part, outputs in self.graphs.run(graph, weights, self.examples, rows, task.interruption):
+                if is_whole and len(part) < len(rows):
+                    raise InvalidInputError(
+                        "The model's loss is computed for a whole batch, but the examples have different shapes. "
+                        "Pad them to the same shape."
+                    )
                 if len(part) == len(indices):
                     return outputs
                 for name, values in outputs.items():
@@ -64,6 +72,7 @@ class GraphTraining:
         return mean
 
     def _split(self, indices: Array, size: int) -> list[Array]:
-        """Batch normalization has no variance for a single row, so such a remainder joins the last batch."""
-        end = len(indices) - bool(self.graphs.manifest.get("statistics"))
+        """Batch normalization and batch-level losses need several rows, so a single one joins the last batch."""
+        manifest = self.graphs.manifest
+        end = len(indices) - bool(manifest.get("statistics") or (manifest.get("batchLoss") and size > 1))
         return np.split(indices, range(size, end, size))

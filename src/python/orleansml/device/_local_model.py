@@ -18,7 +18,7 @@ from ._store import Store
 from ._training import Tensors
 from ._update import local_weights
 
-_MANIFEST_FORMATS = (1, 2)
+_MANIFEST_FORMATS = (1, 2, 3)
 _PREDICTION_BATCH = 16
 
 
@@ -101,7 +101,7 @@ class LocalModel:
 
 def _files_of(manifest: Json) -> list[Json]:
     if manifest["format"] not in _MANIFEST_FORMATS:
-        raise Declined(f"The model has format {manifest['format']}, expected 1 or 2. Upgrade orleansml.")
+        raise Declined(f"The model has format {manifest['format']}, expected 1 to 3. Upgrade orleansml.")
 
     graphs = [manifest.get(name) for name in ("training", "evaluation", "inference", "features")]
     tokenizers = [column.get("tokenizer") for column in manifest["inputs"]]

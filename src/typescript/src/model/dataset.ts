@@ -40,9 +40,10 @@ export class Dataset {
         return Array.from({ length: this.length }, (_, index) => index);
     }
 
-    /** Batch normalization cannot train on a single row, so such a remainder joins the previous part. */
+    /** Batch normalization and batch-level losses need several rows, so a single one joins the previous part. */
     *split(indices: number[], size: number): Generator<number[]> {
-        const joinsRemainder = size > 1 && this.model.manifest.statistics.length > 0;
+        const { statistics, batchLoss } = this.model.manifest;
+        const joinsRemainder = size > 1 && (statistics.length > 0 || batchLoss);
         for (let start = 0; start < indices.length; ) {
             const end = joinsRemainder && start + size === indices.length - 1 ? indices.length : start + size;
             yield indices.slice(start, end);
@@ -60,7 +61,15 @@ export class Dataset {
     ): Promise<void> {
         let start = 0;
         for (const part of this.split(indices, size)) {
-            for (const { positions, tensors } of stack(await this.load(part))) {
+            const batches = stack(await this.load(part));
+            if (batches.length > 1 && this.withTargets && this.model.manifest.batchLoss) {
+                const [first, other] = batches.map(({ positions }) => part[positions[0]]);
+                throw new TypeError(
+                    `The model's loss is computed for a whole batch, but the examples ${first} and ${other} have different shapes. Pad them to the same shape.`,
+                );
+            }
+
+            for (const { positions, tensors } of batches) {
                 await this.checkpoint();
                 const outputs = await this.model.sessions.run(graph, new Map([...weights, ...tensors]));
                 consume({ positions: positions.map((position) => start + position), tensors: outputs });

@@ -45,7 +45,8 @@ export class Model {
             };
 
         const columns = (example ?? {}) as Record<string, Value>;
-        const row = new Map(this.readers.flatMap(([name, read]) => [...read(columns[name], rejecter(name))]));
+        const readers = this.readers.filter((_, i) => withTargets || !this.manifest.inputs[i].lossOnly);
+        const row = new Map(readers.flatMap(([name, read]) => [...read(columns[name], rejecter(name))]));
         for (const target of withTargets ? this.manifest.targets : []) {
             row.set(target.tensor, readTarget(target, columns[target.name], rejecter(target.name)));
         }

@@ -29,9 +29,9 @@ export function findShortfall(
 }
 
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
-    if (manifest.format !== 1 && manifest.format !== 2) {
+    if (![1, 2, 3].includes(manifest.format)) {
         throw new DeclinedError(
-            `The job's model has format ${manifest.format}, expected 1 or 2. Update @orleansml/device.`,
+            `The job's model has format ${manifest.format}, expected 1 to 3. Update @orleansml/device.`,
         );
     }
 

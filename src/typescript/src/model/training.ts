@@ -45,14 +45,15 @@ export async function train(
     work: Work,
     correction?: Map<string, Float32Array>,
 ): Promise<number> {
-    const { training, parameters, statistics } = data.model.manifest;
+    const { training, parameters, statistics, batchLoss } = data.model.manifest;
     const anchors = new Map(
         work.proximal > 0 ? parameters.map((name) => [name, tensorOf(weights, name).data.slice()]) : [],
     );
     let steps = 0;
 
     for (const batch of batches(data, work)) {
-        const outputs = await meanOutputs(data, training, weights, batch, work.batch || FULL_BATCH_PART);
+        const size = batchLoss ? batch.length : work.batch || FULL_BATCH_PART;
+        const outputs = await meanOutputs(data, training, weights, batch, size);
         for (const name of parameters) {
             descend(
                 tensorOf(weights, name).data,

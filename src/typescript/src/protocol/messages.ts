@@ -145,7 +145,10 @@ export interface Manifest {
     frozen: FileInfo[];
     parameters: string[];
     statistics: string[];
-    inputs: (TensorInput | TextInput | ImageInput)[];
+    /** With `lossOnly`, predictions do not need the column. */
+    inputs: ((TensorInput | TextInput | ImageInput) & { lossOnly?: boolean })[];
+    /** Whether a batch's loss is not the mean of its parts' losses, so that each batch must run whole. */
+    batchLoss?: boolean;
     targets: Target[];
 }
 

@@ -61,6 +61,9 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
             );
         }
 
+        if (_model.Manifest.Targets.Count == 0)
+            return await ConnectByNameAsync(_model);
+
         string[] names = [.. _model.Manifest.Inputs.Select(input => input.Name).Distinct()];
         if (names.Length == source.Inputs)
             return await ConnectAsync(_model, names);
@@ -111,6 +114,21 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         foreach (var each in targets)
             columns[each.Name] = each == target ? source.Inputs : source.IndexOf(each.Name);
 
+        return await CreateModelAsync(model, columns, order, target);
+    }
+
+    /// <summary>Connects a model whose loss or task takes its targets as inputs.</summary>
+    private Task<SimulationModel> ConnectByNameAsync(GraphModel model)
+    {
+        var columns = model.Columns.SelectMany(column => column.Names).Distinct().ToDictionary(name => name, source.IndexOf);
+        if (source.Columns.Take(source.Inputs + 1).FirstOrDefault(column => !columns.ContainsKey(column.Name)) is { } unused)
+            throw new InvalidInputException($"data: the model does not read the column '{unused.Name}'; it reads {string.Join(", ", columns.Keys)}.");
+
+        return CreateModelAsync(model, columns, [.. Enumerable.Range(0, source.Inputs)], target: null);
+    }
+
+    private async Task<SimulationModel> CreateModelAsync(GraphModel model, Dictionary<string, int> columns, int[] order, DeviceTarget? target)
+    {
         foreach (
             var images in model.Columns.OfType<ImageColumn>().GroupBy(image => columns[image.Name])
         )
@@ -120,7 +138,7 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         }
 
         var readers = model.Columns.ToLookup(column => column.Name);
-        return new SimulationModel(target.Classes ?? [], order, CreateTraining);
+        return new SimulationModel(target?.Classes ?? [], order, CreateTraining);
 
         LocalTraining CreateTraining(SimulationRow[] rows)
         {
@@ -139,15 +157,15 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         SimulationRow row,
         ILookup<string, Column> readers,
         Dictionary<string, int> columns,
-        DeviceTarget target
-    )
-    {
-        var example = new Example();
+        DeviceTarget? target ) { var example = new Example();
+foreach (var (name, column) in columns)
+ example[name] = row.Values[column];
+
         foreach (var reading in readers)
         {
             var column = columns[reading.Key];
             example[reading.Key] =
-                reading.Key == target.Name && row.Class is { } index ? target.Classes![index]
+                reading.Key == target?.Name && row.Class is { } index ? target.Classes![index]
                 : row.Values[column] is bool
                 && source.TextOf(row, column) is var word
                 && reading.All(reader => reader.Accepts(word))

@@ -34,4 +34,10 @@ public enum FeatureType
 
     /// <summary>An array of any rank whose lengths may vary by row. Inputs of imported graphs only.</summary>
     Tensor,
+
+    /// <summary>An imported graph's own loss. Outputs only.</summary>
+    Loss,
+
+    /// <summary>The next tokens of a text. Outputs only.</summary>
+    CausalLm,
 }

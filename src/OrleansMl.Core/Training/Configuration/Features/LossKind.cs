@@ -22,4 +22,7 @@ public enum LossKind
 
     /// <summary>Contrasts two augmented views of an image with views of other images (Representation).</summary>
     Contrastive,
+
+    /// <summary>Computed inside an imported graph, by its own nodes or those of a task.</summary>
+    InGraph,
 }

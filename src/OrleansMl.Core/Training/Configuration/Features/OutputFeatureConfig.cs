@@ -8,11 +8,11 @@ public sealed record OutputFeatureConfig
 {
     private const string Minimized = "The loss function.";
 
-    /// <summary>Category, Ordinal, Tags, Binary, Number or Representation.</summary>
+    /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, and 'causal_lm' trains a language model on a text column."
     )]
-    [Words("category", "ordinal", "tags", "binary", "number", "representation")]
+    [Words("category", "ordinal", "tags", "binary", "number", "representation", "loss", "causal_lm")]
     public required FeatureType Type { get; init; }
 
     /// <summary>The feature name. It appears in metric names, and promotion rules parse '-' as minus.</summary>

@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Core.Graphs.Gradients;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Training.Objectives;
+
+/// <summary>
+/// A loss that is computed inside an imported graph: the graph's own, or that of a named task. Its nodes produce a few statistics per
+/// row, from which training, cross-validation, devices and the cluster's evaluation all compute the same loss and metrics. The first
+/// statistic is the row's summed loss and the second its weight, and the loss of some rows is the ratio of their sums.
+/// </summary>
+/// <param name="Tensor">The graph's tensor from which the loss is computed.</param>
+[JsonDerivedType(typeof(OwnLoss), "loss")]
+[JsonDerivedType(typeof(CausalLanguageModeling), "causal_lm")]
+public abstract record Objective(string Tensor)
+{
+    /// <summary>Whether a row's statistics depend on the other rows of its batch, which must then run whole.</summary>
+    public bool IsBatchLevel { get; init; }
+
+    /// <summary>The number of statistics per row.</summary>
+    [JsonIgnore]
+    public virtual int Width => 2;
+
+    /// <summary>Whether rows have different weights, such as their numbers of tokens.</summary>
+    internal virtual bool WeightsRows => true;
+
+    /// <summary>Returns whether an output type is trained through an objective.</summary>
+    public static bool Covers(FeatureType type) => type is FeatureType.Loss or FeatureType.CausalLm;
+
+    /// <summary>Returns whether a batch's loss is the mean of its parts' losses, weighted by their rows.</summary>
+    public bool IsMeanOverRows() => !IsBatchLevel && !WeightsRows;
+
+    /// <summary>Adds the nodes that compute the statistics, and returns their FP32 tensor of rows × <see cref="Width"/>.</summary>
+    internal abstract Symbol WriteStatistics(ObjectiveGraph graph);
+
+    /// <summary>Adds the nodes of the served outputs that the start version lacks.</summary>
+    internal virtual void WriteOutputs(ObjectiveGraph graph) { }
+
+    /// <summary>Adds a row's statistics to the <see cref="Width"/> sums from which metrics are computed.</summary>
+    internal virtual void Accumulate(ReadOnlySpan<float> row, Span<double> sums)
+    {
+        for (var i = 0; i < row.Length; i++)
+            sums[i] += row[i];
+    }
+
+    /// <summary>Computes the metrics other than the loss.</summary>
+    internal virtual Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums) => [];
+}
