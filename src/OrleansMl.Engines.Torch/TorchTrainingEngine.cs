@@ -157,7 +157,8 @@ public sealed class TorchTrainingEngine
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
             return new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward)
             {
-                Pulse = observer.OnActivity, NeverSplits = plan.Model.Graph?.Objective?.IsBatchLevel == true,
+                Pulse = observer.OnActivity,
+                NeverSplits = plan.Model.Graph?.Objective?.IsBatchLevel == true,
             };
         });
         var isFitted =

@@ -50,7 +50,13 @@ class Gaussian(nn.Module):
 
 
 def tensors(rows, *names):
-    return {name: torch.tensor(np.array(rows[name].tolist())) for name in names}
+    def stack(name):
+        values = [torch.tensor(value) for value in rows[name]]
+        if not values[0].ndim:
+            return torch.stack(values)
+        return nn.utils.rnn.pad_sequence(values, True, -100 if name == "labels" else 0)
+
+    return {name: stack(name) for name in names}
 
 
 def own_loss(client, name, module, rows, *names, rate=0.05):
@@ -99,9 +105,13 @@ def per_row(client, vectors):
 
 @pytest.fixture(scope="module")
 def labels(client):
-    ids = np.random.default_rng(0).integers(0, len(WORDS), (ROWS, 6))
-    rows = pd.DataFrame({"input_ids": list(ids), "labels": list(np.where(ids < 4, -100, ids))})
-    return own_loss(client, "loss-labels", language_model(), rows, "input_ids", "labels")
+    """The sequences have different lengths, and some labels are ignored."""
+    random, names = np.random.default_rng(0), ["input_ids", "labels"]
+    ids = [random.integers(0, len(WORDS), length) for length in random.integers(4, 8, ROWS)]
+    rows = pd.DataFrame({"input_ids": ids, "labels": [np.where(row < 2, -100, row) for row in ids]})
+    task = own_loss(client, "loss-labels", language_model(), rows, *names)
+    task.job_keys = {"input_features": [{"name": name, "type": "tensor"} for name in names]}
+    return task
 
 
 @pytest.fixture(scope="module")

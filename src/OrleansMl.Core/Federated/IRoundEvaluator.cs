@@ -20,7 +20,8 @@ public interface IRoundEvaluator
         IReadOnlyList<HeadPlan> heads,
         DatasetManifest dataset,
         string split,
-        CancellationToken cancellationToken );
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Returns the objective of a model file that was trained on one, and its statistics for each row of a split.</summary>
     /// <param name="model">The path of the ONNX file.</param>
@@ -28,5 +29,10 @@ public interface IRoundEvaluator
     /// <param name="split">The split's name; null for all rows.</param>
     /// <param name="cancellationToken">Stops the work.</param>
     /// <exception cref="Contracts.InvalidInputException">A column is missing, or the split is empty.</exception>
-    Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken);
+    Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(
+        string model,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    );
 }

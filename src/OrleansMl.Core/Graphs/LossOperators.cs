@@ -23,14 +23,25 @@ internal static class LossOperators
 
         // Class weights would look like an embedding table.
         model.Literals.UnionWith(
-            graph.Initializer.Index()
-                .Where(tensor => tensor.Index >= constants || losses.Exists(node => node.Input.ElementAtOrDefault(2) == tensor.Item.Name))
-                .Select(tensor => tensor.Item.Name));
+            graph
+                .Initializer.Index()
+                .Where(tensor =>
+                    tensor.Index >= constants
+                    || losses.Exists(node => node.Input.ElementAtOrDefault(2) == tensor.Item.Name)
+                )
+                .Select(tensor => tensor.Item.Name)
+        );
         graph.SortNodes();
     }
 
     private static bool IsLoss(NodeProto node) =>
-        node is { OpType: "SoftmaxCrossEntropyLoss" or "NegativeLogLikelihoodLoss", Domain: "" or "ai.onnx", Input.Count: >= 2, Output.Count: > 0 };
+        node
+            is {
+                OpType: "SoftmaxCrossEntropyLoss" or "NegativeLogLikelihoodLoss",
+                Domain: "" or "ai.onnx",
+                Input.Count: >= 2,
+                Output.Count: > 0
+            };
 
     private static void Expand(GraphWriter writer, NodeProto node)
     {
@@ -41,15 +52,24 @@ internal static class LossOperators
             writer.Node("Identity", [scores.Name], output: logProbabilities);
 
         var labels = new Symbol(writer, node.Input[1], DataType.Undefined).Cast(DataType.Int64);
-        var isIgnored = labels.Compare("Equal", labels.Constant(node.Integer("ignore_index", int.MinValue)));
+        var isIgnored = labels.Compare(
+            "Equal",
+            labels.Constant(node.Integer("ignore_index", int.MinValue))
+        );
         var classes = isIgnored.Choose(labels.Constant(0), labels);
-        var picked = scores.Apply("GatherElements", classes.Unsqueeze(1), Integer("axis", 1)).Apply("Squeeze", labels.Vector(1));
+        var picked = scores
+            .Apply("GatherElements", classes.Unsqueeze(1), Integer("axis", 1))
+            .Apply("Squeeze", labels.Vector(1));
 
         var weights = isIgnored.Apply("Not").Apply("CastLike", scores);
         if (node.Input is [_, _, { Length: > 0 } classWeights])
-            weights *= new Symbol(writer, classWeights, DataType.Undefined).Apply("Gather", classes);
+            weights *= new Symbol(writer, classWeights, DataType.Undefined).Apply(
+                "Gather",
+                classes
+            );
 
-        var losses = isIgnored.Choose(labels.Constant(0).Apply("CastLike", scores), -picked) * weights;
+        var losses =
+            isIgnored.Choose(labels.Constant(0).Apply("CastLike", scores), -picked) * weights;
         var result = node.Find("reduction")?.S.ToStringUtf8() switch
         {
             "none" => losses,

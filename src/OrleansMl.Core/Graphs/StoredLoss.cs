@@ -16,7 +16,11 @@ public static class StoredLoss
     /// <param name="model">The model, which is edited in place.</param>
     /// <param name="loss">The loss's declaration; null to store nothing.</param>
     /// <param name="inputs">The inputs that are no longer served.</param>
-    public static void Detach(OnnxModel model, ValueInfoProto? loss, IReadOnlyCollection<string> inputs)
+    public static void Detach(
+        OnnxModel model,
+        ValueInfoProto? loss,
+        IReadOnlyCollection<string> inputs
+    )
     {
         var graph = model.Graph;
         List<string> served = [.. graph.Output.Select(output => output.Name)];
@@ -34,7 +38,9 @@ public static class StoredLoss
             model.SetMetadata(Key, Convert.ToBase64String(stored.ToByteArray()));
         }
 
-        var constants = graph.Initializer.Select(tensor => tensor.Name).Intersect(stored.Node.SelectMany(OnnxNodes.AllInputs));
+        var constants = graph
+            .Initializer.Select(tensor => tensor.Name)
+            .Intersect(stored.Node.SelectMany(OnnxNodes.AllInputs));
         graph.KeepOnly([.. served, .. constants]);
         graph.Input.RemoveWhere(input => inputs.Contains(input.Name));
     }
@@ -55,7 +61,10 @@ public static class StoredLoss
         }
         catch (Exception error) when (error is FormatException or InvalidProtocolBufferException)
         {
-            throw new InvalidDataException($"its metadata '{Key}' is not a Base64-encoded graph.", error);
+            throw new InvalidDataException(
+                $"its metadata '{Key}' is not a Base64-encoded graph.",
+                error
+            );
         }
 
         Discard(model);
@@ -63,5 +72,6 @@ public static class StoredLoss
     }
 
     /// <summary>Removes a stored loss, which edits of the graph would invalidate.</summary>
-    public static void Discard(OnnxModel model) => model.Proto.MetadataProps.RemoveWhere(entry => entry.Key == Key);
+    public static void Discard(OnnxModel model) =>
+        model.Proto.MetadataProps.RemoveWhere(entry => entry.Key == Key);
 }

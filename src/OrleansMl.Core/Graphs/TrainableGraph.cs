@@ -36,7 +36,7 @@ public sealed class TrainableGraph
             );
 
         SubgraphWeights.Hoist(graph);
-LossOperators.Expand(model);
+        LossOperators.Expand(model);
         HashSet<string> constants = [.. graph.Initializer.Select(tensor => tensor.Name)];
         graph.Input.RemoveWhere(input => constants.Contains(input.Name));
         model.Proto.IrVersion = Math.Max(model.Proto.IrVersion, MinIrVersion);

@@ -86,7 +86,7 @@ internal sealed class GraphWrapper
     public void Complete()
     {
         StoredLoss.Discard(_model);
-var graph = _model.Graph;
+        var graph = _model.Graph;
         graph.Output.Clear();
         foreach (var (name, tensor, width) in _outputs)
         {

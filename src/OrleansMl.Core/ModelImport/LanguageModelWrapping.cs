@@ -13,28 +13,70 @@ internal static class LanguageModelWrapping
     public const string Output = "next_token_logits";
 
     /// <summary>Returns the logits of all positions if the model is a causal language model; otherwise null.</summary>
-    public static InferenceTensor? FindLogits(ModelConfiguration files, IReadOnlyList<InferenceTensor> results) =>
+    public static InferenceTensor? FindLogits(
+        ModelConfiguration files,
+        IReadOnlyList<InferenceTensor> results
+    ) =>
         files.Settings is { Output: null, Pooling: null }
-        && files.Model["architectures"].Items().Any(name => name.Text() is { } text && (text.EndsWith("ForCausalLM", StringComparison.Ordinal) || text.EndsWith("LMHeadModel", StringComparison.Ordinal)))
+        && files
+            .Model["architectures"]
+            .Items()
+            .Any(name =>
+                name.Text() is { } text
+                && (
+                    text.EndsWith("ForCausalLM", StringComparison.Ordinal)
+                    || text.EndsWith("LMHeadModel", StringComparison.Ordinal)
+                )
+            )
             ? results.FirstOrDefault(result => result is { Name: "logits", Shape: [1, _, _] })
             : null;
 
     /// <summary>Adds the output, and records what training needs.</summary>
-    public static void Apply(OnnxModel model, GraphWrapper graph, ModelConfiguration files, TextInput text, InferenceTensor logits, List<string> notes)
+    public static void Apply(
+        OnnxModel model,
+        GraphWrapper graph,
+        ModelConfiguration files,
+        TextInput text,
+        InferenceTensor logits,
+        List<string> notes
+    )
     {
         var values = graph.Cast(logits.Name, DataType.Float);
-        graph.AddOutput(Output, graph.Node("Flatten", [text.Mask is null ? graph.Gather(values, 1, -1) : AtLastToken(graph, values, text.Mask)]), logits.Shape[2]);
+        graph.AddOutput(
+            Output,
+            graph.Node(
+                "Flatten",
+                [
+                    text.Mask is null
+                        ? graph.Gather(values, 1, -1)
+                        : AtLastToken(graph, values, text.Mask),
+                ]
+            ),
+            logits.Shape[2]
+        );
         notes.Add($"'{Output}' scores each token of the vocabulary as the continuation of a text.");
 
         var configured = files.Model["eos_token_id"];
-        var endId = (files.SpecialToken("eos") is { } token ? text.CreateTokenizer().IdOf(token) : null)
-            ?? (configured.Kind is JsonValueKind.Array ? configured.Items().Select(id => id.Integer()).FirstOrDefault() : configured.Integer());
+        var endId =
+            (files.SpecialToken("eos") is { } token ? text.CreateTokenizer().IdOf(token) : null)
+            ?? (
+                configured.Kind is JsonValueKind.Array
+                    ? configured.Items().Select(id => id.Integer()).FirstOrDefault()
+                    : configured.Integer()
+            );
         new LanguageModelInfo(logits.Name, endId).WriteTo(model);
     }
 
     private static string AtLastToken(GraphWrapper graph, string values, string mask)
     {
-        var last = graph.Node("Sub", [graph.Along("ReduceSum", graph.Cast(mask, DataType.Float), 1), graph.Scalar(1)]);
-        return graph.Node("GatherND", [values, graph.Cast(last, DataType.Int64)], GraphWriter.Integer("batch_dims", 1));
+        var last = graph.Node(
+            "Sub",
+            [graph.Along("ReduceSum", graph.Cast(mask, DataType.Float), 1), graph.Scalar(1)]
+        );
+        return graph.Node(
+            "GatherND",
+            [values, graph.Cast(last, DataType.Int64)],
+            GraphWriter.Integer("batch_dims", 1)
+        );
     }
 }

@@ -37,9 +37,9 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
     public InferenceTensor Choose(IReadOnlyList<InferenceTensor> results)
     {
         if (LanguageModelWrapping.FindLogits(files, results) is { } logits)
-return logits;
+            return logits;
 
-var usable = results.Where(result =>
+        var usable = results.Where(result =>
             result
                 is {
                     Datatype: "FP16" or "FP32" or "FP64",

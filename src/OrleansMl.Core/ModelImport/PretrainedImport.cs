@@ -140,7 +140,10 @@ public sealed class PretrainedImport(
 
             var results = TestRun(session, input);
             IReadOnlyList<string> labels = [];
-            if (input.Preprocessing is TextInput prompt && LanguageModelWrapping.FindLogits(files, results) is { } logits)
+            if (
+                input.Preprocessing is TextInput prompt
+                && LanguageModelWrapping.FindLogits(files, results) is { } logits
+            )
                 LanguageModelWrapping.Apply(onnx, graph, files, prompt, logits, notes);
             else
                 labels = new OutputWrapping(graph, files, input, notes).Apply(results, task);

@@ -96,7 +96,8 @@ public static class SearchSubject
                     : [.. document.EncoderFiles.Select(file => file.Encoder)],
             Metrics =
                 document.Optimize.Count > 0 ? document.Optimize
-                : config.HasObjective || config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
+                : config.HasObjective || config.Outputs is not [{ Type: not FeatureType.Tags }]
+                    ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]
                 : config.Outputs[0].Type is FeatureType.Number ? [MetricNames.RootMeanSquaredError]
                 : [MetricNames.LogLoss],

@@ -36,14 +36,18 @@ public static class GoldenCheck
         );
     }
 
-    private static double Compare(InferenceTensor expected, InferenceTensor actual, bool isRaw) {
+    private static double Compare(InferenceTensor expected, InferenceTensor actual, bool isRaw)
+    {
         if (actual.Datatype != expected.Datatype || !actual.Shape.SequenceEqual(expected.Shape))
             throw Differs(
                 expected,
                 $"is {actual.Datatype} [{string.Join(", ", actual.Shape)}] in the exported model but {expected.Datatype} [{string.Join(", ", expected.Shape)}] in the trained one"
             );
         if (isRaw)
-            actual = actual with { Data = actual.Data[..Math.Min(actual.Data.Length, expected.Data.Length)] };
+            actual = actual with
+            {
+                Data = actual.Data[..Math.Min(actual.Data.Length, expected.Data.Length)],
+            };
         if (expected.Datatype is "FP32" or "FP64")
             return CompareNumbers(expected, actual, isRaw);
         if (!actual.Data.Span.SequenceEqual(expected.Data.Span))
@@ -54,17 +58,24 @@ public static class GoldenCheck
         return 0;
     }
 
-    private static double CompareNumbers(InferenceTensor expected, InferenceTensor actual, bool isRaw)
+    private static double CompareNumbers(
+        InferenceTensor expected,
+        InferenceTensor actual,
+        bool isRaw
+    )
     {
         var trained = TensorValues.Numbers(expected);
         var served = TensorValues.Numbers(actual);
         if (trained.Length != served.Length)
             throw Differs(expected, $"has {served.Length} elements, expected {trained.Length}");
         var floor = isRaw ? trained.Where(double.IsFinite).Append(1).Max(Math.Abs) : 1;
-var largest = 0.0;
+        var largest = 0.0;
         for (var i = 0; i < trained.Length; i++)
         {
-            var difference = isRaw && trained[i] == served[i] ? 0 : Math.Abs(trained[i] - served[i]) / Math.Max(floor, Math.Abs(trained[i]));
+            var difference =
+                isRaw && trained[i] == served[i]
+                    ? 0
+                    : Math.Abs(trained[i] - served[i]) / Math.Max(floor, Math.Abs(trained[i]));
             // The negated comparison also rejects NaN.
             if (!(difference <= Tolerance))
                 throw Differs(

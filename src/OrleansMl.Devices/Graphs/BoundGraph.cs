@@ -48,7 +48,14 @@ internal sealed class BoundGraph : IDisposable
         interruption.Check();
         _session = model.Load(graph);
         _backend = (model.Backend, graph);
-_columns = [.. model.Columns.Where(column => column.Tensors.Any(_session.Inputs.Contains)).Select(column => graph == model.Manifest.Inference ? column.ForPrediction() : column)];
+        _columns =
+        [
+            .. model
+                .Columns.Where(column => column.Tensors.Any(_session.Inputs.Contains))
+                .Select(column =>
+                    graph == model.Manifest.Inference ? column.ForPrediction() : column
+                ),
+        ];
         _padded = [.. Enumerable.Range(0, _columns.Length).Where(i => _columns[i].IsPadded)];
         _unpadded = [.. Enumerable.Range(0, _columns.Length).Except(_padded)];
         _runCost = TokensPerRun + ((weights?.Values.Length ?? 0) / WeightsPerToken);

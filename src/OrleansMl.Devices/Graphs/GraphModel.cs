@@ -87,15 +87,23 @@ internal sealed class GraphModel : IDisposable
 
     private string PathOf(DeviceFile file) => Path.Combine(_folder, file.Sha256.Hex);
 
-    private TextTokenizer ReadTokenizer(DeviceInput input) => TextTokenizer.Parse(File.ReadAllText(PathOf(input.Tokenizer!)), input.Prompt, input.Strip == true);
+    private TextTokenizer ReadTokenizer(DeviceInput input) =>
+        TextTokenizer.Parse(
+            File.ReadAllText(PathOf(input.Tokenizer!)),
+            input.Prompt,
+            input.Strip == true
+        );
 
-private Column CreateColumn(DeviceInput input) =>
+    private Column CreateColumn(DeviceInput input) =>
         input.Type switch
         {
             DeviceInput.TensorType => new TensorColumn(input),
             DeviceInput.ImageType => new ImageColumn(input),
-            DeviceInput.TextType when input.Encoding is not null => new TaskColumn(input, ReadTokenizer(input)),
-DeviceInput.TextType => new TextColumn(input, ReadTokenizer(input)),
+            DeviceInput.TextType when input.Encoding is not null => new TaskColumn(
+                input,
+                ReadTokenizer(input)
+            ),
+            DeviceInput.TextType => new TextColumn(input, ReadTokenizer(input)),
             _ => throw new NotSupportedException(
                 $"The input '{input.Name}' has the type '{input.Type}', which this version of OrleansMl.Devices does not support."
             ),

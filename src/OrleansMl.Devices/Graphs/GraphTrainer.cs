@@ -35,7 +35,7 @@ internal sealed class GraphTrainer(
     /// <summary>Batch normalization makes rows depend on each other, and has no variance for a single row.</summary>
     private bool NormalizesBatches => _manifest.Statistics.Count > 0;
 
-private bool HasBatchLoss => _manifest.BatchLoss == true;
+    private bool HasBatchLoss => _manifest.BatchLoss == true;
 
     /// <summary>Returns session options that announce the <c>graph</c> capability if ONNX Runtime is available.</summary>
     public static DeviceSessionOptions Announce(DeviceSessionOptions options) =>
@@ -61,7 +61,12 @@ private bool HasBatchLoss => _manifest.BatchLoss == true;
 
         var sums = new double[names.Length];
         foreach (
-            var rows in EvaluationBatches().SelectMany(batch => HasBatchLoss ? [Whole(graph, reader.Read(batch))] : graph.Split(reader.Read(batch)))
+            var rows in EvaluationBatches()
+                .SelectMany(batch =>
+                    HasBatchLoss
+                        ? [Whole(graph, reader.Read(batch))]
+                        : graph.Split(reader.Read(batch))
+                )
         )
         {
             using var outputs = graph.Run(rows, names);
@@ -75,7 +80,9 @@ private bool HasBatchLoss => _manifest.BatchLoss == true;
     private IEnumerable<int[]> EvaluationBatches()
     {
         var batches = Enumerable.Range(0, _count).Chunk(_rows).ToList();
-        return HasBatchLoss && batches is [.., [_, _, ..] previous, [var last]] ? batches[..^2].Append([.. previous, last]) : batches;
+        return HasBatchLoss && batches is [.., [_, _, ..] previous, [var last]]
+            ? batches[..^2].Append([.. previous, last])
+            : batches;
     }
 
     private static EncodedRow[] Whole(BoundGraph graph, List<EncodedRow> rows) =>
@@ -83,7 +90,8 @@ private bool HasBatchLoss => _manifest.BatchLoss == true;
         {
             [var whole] => whole,
             var groups => throw new InvalidInputException(
-                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them to the same shape."),
+                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them, or declare the inputs with type: tensor in the job."
+            ),
         };
 
     private int Train(DeviceWork work)
@@ -98,7 +106,14 @@ private bool HasBatchLoss => _manifest.BatchLoss == true;
         );
 
         var steps = 0;
-        foreach (var batch in LocalSgd.Batches(work, _count, smallest: NormalizesBatches || (HasBatchLoss && work.Batch != 1) ? 2 : 1)) {
+        foreach (
+            var batch in LocalSgd.Batches(
+                work,
+                _count,
+                smallest: NormalizesBatches || (HasBatchLoss && work.Batch != 1) ? 2 : 1
+            )
+        )
+        {
             // A full batch runs in chunks of even size, so that its memory does not grow with the number of examples.
             var chunks = work.Batch == 0 ? (batch.Length + DefaultRows - 1) / DefaultRows : 1;
             var groups = Enumerable
@@ -111,7 +126,12 @@ private bool HasBatchLoss => _manifest.BatchLoss == true;
                     ]
                 )
                 .SelectMany(chunk => graph.Split(reader.Read(chunk), byLength: !NormalizesBatches));
-            Step(graph, HasBatchLoss ? [Whole(graph, reader.Read(batch))] : groups, batch.Length, work);
+            Step(
+                graph,
+                HasBatchLoss ? [Whole(graph, reader.Read(batch))] : groups,
+                batch.Length,
+                work
+            );
             steps++;
         }
         return steps;

@@ -55,7 +55,10 @@ internal abstract class Column(string name, string tensor, string datatype)
                 $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}. Use null for a missing value."
             );
 
-        try { return value as Cell ?? EncodeExample(example, RawValue.Unwrap(value)); }
+        try
+        {
+            return value as Cell ?? EncodeExample(example, RawValue.Unwrap(value));
+        }
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
@@ -71,11 +74,14 @@ internal abstract class Column(string name, string tensor, string datatype)
     /// <summary>Creates one of <see cref="Tensors"/> for a batch.</summary>
     public virtual OrtValue CreateTensor(string tensorName, Cell[] cells) => Stack(Type, cells);
 
-    /// <summary>Returns the column as a graph with these inputs reads it.</summary>
-    public virtual Column ForInputs(IReadOnlyList<string> inputs) => this;
+    /// <summary>Returns the column as the inference graph reads it.</summary>
+    public virtual Column ForPrediction() => this;
 
     protected abstract Cell Encode(object? value);
 
     /// <summary>Encodes an example whose value in this column is known.</summary>
-    protected virtual Cell EncodeExample(IReadOnlyDictionary<string, object?> example, object? value) => Encode(value);
+    protected virtual Cell EncodeExample(
+        IReadOnlyDictionary<string, object?> example,
+        object? value
+    ) => Encode(value);
 }

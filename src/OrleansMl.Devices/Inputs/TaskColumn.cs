@@ -8,19 +8,25 @@ using OrleansMl.Updates.Tokenizers;
 namespace OrleansMl.Devices.Inputs;
 
 /// <summary>The columns from which a task encodes tokens and labels. A cell holds the 32-bit token IDs, then their labels, then their types.</summary>
-internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer) : Column(input.Name, input.Ids!, input.Datatype)
+internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
+    : Column(input.Name, input.Ids!, input.Datatype)
 {
-    private readonly TokenEncoder _encoder = TokenEncoder.Create(input.Encoding!, tokenizer, input.MaxTokens!.Value);
+    private readonly TokenEncoder _encoder = TokenEncoder.Create(
+        input.Encoding!,
+        tokenizer,
+        input.MaxTokens!.Value
+    );
 
     public override IReadOnlyList<string> Names => input.Encoding!.Columns;
 
-    public override IEnumerable<string> Tensors => new[] { input.Ids, input.Mask, input.TypeIds, input.Labels }.OfType<string>();
+    public override IEnumerable<string> Tensors =>
+        new[] { input.Ids, input.Mask, input.TypeIds, input.Labels }.OfType<string>();
 
     // Padding has no labels, and a model without a mask must be causal to be trained on a task.
     public override bool IsPadded => true;
 
     /// <summary>Predictions need only the text.</summary>
-    public override Column ForInputs(IReadOnlyList<string> inputs) => inputs.Contains(input.Labels) ? this : new TextColumn(input, tokenizer);
+    public override Column ForPrediction() => new TextColumn(input, tokenizer);
 
     public override OrtValue CreateTensor(string tensorName, Cell[] cells)
     {
@@ -39,16 +45,35 @@ internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer) : C
             if (tensorName == input.Mask)
                 Array.Fill(values, 1, 0, count);
             else
-                MemoryMarshal.Cast<byte, int>(cell.Data.Span).Slice(block * count, count).CopyTo(values);
+                MemoryMarshal
+                    .Cast<byte, int>(cell.Data.Span)
+                    .Slice(block * count, count)
+                    .CopyTo(values);
 
             return new Cell([length], Elements.Pack(values, Type));
         }
     }
 
-    protected override Cell EncodeExample(IReadOnlyDictionary<string, object?> example, object? value) =>
-        Encode(Names.Select(name => example.TryGetValue(name, out var raw)
-            ? RawValue.Unwrap(raw) switch { null => null, string text => text, var other => throw RawValue.Mismatch($"a string in '{name}'", other) }
-            : throw new InvalidInputException($"the task also needs the column '{name}'.")).ToList());
+    protected override Cell EncodeExample(
+        IReadOnlyDictionary<string, object?> example,
+        object? value
+    ) =>
+        Encode(
+            Names
+                .Select(name =>
+                    example.TryGetValue(name, out var raw)
+                        ? RawValue.Unwrap(raw) switch
+                        {
+                            null => null,
+                            string text => text,
+                            var other => throw RawValue.Mismatch($"a string in '{name}'", other),
+                        }
+                        : throw new InvalidInputException(
+                            $"the task also needs the column '{name}'."
+                        )
+                )
+                .ToList()
+        );
 
     protected override Cell Encode(object? value)
     {

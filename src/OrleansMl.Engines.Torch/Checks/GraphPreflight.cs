@@ -124,7 +124,11 @@ internal sealed class GraphPreflight(
         {
             var (outputs, signature) = WriteReference(path);
             using var session = reference.Load(path, signature);
-            var served = session.Run(Graph.Inputs[0].IsEncoded() ? EncodedInputs(tables) : tables.RawInputs, [.. outputs.Distinct()])
+            var served = session
+                .Run(
+                    Graph.Inputs[0].IsEncoded() ? EncodedInputs(tables) : tables.RawInputs,
+                    [.. outputs.Distinct()]
+                )
                 .ToDictionary(output => output.Name);
             foreach (var (i, readout) in Graph.Readouts().Index())
             {
@@ -166,7 +170,16 @@ internal sealed class GraphPreflight(
         using var assembler = new BatchAssembler(tables.RawSplit, Model);
         var batch = assembler.Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])]);
 
-        return [.. Graph.Inputs[0].TensorNames().Zip(GraphFeed.Of(Model, batch), (name, tensor) => ObjectiveGolden.ToTensor(name, tensor))];
+        return
+        [
+            .. Graph
+                .Inputs[0]
+                .TensorNames()
+                .Zip(
+                    GraphFeed.Of(Model, batch),
+                    (name, tensor) => ObjectiveGolden.ToTensor(name, tensor)
+                ),
+        ];
     }
 
     private static string? FindDifference(ReadOnlySpan<float> expected, ReadOnlySpan<float> actual)
@@ -197,7 +210,11 @@ internal sealed class GraphPreflight(
             .To(device);
 
         // The reference graph holds zeros for a task's new head.
-        foreach (var parameter in model.Parameters.All.Skip(Graph.Objective is null ? int.MaxValue : Graph.AllWeights().Count()))
+        foreach (
+            var parameter in model.Parameters.All.Skip(
+                Graph.Objective is null ? int.MaxValue : Graph.AllWeights().Count()
+            )
+        )
             parameter.Set(new float[parameter.Spec.Elements]);
 
         CheckActivations(model, TensorBatches.PadToLongest(Model, batch));
@@ -216,10 +233,13 @@ internal sealed class GraphPreflight(
             );
 
         var last = batch.Rows - 1;
-        if (Graph.Objective?.IsBatchLevel != true && FindDifference( Floats(model.Combine(batch.Slice(last, 1), training: false)),
+        if (
+            Graph.Objective?.IsBatchLevel != true
+            && FindDifference(
+                Floats(model.Combine(batch.Slice(last, 1), training: false)),
                 Floats(together.narrow(0, last, 1))
-            ) is
-            { } difference
+            )
+                is { } difference
         )
             throw new InvalidInputException(
                 $"The graph's result for a row depends on the other rows of its batch ({difference}). Its inputs must have the batch as their first dimension, as with batch_first=True in PyTorch.{(Graph.Objective is null ? "" : " If the loss compares the rows of a batch, return its mean as a scalar.")}"

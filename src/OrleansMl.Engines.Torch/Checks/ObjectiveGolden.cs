@@ -50,26 +50,45 @@ internal static class ObjectiveGolden
             model,
             [.. graph.Inputs.SelectMany(input => input.TensorNames())],
             outputs,
-            trained.Parameters.ToDictionary(array => array.Name, array => torch.tensor(array.Values.ToArray(), [.. array.Shape])),
-            torch.CPU);
+            trained.Parameters.ToDictionary(
+                array => array.Name,
+                array => torch.tensor(array.Values.ToArray(), [.. array.Shape])
+            ),
+            torch.CPU
+        );
         var results = compiled.Run(GraphFeed.Of(plan, features), training: false);
 
         return new GoldenSample(
             [.. tables.RawInputs.Where((_, i) => !graph.Inputs[i].IsLossOnly)],
-            [.. outputs.Zip(results, (name, result) => ToTensor(name, result, GoldenSample.MaxRawValues))])
+            [
+                .. outputs.Zip(
+                    results,
+                    (name, result) => ToTensor(name, result, GoldenSample.MaxRawValues)
+                ),
+            ]
+        )
         {
             HasRawOutputs = true,
         };
     }
 
     /// <summary>Copies a tensor's shape and its first elements.</summary>
-    public static InferenceTensor ToTensor(string name, torch.Tensor tensor, long maxValues = long.MaxValue) =>
+    public static InferenceTensor ToTensor(
+        string name,
+        torch.Tensor tensor,
+        long maxValues = long.MaxValue
+    ) =>
         new()
         {
             Name = name,
             Datatype = Datatypes[tensor.dtype],
             Shape = tensor.shape,
-            Data = tensor.flatten().narrow(0, 0, Math.Min(maxValues, tensor.numel())).cpu().clone().bytes.ToArray(),
+            Data = tensor
+                .flatten()
+                .narrow(0, 0, Math.Min(maxValues, tensor.numel()))
+                .cpu()
+                .clone()
+                .bytes.ToArray(),
         };
 
     /// <summary>The served model tokenizes a request's text, where training encodes a whole example.</summary>

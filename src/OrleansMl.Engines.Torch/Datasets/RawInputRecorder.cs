@@ -24,7 +24,9 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
 
     /// <summary>Returns how many of at most <paramref name="max"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
     public static int RowsFor(ModelPlan plan, int max) =>
-        plan.Graph?.Objective is not null || plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile) ? FewRows
+        plan.Graph?.Objective is not null
+        || plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile)
+            ? FewRows
         : plan.Graph is null ? max
         : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, max);
 

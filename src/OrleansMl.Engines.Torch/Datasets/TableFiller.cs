@@ -14,7 +14,7 @@ internal sealed class TableFiller
     private readonly ModelPlan _plan;
     private readonly IReadOnlyList<HeadPlan> _heads;
     private readonly int[] _targets;
-private readonly (TokenEncoder Encoder, int[] Columns)? _task;
+    private readonly (TokenEncoder Encoder, int[] Columns)? _task;
     private readonly DatasetVersionId _dataset;
     private readonly SplitTable[] _tables;
     private readonly IReadOnlyList<InputGroup> _groups;
@@ -57,8 +57,11 @@ private readonly (TokenEncoder Encoder, int[] Columns)? _task;
         var columns = TargetColumns(plan);
         _targets = [.. _heads.Select(head => plan.Inputs.Count + columns.IndexOf(head.Column))];
         if (plan.Inputs is [{ Transform: TokenTransform { Encoding: { } encoding } tokens }])
-            _task = (TokenEncoder.Create(encoding, tokens.Tokenizer!, tokens.MaxTokens), [.. encoding.Columns.Select(name => plan.Inputs.Count + columns.IndexOf(name))]);
-_dataset = dataset;
+            _task = (
+                TokenEncoder.Create(encoding, tokens.Tokenizer!, tokens.MaxTokens),
+                [.. encoding.Columns.Select(name => plan.Inputs.Count + columns.IndexOf(name))]
+            );
+        _dataset = dataset;
         _tables = tables;
         _groups = InputGroup.Of(_plan);
         _vocabularies =
@@ -82,7 +85,15 @@ _dataset = dataset;
 
     /// <summary>Lists the distinct columns of the targets and of a task, which follow the input columns. Several outputs may share one.</summary>
     public static List<string> TargetColumns(ModelPlan plan) =>
-        [.. plan.Predicting().Select(head => head.Column).Union(plan.Inputs.SelectMany(input => (input.Transform as TokenTransform)?.Encoding?.Columns ?? []))];
+        [
+            .. plan.Predicting()
+                .Select(head => head.Column)
+                .Union(
+                    plan.Inputs.SelectMany(input =>
+                        (input.Transform as TokenTransform)?.Encoding?.Columns ?? []
+                    )
+                ),
+        ];
 
     /// <summary>The dataset version that added the next rows.</summary>
     public int Version { get; set; }
@@ -244,7 +255,9 @@ _dataset = dataset;
         {
             if (member.Transform is CategoryTransform)
                 values[0] = IndexOf(input, columns[input], row);
-            else if (member.Transform is TokenTransform { Encoding: not null } tokens) tokens.Write(EncodeTokens(columns, row), values); else if (member.Transform is TagsTransform tags)
+            else if (member.Transform is TokenTransform { Encoding: not null } tokens)
+                tokens.Write(EncodeTokens(columns, row), values);
+            else if (member.Transform is TagsTransform tags)
                 WriteTags(tags, input, columns[input].Texts![row] ?? "", values);
             else
                 TableColumnWriter.WriteDense(member.Transform, columns[input], row, values);
@@ -265,11 +278,16 @@ _dataset = dataset;
         var (encoder, positions) = _task!.Value;
         try
         {
-            return encoder.Encode(Array.ConvertAll(positions, position => columns[position].Texts![row]));
+            return encoder.Encode(
+                Array.ConvertAll(positions, position => columns[position].Texts![row])
+            );
         }
         catch (InvalidInputException error)
         {
-            throw new InvalidInputException($"Row {_place + 1:N0} of {_dataset}: {error.Message}", error);
+            throw new InvalidInputException(
+                $"Row {_place + 1:N0} of {_dataset}: {error.Message}",
+                error
+            );
         }
     }
 

@@ -72,7 +72,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
             }
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > 1)
             {
-RequireSplittable(batch, "evaluation_batch_size", e);
+                RequireSplittable(batch, "evaluation_batch_size", e);
                 _inferenceLimit = HalfOf(parts[^1]);
             }
         }
@@ -106,7 +106,7 @@ RequireSplittable(batch, "evaluation_batch_size", e);
             catch (Exception e) when (DeviceErrors.IsOutOfMemory(e) && SizeOf(parts[^1]) > minimum)
             {
                 RequireSplittable(batch, "batch_size", e);
-TrainingLimit = Math.Max(minimum, HalfOf(parts[^1]));
+                TrainingLimit = Math.Max(minimum, HalfOf(parts[^1]));
                 _splitsBatchNorm |= statistics.InTrunk;
 
                 statistics.Restore();
@@ -159,7 +159,9 @@ TrainingLimit = Math.Max(minimum, HalfOf(parts[^1]));
     {
         if (NeverSplits)
             throw new InvalidInputException(
-                $"A batch of {batch.Rows:N0} rows does not fit into the device's memory, and cannot be split into micro-batches, because the model's loss is a scalar for the whole batch. Lower trainer.{key}, or return one loss per row.", error);
+                $"A batch of {batch.Rows:N0} rows does not fit into the device's memory, and cannot be split into micro-batches, because the model's loss is a scalar for the whole batch. Lower trainer.{key}, or return one loss per row.",
+                error
+            );
     }
 
     private T Observe<T>(Batch part, T result)

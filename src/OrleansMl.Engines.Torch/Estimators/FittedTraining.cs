@@ -217,7 +217,7 @@ internal sealed class FittedTraining : ITrainingAttempt
             return;
         }
 
-var rows = (int)_tables[0].RawInputs[0].Shape[0];
+        var rows = (int)_tables[0].RawInputs[0].Shape[0];
         files.Write(
             [
                 .. _models.Select(

@@ -35,10 +35,7 @@ internal sealed class OutOfFoldPredictions
         (_heads, _table, _folds) = (heads, table, folds);
         _baselines = TargetBaselines.Of(heads, table);
         _tunesThreshold = [.. heads.Select(head => head.ThresholdGoal is not null)];
-        _values =
-        [
-            .. heads.Select(head => new float[table.Rows * WidthOf(head)]),
-        ];
+        _values = [.. heads.Select(head => new float[table.Rows * WidthOf(head)])];
         foreach (var values in _values)
             values.AsSpan().Fill(float.NaN);
     }
@@ -140,25 +137,28 @@ internal sealed class OutOfFoldPredictions
         );
 
     /// <summary>Returns the ground truth as arrays: a class, 0 or 1, or a number.</summary>
-    public IEnumerable<SafetensorsTensor> TargetsToArrays() => _heads.Take(_table.Targets.Count).Select(
-            (head, i) =>
-                SafetensorsTensor.Of(
-                    $"truths.{head.Name}",
-                    [_table.Rows],
-                    [
-                        .. Enumerable
-                            .Range(0, _table.Rows)
-                            .Select(row =>
-                                _table.Targets[i] switch
-                                {
-                                    TargetColumn.Category category => category.Classes[row][0],
-                                    TargetColumn.Binary binary => binary.Flags[row][0],
-                                    var number => ((TargetColumn.Number)number).Values[row][0],
-                                }
-                            ),
-                    ]
-                )
-        );
+    public IEnumerable<SafetensorsTensor> TargetsToArrays() =>
+        _heads
+            .Take(_table.Targets.Count)
+            .Select(
+                (head, i) =>
+                    SafetensorsTensor.Of(
+                        $"truths.{head.Name}",
+                        [_table.Rows],
+                        [
+                            .. Enumerable
+                                .Range(0, _table.Rows)
+                                .Select(row =>
+                                    _table.Targets[i] switch
+                                    {
+                                        TargetColumn.Category category => category.Classes[row][0],
+                                        TargetColumn.Binary binary => binary.Flags[row][0],
+                                        var number => ((TargetColumn.Number)number).Values[row][0],
+                                    }
+                                ),
+                        ]
+                    )
+            );
 
     /// <summary>Restores the output of <see cref="ToArrays"/>.</summary>
     public void Restore(SafetensorsFile file)
@@ -198,9 +198,10 @@ internal sealed class OutOfFoldPredictions
             .GroupBy(score => score.Key, score => score.Value)
             .ToDictionary(metric => metric.Key, metric => statistic([.. metric]));
 
-    private static int WidthOf(HeadPlan head) => head.Objective?.Width ?? Math.Max(1, head.Classes.Count);
+    private static int WidthOf(HeadPlan head) =>
+        head.Objective?.Width ?? Math.Max(1, head.Classes.Count);
 
-private static double StandardDeviation(double[] values)
+    private static double StandardDeviation(double[] values)
     {
         if (values.Length < 2)
             return 0;
@@ -212,7 +213,8 @@ private static double StandardDeviation(double[] values)
     private int CountOneClassFolds(int head, int folds) =>
         Enumerable.Range(0, folds).Count(fold => HasOneClass(head, _folds.HeldOut(fold)));
 
-    private bool HasOneClass(int head, IEnumerable<int> rows) => _table.Targets.ElementAtOrDefault(head) switch
+    private bool HasOneClass(int head, IEnumerable<int> rows) =>
+        _table.Targets.ElementAtOrDefault(head) switch
         {
             TargetColumn.Category category => !rows.DistinctBy(row => category.Classes[row][0])
                 .Skip(1)

@@ -31,7 +31,7 @@ internal static class PredictionScorer
             return;
         }
 
-var (loss, rows) = (0.0, 0);
+        var (loss, rows) = (0.0, 0);
         for (var i = 0; i < heads.Count; i++)
         {
             var (head, prediction) = (heads[i], predictions[i]);

@@ -25,8 +25,10 @@ internal static class GraphExporter
         var assembly = GraphAssembly.ForServing(source, plan.Graph!);
         var arrays = trained.Parameters.ToDictionary(array => array.Name);
         WriteWeights(assembly.Model, plan.Graph!, arrays);
-        var scores = plan.Graph!.Objective is null ? WriteHeads(assembly, plan, arrays) : WriteObjective(assembly, plan.Heads[0], arrays);
-DeclareOutputs(assembly.Model.Graph, plan);
+        var scores = plan.Graph!.Objective is null
+            ? WriteHeads(assembly, plan, arrays)
+            : WriteObjective(assembly, plan.Heads[0], arrays);
+        DeclareOutputs(assembly.Model.Graph, plan);
 
         // The list spares the next fine-tuning from guessing. It keeps the names of removed parameters, which a PyTorch module still has.
         var weights = source.ListWeights();
@@ -194,13 +196,19 @@ DeclareOutputs(assembly.Model.Graph, plan);
         return decoder.Scores;
     }
 
-    private static Dictionary<string, string> WriteObjective(GraphAssembly assembly, HeadPlan head, Dictionary<string, NamedParameter> arrays)
+    private static Dictionary<string, string> WriteObjective(
+        GraphAssembly assembly,
+        HeadPlan head,
+        Dictionary<string, NamedParameter> arrays
+    )
     {
         var initializers = assembly.Model.Graph.Initializer;
         foreach (var array in ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers))
         {
             initializers.RemoveWhere(tensor => tensor.Name == array.Name);
-            initializers.Add(TensorProtos.Floats(array.Name, array.Shape, arrays[array.Name].Values.Span));
+            initializers.Add(
+                TensorProtos.Floats(array.Name, array.Shape, arrays[array.Name].Values.Span)
+            );
         }
 
         return new() { [head.Name] = assembly.Readouts[0] };
@@ -208,7 +216,8 @@ DeclareOutputs(assembly.Model.Graph, plan);
 
     private static void DeclareOutputs(GraphProto graph, ModelPlan plan)
     {
-        var kept = graph.Output.ToDictionary(output => output.Name); var isKept = plan.Graph!.KeptOutputs.Select(output => output.Name).ToHashSet();
+        var kept = graph.Output.ToDictionary(output => output.Name);
+        var isKept = plan.Graph!.KeptOutputs.Select(output => output.Name).ToHashSet();
         graph.Output.Clear();
         graph.Output.AddRange(
             PlanSignature
@@ -216,6 +225,8 @@ DeclareOutputs(assembly.Model.Graph, plan);
                 .Outputs.Select(output =>
                     isKept.Contains(output.Name)
                         ? kept[output.Name]
-                        : OnnxExporter.ValueInfo(output, nameBatch: false)));
+                        : OnnxExporter.ValueInfo(output, nameBatch: false)
+                )
+        );
     }
 }

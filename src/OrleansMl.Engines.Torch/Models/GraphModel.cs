@@ -35,7 +35,9 @@ internal sealed class GraphModel : TrainableModel
         List<string> inputs = [.. _graph.Inputs.SelectMany(input => input.TensorNames())];
         List<string> embeddings = [.. _graph.Inputs.SelectMany(input => input.Embeddings)];
         // An objective applies its new head inside the graph.
-        var weights = (_graph.Objective is null ? _graph.Parameters() : ParameterNames.Of(plan)).ToDictionary(weight => weight.Name, weight => parameters[weight.Name]);
+        var weights = (
+            _graph.Objective is null ? _graph.Parameters() : ParameterNames.Of(plan)
+        ).ToDictionary(weight => weight.Name, weight => parameters[weight.Name]);
         _lookups =
             embeddings.Count == 0
                 ? null
@@ -58,7 +60,10 @@ internal sealed class GraphModel : TrainableModel
                     (
                         (long)_graph.StartOf(read),
                         (long)read.Width,
-                        compiler.Compile(ParameterNames.Head(head.Name), head.Objective is null ? head.Layers : [])
+                        compiler.Compile(
+                            ParameterNames.Head(head.Name),
+                            head.Objective is null ? head.Layers : []
+                        )
                     )
             ),
         ];
@@ -117,7 +122,11 @@ internal sealed class GraphModel : TrainableModel
             .Where(pair => pair.First.Preprocessing?.HasVariableLength() == true)
             .Select(pair => (pair.First.Preprocessing!, pair.Second))
             .ToList();
-        if (texts.Count == 0 || _graph.Objective?.IsBatchLevel == true || TokenBatches.Group(texts) is not [_, _, ..] groups)
+        if (
+            texts.Count == 0
+            || _graph.Objective?.IsBatchLevel == true
+            || TokenBatches.Group(texts) is not [_, _, ..] groups
+        )
             return RunTogether(features);
 
         var indices = groups.Select(rows => torch.tensor(rows).to(features[0].device)).ToList();

@@ -67,7 +67,8 @@ internal sealed class HeadLoss : IDisposable
         if (head.Objective is not null)
             return WeightedMean(output.select(1, 0).sum(), output.select(1, 1).sum().detach());
 
-        var loss = head.Loss is LossKind.Contrastive
+        var loss =
+            head.Loss is LossKind.Contrastive
                 ? ContrastiveLoss.Of(head, output)
                 : Of(
                     index,

@@ -16,7 +16,9 @@ internal static class TokenBatches
     /// <param name="tokens">Rows in the form of <see cref="TokenTransform"/>.</param>
     public static IEnumerable<torch.Tensor> Pad(GraphPreprocessing input, torch.Tensor tokens)
     {
-        var length = input.HasVariableLength() ? LengthsOf(input, tokens).Max() : input.Values.Shape[1];
+        var length = input.HasVariableLength()
+            ? LengthsOf(input, tokens).Max()
+            : input.Values.Shape[1];
         var ids = Fit(0, TokenTransform.NoToken);
         yield return ids.masked_fill(ids.lt(0), input.PadId!.Value);
         if (input.Mask is not null)
@@ -29,7 +31,9 @@ internal static class TokenBatches
         torch.Tensor Fit(int block, int padding)
         {
             var values = BlockOf(input, tokens, block);
-            return length <= values.shape[1] ? values.narrow(1, 0, length) : torch.nn.functional.pad(values, [0, length - values.shape[1]], value: padding);
+            return length <= values.shape[1]
+                ? values.narrow(1, 0, length)
+                : torch.nn.functional.pad(values, [0, length - values.shape[1]], value: padding);
         }
     }
 
@@ -74,5 +78,8 @@ internal static class TokenBatches
         return tokens.narrow(1, block * width, width);
     }
 
-    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens) => MemoryMarshal.Cast<byte, long>(BlockOf(input, tokens, 0).ge(0).sum(1).clamp_min(1).cpu().bytes).ToArray();
+    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens) =>
+        MemoryMarshal
+            .Cast<byte, long>(BlockOf(input, tokens, 0).ge(0).sum(1).clamp_min(1).cpu().bytes)
+            .ToArray();
 }

@@ -52,7 +52,7 @@ internal sealed class LossExporter(OnnxModel model)
         if (heads is [{ Objective: not null } only])
             return (WeightedMean(scores[only.Name]), null);
 
-foreach (var target in heads.Select(TargetOf).DistinctBy(target => target.Tensor))
+        foreach (var target in heads.Select(TargetOf).DistinctBy(target => target.Tensor))
             model.Graph.Input.Add(
                 GraphValues.Batched(
                     target.Tensor,
@@ -78,7 +78,8 @@ foreach (var target in heads.Select(TargetOf).DistinctBy(target => target.Tensor
     {
         return Apply("Div", SumOf(0), Apply("Max", SumOf(1), 1e-12f));
 
-        string SumOf(long column) => Sum(_graph.Node("Gather", [statistics, _graph.Integers(column)], [Integer("axis", 1)]));
+        string SumOf(long column) =>
+            Sum(_graph.Node("Gather", [statistics, _graph.Integers(column)], [Integer("axis", 1)]));
     }
 
     private string Loss(HeadPlan head, string scores)

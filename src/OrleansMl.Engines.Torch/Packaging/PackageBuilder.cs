@@ -72,7 +72,7 @@ internal sealed class PackageBuilder
 
     private Objective? Objective => _plan.Model.Graph?.Objective;
 
-/// <summary>Writes a job's files.</summary>
+    /// <summary>Writes a job's files.</summary>
     /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
     public static PackageOutcome Run(
         PackageJob job,
@@ -149,27 +149,41 @@ internal sealed class PackageBuilder
 
         var (inference, evaluation) = (_forward.Inference(), _forward.Evaluation());
         if (_graphs.RunEach(inference, samples.Select(InputsOf)) is [_, _] predictions)
-RequireIndependentRows(predictions, rows);
+            RequireIndependentRows(predictions, rows);
 
         var training = Differentiate(samples[0]);
         RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
         RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
         if (Objective is { IsBatchLevel: false })
-            RequireIndependentRows(_graphs.RunEach(_forward.Select(_forward.Scores), samples.Select(InputsOf)), rows);
-
+            RequireIndependentRows(
+                _graphs.RunEach(_forward.Select(_forward.Scores), samples.Select(InputsOf)),
+                rows
+            );
 
         return Complete(
             Describe(training, evaluation, inference, features),
-            [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()], start, bytesPerExample);
+            [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()],
+            start,
+            bytesPerExample
+        );
     }
 
-    private DeviceManifest Describe(OnnxModel training, OnnxModel evaluation, OnnxModel inference, OnnxModel? features)
+    private DeviceManifest Describe(
+        OnnxModel training,
+        OnnxModel evaluation,
+        OnnxModel inference,
+        OnnxModel? features
+    )
     {
         var hasBatchLoss = Objective?.IsMeanOverRows() == false;
 
-        return new DeviceManifest {
-  Format = Math.Max(DeviceManifest.FormatOf(_forward.Columns.Select(column => column.Input)), hasBatchLoss ? DeviceManifest.OwnLossFormat : 0),
-  BatchLoss = hasBatchLoss ? true : null,
+        return new DeviceManifest
+        {
+            Format = Math.Max(
+                DeviceManifest.FormatOf(_forward.Columns.Select(column => column.Input)),
+                hasBatchLoss ? DeviceManifest.OwnLossFormat : 0
+            ),
+            BatchLoss = hasBatchLoss ? true : null,
             Training = _graphs.Store(training),
             Evaluation = _graphs.Store(evaluation),
             Inference = _graphs.Store(inference),
@@ -177,14 +191,20 @@ RequireIndependentRows(predictions, rows);
             Frozen = _frozen.Files,
             Parameters = _plan.Parameters,
             Statistics = _plan.Statistics,
-            Inputs = [.. _forward.Columns.Select(WithTokenizer)],
+            Inputs =
+            [
+                .. _forward
+                    .Columns.Select(column => hasBatchLoss ? WithPadding(column) : column)
+                    .Select(WithTokenizer),
+            ],
             Targets =
             [
-                .. _plan.Model.Predicting().Select(LossExporter.TargetOf)
+                .. _plan
+                    .Model.Predicting()
+                    .Select(LossExporter.TargetOf)
                     .DistinctBy(target => target.Tensor),
             ],
         };
-        
     }
 
     private DevicePackage Complete(
@@ -258,6 +278,15 @@ RequireIndependentRows(predictions, rows);
                     .ToDictionary(output => inputs[output.Key], output => output.Value),
             };
     }
+
+    /// <summary>Devices run examples of different shapes separately, which a batch loss does not allow.</summary>
+    private static ExampleColumn WithPadding(ExampleColumn column) =>
+        column is { Fills.Layout: { IsRagged: true } layout, Input.Shape: [-1] }
+            ? column with
+            {
+                Input = column.Input with { PadValue = layout.PadValue },
+            }
+            : column;
 
     private DeviceInput WithTokenizer(ExampleColumn column) =>
         column.Tokenizer is { Json: var json }

@@ -146,7 +146,10 @@ internal sealed class ReferenceModel : IDisposable
             ),
         ];
 
-    private static TrainableGraph ReadWithoutDropout(string path, bool withLoss) { var model = OnnxModel.Read(() => File.OpenRead(path)); var source = TrainableGraph.Of(withLoss ? StoredLoss.Restore(model) : model);
+    private static TrainableGraph ReadWithoutDropout(string path, bool withLoss)
+    {
+        var model = OnnxModel.Read(() => File.OpenRead(path));
+        var source = TrainableGraph.Of(withLoss ? StoredLoss.Restore(model) : model);
         foreach (
             var node in source
                 .Model.Graph.Node.SelectMany(OnnxNodes.WithNested)

@@ -41,7 +41,11 @@ internal sealed record SampleBatch(
                     column => column.Item.Feature.Name,
                     column => examples.Of(column.Item, column.Index)
                 ),
-            [.. plan.Model.Predicting().Select(head => examples.Of(head, LossExporter.TargetOf(head)))]
+            [
+                .. plan
+                    .Model.Predicting()
+                    .Select(head => examples.Of(head, LossExporter.TargetOf(head))),
+            ]
         );
     }
 

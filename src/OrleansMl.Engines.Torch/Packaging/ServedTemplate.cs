@@ -47,8 +47,8 @@ internal sealed class ServedTemplate(PackagePlan plan, IReadOnlyList<NamedParame
         }
 
         var model = Build(withDropout: false).Model;
-if (plan.Model.Graph is { } graph)
- GraphAssembly.DetachObjective(model, plan.Start.Graph!.Source, graph);
+        if (plan.Model.Graph is { } graph)
+            GraphAssembly.DetachObjective(model, plan.Start.Graph!.Source, graph);
 
         model.SetMetadata(PlanFile.Key, PlanFile.Write(plan.Model));
         model.Literals.ExceptWith(ServedTensors.Names(plan.Model).Values);

@@ -32,7 +32,9 @@ internal static class Forgetting
             var prefix = MetricNames.Prefix(head.Name, plan.Heads.Count);
             var score = prefix + MetricNames.ScoreOf(head.Type);
             if (then.TryGetValue(score, out var had) && now.TryGetValue(score, out var has))
-                lost[prefix + MetricNames.Forgetting] = MetricNames.HigherIsBetter(score) ? had - has : has - had;
+                lost[prefix + MetricNames.Forgetting] = MetricNames.HigherIsBetter(score)
+                    ? had - has
+                    : has - had;
         }
         return lost;
     }

@@ -53,7 +53,7 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
             return;
         }
 
-using var scope = torch.NewDisposeScope();
+        using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();
         using var assembler = new BatchAssembler(tables.RawSplit, network.Plan);
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
@@ -79,15 +79,20 @@ using var scope = torch.NewDisposeScope();
     )
     {
         var signature = PlanSignature.Of(models[0].Plan).Outputs.ToDictionary(o => o.Name);
-        var outputs = models[0].Plan.Heads.SelectMany((head, i) => Outputs(head, predictions[i], signature));
+        var outputs = models[0]
+            .Plan.Heads.SelectMany((head, i) => Outputs(head, predictions[i], signature));
 
         Write(models, new GoldenSample(inputs, [.. outputs]), kept);
     }
 
     /// <summary>Writes the ONNX model and the weights of one or more models, with a given golden sample.</summary>
-    public void Write(IReadOnlyList<TrainedModelParameters> models, GoldenSample golden, (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null)
+    public void Write(
+        IReadOnlyList<TrainedModelParameters> models,
+        GoldenSample golden,
+        (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
+    )
     {
-using (var stream = File.Create(OnnxPath))
+        using (var stream = File.Create(OnnxPath))
             OnnxExporter.Write(
                 models,
                 stream,

@@ -46,7 +46,8 @@ internal static class PerVersionEvaluation
                 .ToDictionary(),
             Parts = after.ToParts(then),
             Since = since,
-            RecallBefore = Forgetting.RecallOf(start), Baseline = plan.Graph?.Objective is null ? evaluation.Baseline : start.Metrics,
+            RecallBefore = Forgetting.RecallOf(start),
+            Baseline = plan.Graph?.Objective is null ? evaluation.Baseline : start.Metrics,
         };
         warnings.AddRange(WarmStartWarnings.AgainstStart(plan, continuation, evaluation, start));
         return evaluation;

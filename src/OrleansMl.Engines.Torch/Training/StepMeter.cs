@@ -30,9 +30,9 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
     {
         AddLoss(step, loss.item<float>(), batch.Rows);
         if (heads[0].Objective is not null)
-return;
+            return;
 
-for (var i = 0; i < heads.Count; i++)
+        for (var i = 0; i < heads.Count; i++)
             Interval.Scores[i] +=
                 heads[i].Type is FeatureType.Representation
                     ? ContrastiveLoss.Matched(outputs[i].detach())

@@ -401,7 +401,7 @@ internal sealed class Trainer : TrainingAttempt
             var metrics = Clock.Pause(() => Evaluate(Tables.Validation)).Compute();
             points.Add(Point("validation", metrics));
             if (metrics.TryGetValue(MetricNames.Loss, out var loss))
-_recorder?.AddValidationLoss(loss);
+                _recorder?.AddValidationLoss(loss);
             _earlyStopping?.Observe(metrics, Network.Parameters.ToArrays);
         }
         Observer.OnProgress(Progress, points);

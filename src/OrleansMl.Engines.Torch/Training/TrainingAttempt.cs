@@ -107,10 +107,17 @@ internal abstract class TrainingAttempt : ITrainingAttempt
                 table == Tables.Judge ? ScoreParts(table) : Score(table).ToEvaluation(table)
             );
             // No constant predicts what an objective measures, so its baseline is the model before training.
-            if (Model.Graph?.Objective is not null && table != Tables.Train && evaluation.Baseline.Count == 0)
-                evaluation = evaluation with { Baseline = Clock.Pause(() => WithStartWeights(() => Evaluate(table).Compute())) };
+            if (
+                Model.Graph?.Objective is not null
+                && table != Tables.Train
+                && evaluation.Baseline.Count == 0
+            )
+                evaluation = evaluation with
+                {
+                    Baseline = Clock.Pause(() => WithStartWeights(() => Evaluate(table).Compute())),
+                };
 
-evaluations.Add(evaluation);
+            evaluations.Add(evaluation);
             if (table == Tables.Test)
                 Observer.OnProgress(Progress, [Point(table.Split, evaluation.Metrics)]);
         }
@@ -158,7 +165,9 @@ evaluations.Add(evaluation);
     private T WithStartWeights<T>(Func<T> score)
     {
         var trained = Network.Parameters.ToArrays();
-        Network.Parameters.Set(StartWeights.SuppressNewClasses(Network.Plan, _continuation!, _start));
+        Network.Parameters.Set(
+            StartWeights.SuppressNewClasses(Network.Plan, _continuation!, _start)
+        );
         var scores = score();
         Network.Parameters.Set(trained);
 

@@ -110,8 +110,8 @@ internal static class WarmStartWarnings
     private static string[] MetricsOf(HeadPlan head)
     {
         if (head.Objective is not null)
-return [MetricNames.Loss];
-if (head.Share is not null)
+            return [MetricNames.Loss];
+        if (head.Share is not null)
             return [MetricNames.Pinball];
         // Class weights give up accuracy and calibration on purpose.
         return head.ClassWeights.Count > 0
@@ -134,7 +134,7 @@ if (head.Share is not null)
         if (plan.Graph?.Objective is not null)
             return "Change the epochs or the learning rate.";
 
-var settings = plan.Trees is null
+        var settings = plan.Trees is null
             ? "the epochs or the learning rate"
             : "num_iterations or early_stopping_rounds";
         return $"Change {settings}, or remove start_from to train from scratch.";

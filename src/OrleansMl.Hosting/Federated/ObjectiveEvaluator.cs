@@ -10,10 +10,19 @@ using OrleansMl.Core.Training.Objectives;
 namespace OrleansMl.Hosting.Federated;
 
 /// <summary>Computes a version's own loss, or that of its task, on a dataset.</summary>
-internal sealed class ObjectiveEvaluator(IInferenceEngine engine, IDatasetShards shards, ILocalArtifacts artifacts)
+internal sealed class ObjectiveEvaluator(
+    IInferenceEngine engine,
+    IDatasetShards shards,
+    ILocalArtifacts artifacts
+)
 {
     /// <inheritdoc cref="Core.Federated.IRoundEvaluator.ScoreObjectiveAsync"/>
-    public async Task<(Objective Objective, float[] Statistics)> ScoreAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken)
+    public async Task<(Objective Objective, float[] Statistics)> ScoreAsync(
+        string model,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    )
     {
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         List<IArtifactLease> files = [];
@@ -23,7 +32,12 @@ internal sealed class ObjectiveEvaluator(IInferenceEngine engine, IDatasetShards
             foreach (var shard in dataset.Shards)
                 files.Add(await artifacts.AcquireAsync(shard.Artifact, cancellationToken));
 
-            return await Task.Factory.StartNew(Score, cancellationToken, TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+            return await Task.Factory.StartNew(
+                Score,
+                cancellationToken,
+                TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
+                TaskScheduler.Default
+            );
         }
         finally
         {
@@ -40,7 +54,9 @@ internal sealed class ObjectiveEvaluator(IInferenceEngine engine, IDatasetShards
 
             return scorer.Score(Load, batches, images, cancellationToken) is [_, ..] statistics
                 ? (scorer.Objective, [.. statistics])
-                : throw new InvalidInputException($"{dataset.Id} has no rows in the split '{split}' to score the model on.");
+                : throw new InvalidInputException(
+                    $"{dataset.Id} has no rows in the split '{split}' to score the model on."
+                );
         }
 
         IInferenceSession Load(ObjectiveScoring scoring)

@@ -41,11 +41,15 @@ internal sealed class OnnxRoundEvaluator(
         if (heads is [{ Objective: not null }])
         {
             var metrics = new ModelMetrics(heads);
-            metrics.Objective().Add((await ScoreObjectiveAsync(model, dataset, split, cancellationToken)).Statistics);
+            metrics
+                .Objective()
+                .Add(
+                    (await ScoreObjectiveAsync(model, dataset, split, cancellationToken)).Statistics
+                );
             return metrics.ToEvaluation(DatasetSplits.Names[wanted]);
         }
 
-var inputs = DatasetInputs.Of(signature, dataset.Schema);
+        var inputs = DatasetInputs.Of(signature, dataset.Schema);
         var targets = heads.Select(head => ScoredHead.Of(head, dataset.Schema)).ToList();
         using var images = inputs.ReadsImageFiles
             ? await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken)
@@ -102,8 +106,18 @@ var inputs = DatasetInputs.Of(signature, dataset.Schema);
     }
 
     /// <inheritdoc/>
-    public Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken) =>
-        new ObjectiveEvaluator(engine, shards, artifacts).ScoreAsync(model, dataset, split, cancellationToken);
+    public Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(
+        string model,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    ) =>
+        new ObjectiveEvaluator(engine, shards, artifacts).ScoreAsync(
+            model,
+            dataset,
+            split,
+            cancellationToken
+        );
 
     /// <summary>Returns the split's rows that have all target values. Training skips the other rows too.</summary>
     /// <param name="batch">The input columns, followed by the target columns.</param>

@@ -13,7 +13,12 @@ using OrleansMl.Services.Scoring;
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>Finds the versions that a document names, and compares them.</summary>
-public sealed class ComparedVersions(IGrainFactory grains, ModelComparer comparer, ILocalArtifacts artifacts, IRoundEvaluator? evaluator = null)
+public sealed class ComparedVersions(
+    IGrainFactory grains,
+    ModelComparer comparer,
+    ILocalArtifacts artifacts,
+    IRoundEvaluator? evaluator = null
+)
 {
     private const string Model = "model/";
 
@@ -65,7 +70,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             return found;
         }
 
-comparer.PrepareSlices(document, rows)?.Dispose();
+        comparer.PrepareSlices(document, rows)?.Dispose();
         found.InsertRange(
             found.Count - 1,
             await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)
@@ -79,7 +84,8 @@ comparer.PrepareSlices(document, rows)?.Dispose();
     ) => new(grains, comparer.WithModel(model), artifacts, evaluator);
 
     /// <inheritdoc cref="ModelComparer.OnSlot"/>
-    internal ComparedVersions OnSlot(ISlotModels? slot) => new(grains, comparer.OnSlot(slot), artifacts, evaluator);
+    internal ComparedVersions OnSlot(ISlotModels? slot) =>
+        new(grains, comparer.OnSlot(slot), artifacts, evaluator);
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -99,9 +105,14 @@ comparer.PrepareSlices(document, rows)?.Dispose();
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
         if (models[0].Signature.Objective is not null)
-            return await new ObjectiveComparer(artifacts, evaluator).CompareAsync(models, rows, document, cancellationToken);
+            return await new ObjectiveComparer(artifacts, evaluator).CompareAsync(
+                models,
+                rows,
+                document,
+                cancellationToken
+            );
 
-return await comparer.CompareAsync(
+        return await comparer.CompareAsync(
             models[0],
             models.ElementAtOrDefault(1),
             rows,

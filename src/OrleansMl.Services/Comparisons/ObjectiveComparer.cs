@@ -18,23 +18,45 @@ internal sealed class ObjectiveComparer(ILocalArtifacts artifacts, IRoundEvaluat
         var objective = models[0].Signature.Objective;
         if (models.FirstOrDefault(model => model.Signature.Objective != objective) is { } other)
             throw new InvalidInputException(
-                $"{models[0].Id} is scored by its loss ('type: {objective}'), but {other.Id} was not trained that way. To promote without a comparison, set 'if: any'.");
+                $"{models[0].Id} is scored by its loss ('type: {objective}'), but {other.Id} was not trained that way. To promote without a comparison, set 'if: any'."
+            );
         if (document.Slices.Count > 0)
-            throw new InvalidInputException($"slices: {models[0].Id} is scored by its loss, which is not reported by slice; remove this setting.");
+            throw new InvalidInputException(
+                $"slices: {models[0].Id} is scored by its loss, which is not reported by slice; remove this setting."
+            );
     }
 
     /// <summary>Scores one or two versions on the document's split.</summary>
-    public async Task<ModelComparison> CompareAsync(IReadOnlyList<ModelVersionSnapshot> models, DatasetManifest dataset, EvaluateDocument document, CancellationToken cancellationToken)
+    public async Task<ModelComparison> CompareAsync(
+        IReadOnlyList<ModelVersionSnapshot> models,
+        DatasetManifest dataset,
+        EvaluateDocument document,
+        CancellationToken cancellationToken
+    )
     {
         List<(Objective Objective, float[] Statistics)> scores = [];
         foreach (var model in models.DistinctBy(model => model.Id))
         {
             using var file = await artifacts.AcquireAsync(model.Onnx, cancellationToken);
-            var scorer = evaluator ?? throw new InvalidInputException("This cluster cannot compute a model's own loss.");
-            scores.Add(await scorer.ScoreObjectiveAsync(file.Path, dataset, document.Split == "all" ? null : document.Split, cancellationToken));
+            var scorer =
+                evaluator
+                ?? throw new InvalidInputException(
+                    "This cluster cannot compute a model's own loss."
+                );
+            scores.Add(
+                await scorer.ScoreObjectiveAsync(
+                    file.Path,
+                    dataset,
+                    document.Split == "all" ? null : document.Split,
+                    cancellationToken
+                )
+            );
         }
 
-        var warnings = models.Select(model => UnseenRows.Warn(model, dataset)).OfType<string>().ToList();
+        var warnings = models
+            .Select(model => UnseenRows.Warn(model, dataset))
+            .OfType<string>()
+            .ToList();
         return new ModelComparison
         {
             Model = models[0].Id,

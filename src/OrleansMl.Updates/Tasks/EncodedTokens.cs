@@ -4,4 +4,8 @@ namespace OrleansMl.Updates.Tasks;
 /// <param name="Ids">The token IDs.</param>
 /// <param name="Labels">Each token's label, or <see cref="Contracts.Federated.TokenEncoding.IgnoredLabel"/>.</param>
 /// <param name="TypeIds">Each token's type.</param>
-public sealed record EncodedTokens(IReadOnlyList<int> Ids, IReadOnlyList<int> Labels, IReadOnlyList<int> TypeIds);
+public sealed record EncodedTokens(
+    IReadOnlyList<int> Ids,
+    IReadOnlyList<int> Labels,
+    IReadOnlyList<int> TypeIds
+);

@@ -13,14 +13,20 @@ public abstract class TokenEncoder
     /// <param name="tokenizer">The model's tokenizer.</param>
     /// <param name="maxTokens">The most tokens of an example.</param>
     /// <exception cref="NotSupportedException">The task is from a later release.</exception>
-    public static TokenEncoder Create(TokenEncoding encoding, TextTokenizer tokenizer, int maxTokens)
+    public static TokenEncoder Create(
+        TokenEncoding encoding,
+        TextTokenizer tokenizer,
+        int maxTokens
+    )
     {
         ArgumentNullException.ThrowIfNull(encoding);
 
         return encoding.Type switch
         {
             TokenEncoding.CausalLmType => new CausalLmEncoder(encoding, tokenizer, maxTokens),
-            _ => throw new NotSupportedException($"The task '{encoding.Type}' needs a later release of OrleansMl."),
+            _ => throw new NotSupportedException(
+                $"The task '{encoding.Type}' needs a later release of OrleansMl."
+            ),
         };
     }
 

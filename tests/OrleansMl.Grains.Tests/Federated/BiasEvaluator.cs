@@ -11,7 +11,12 @@ namespace OrleansMl.Grains.Tests.Federated;
 /// <summary>Scores models of <see cref="KnownNetwork"/>: the error is how far the bias, the file's last number, is from the right one.</summary>
 internal sealed class BiasEvaluator(float right) : IRoundEvaluator
 {
-public Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(string model, DatasetManifest dataset, string? split, CancellationToken cancellationToken) => throw new NotSupportedException("These models have no objective.");
+    public Task<(Objective Objective, float[] Statistics)> ScoreObjectiveAsync(
+        string model,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("These models have no objective.");
 
     private int _scored;
 

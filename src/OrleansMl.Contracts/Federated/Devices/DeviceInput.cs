@@ -68,4 +68,7 @@ public sealed record DeviceInput
 
     /// <summary>True if only the loss reads the column, so that predictions do not need it. Requires format 3.</summary>
     public bool? LossOnly { get; init; }
+
+    /// <summary>For tensors of the shape [-1] in a job with a batch loss: the value that pads them to the batch's longest in training and evaluation.</summary>
+    public double? PadValue { get; init; }
 }

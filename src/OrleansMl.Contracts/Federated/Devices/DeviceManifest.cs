@@ -72,9 +72,16 @@ public sealed record DeviceManifest
 
     /// <summary>Returns the oldest format that can describe the inputs. Apps that would ignore a prompt must decline the job, but others need no update.</summary>
     public static int FormatOf(IEnumerable<DeviceInput> inputs) =>
-        inputs.Select(input => input switch {
- { Encoding: not null } => EncodingFormat,
- { LossOnly: true } => OwnLossFormat,
- { Prompt: not null } or { Strip: true } => PromptFormat,
- _ => CurrentFormat }).Append(CurrentFormat).Max();
+        inputs
+            .Select(input =>
+                input switch
+                {
+                    { Encoding: not null } => EncodingFormat,
+                    { LossOnly: true } => OwnLossFormat,
+                    { Prompt: not null } or { Strip: true } => PromptFormat,
+                    _ => CurrentFormat,
+                }
+            )
+            .Append(CurrentFormat)
+            .Max();
 }

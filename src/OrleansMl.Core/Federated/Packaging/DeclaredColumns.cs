@@ -323,9 +323,19 @@ internal sealed class DeclaredColumns
     private void AddObjective(DeclaredOutput output, string column)
     {
         if (output.Type is not FeatureType.Loss)
-            _columns.TryAdd(column, (new DatasetColumn { Name = column, Kind = ColumnKind.Text }, []));
+            _columns.TryAdd(
+                column,
+                (new DatasetColumn { Name = column, Kind = ColumnKind.Text }, [])
+            );
 
-        Outputs.Add(new OutputFeatureConfig { Name = output.Name, Column = column, Type = output.Type });
+        Outputs.Add(
+            new OutputFeatureConfig
+            {
+                Name = output.Name,
+                Column = column,
+                Type = output.Type,
+            }
+        );
     }
 
     private static string? FindProblem(FeatureType type, IReadOnlyList<string> classes)

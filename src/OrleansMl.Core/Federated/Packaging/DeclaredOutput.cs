@@ -8,7 +8,9 @@ namespace OrleansMl.Core.Federated.Packaging;
 public sealed record DeclaredOutput
 {
     /// <summary>The target's type.</summary>
-    [Key("The type of the target. 'loss' minimizes the graph's output of this name, and 'causal_lm' trains a language model on a text column.")]
+    [Key(
+        "The type of the target. 'loss' minimizes the graph's output of this name, and 'causal_lm' trains a language model on a text column."
+    )]
     [Words("category", "ordinal", "tags", "binary", "number", "loss", "causal_lm")]
     public required FeatureType Type { get; init; }
 

@@ -37,10 +37,19 @@ public sealed class ExampleInputs
         List<ExampleColumn> columns = [];
         foreach (var input in plan.Graph.Inputs)
             columns.AddRange(
-                inputs.BindGraphInput(
-                    input,
-                    [.. plan.Inputs.Skip(columns.Count).Take(input.Features)]
-                ).Select(column => input.IsLossOnly ? column with { Input = column.Input with { LossOnly = true } } : column)
+                inputs
+                    .BindGraphInput(
+                        input,
+                        [.. plan.Inputs.Skip(columns.Count).Take(input.Features)]
+                    )
+                    .Select(column =>
+                        input.IsLossOnly
+                            ? column with
+                            {
+                                Input = column.Input with { LossOnly = true },
+                            }
+                            : column
+                    )
             );
         return columns;
     }
@@ -136,8 +145,14 @@ public sealed class ExampleInputs
             Ids = Tokens(text.Ids, "ids", tokenizer.PadId),
             Mask = Tokens(text.Mask, "mask", 0),
             TypeIds = Tokens(text.TypeIds, "types", 0),
-Encoding = (feature.Transform as TokenTransform)?.Encoding,
-Labels = Tokens(feature.Transform is TokenTransform { Encoding: not null } ? ObjectiveGraph.LabelsInput : null, "labels", TokenEncoding.IgnoredLabel),
+            Encoding = (feature.Transform as TokenTransform)?.Encoding,
+            Labels = Tokens(
+                feature.Transform is TokenTransform { Encoding: not null }
+                    ? ObjectiveGraph.LabelsInput
+                    : null,
+                "labels",
+                TokenEncoding.IgnoredLabel
+            ),
         };
         return new ExampleColumn(feature, input) { Tokenizer = (text.Tokenizer, tokenizer) };
 

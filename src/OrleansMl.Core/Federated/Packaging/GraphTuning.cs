@@ -77,7 +77,7 @@ internal static class GraphTuning
         if (earlier.Objective is not null)
             return WithEarlierObjective(config, start, reading);
 
-var heads = start.Plan.Heads.Zip(
+        var heads = start.Plan.Heads.Zip(
             earlier.Heads,
             (head, source) =>
                 new PlannedHead(head with { Layers = [] }, earlier.ScoresOf(head, source), head)
@@ -92,17 +92,36 @@ var heads = start.Plan.Heads.Zip(
         );
     }
 
-    private static (ModelPlan, ModelPlan, IReadOnlyList<string>)? WithEarlierObjective(TrainingConfig config, ModelStart start, PlanReading reading)
+    private static (ModelPlan, ModelPlan, IReadOnlyList<string>)? WithEarlierObjective(
+        TrainingConfig config,
+        ModelStart start,
+        PlanReading reading
+    )
     {
         var (earlier, head) = (start.Plan.Graph!, start.Plan.Heads[0] with { Layers = [] });
         var planned = new PlannedHead(head, earlier.Heads[0], head)
         {
             Served = earlier.Served,
-            Scores = earlier.Objective is OwnLoss ? earlier.KeptOutputs.Select(output => output.Name).FirstOrDefault(start.Graph!.Source.FloatOutputs.Contains) : earlier.Objective!.Tensor,
+            Scores =
+                earlier.Objective is OwnLoss
+                    ? earlier
+                        .KeptOutputs.Select(output => output.Name)
+                        .FirstOrDefault(start.Graph!.Source.FloatOutputs.Contains)
+                    : earlier.Objective!.Tensor,
         };
         var output = new OutputFeatureConfig { Name = head.Name, Type = head.Type };
 
-        return GraphPlanner.Connect(config with { Outputs = [output] }, start, (start.Plan.Inputs, earlier.Inputs), [planned], reading, []);
+        return GraphPlanner.Connect(
+            config with
+            {
+                Outputs = [output],
+            },
+            start,
+            (start.Plan.Inputs, earlier.Inputs),
+            [planned],
+            reading,
+            []
+        );
     }
 
     /// <summary>Selects what the start version trained. Its heads are now part of the graph, and its merged adapters start again at zero.</summary>

@@ -32,8 +32,13 @@ public static class PackagePlanner
             TrainingConfigLimits.Default,
             new Dictionary<string, (int, int)>()
         );
-        start = ObjectivePlanner.Prepare(start, tuning.Outputs.Count == 0 ? start.Plan.Graph?.Objective is not null : tuning.Outputs.Any(output => Objective.Covers(output.Type)));
-var config = new TrainingConfig
+        start = ObjectivePlanner.Prepare(
+            start,
+            tuning.Outputs.Count == 0
+                ? start.Plan.Graph?.Objective is not null
+                : tuning.Outputs.Any(output => Objective.Covers(output.Type))
+        );
+        var config = new TrainingConfig
         {
             Model = start.Version,
             Dataset = new("examples", Version: null),
@@ -112,9 +117,21 @@ var config = new TrainingConfig
                 $"{start.Version} keeps the inputs that it was trained with; remove this setting."
             );
 
-        if (tuning.Outputs.Any(output => Objective.Covers(output.Type)) && tuning is not { Outputs.Count: 1, Cut: null, Take: StartPart.All, Pooling: GraphPooling.Mean })
-            reading.ReportKey("output_features", "a graph's own loss or a named task must be the only output, and takes no 'cut', 'take' or 'pooling'.");
-if (tuning.Outputs.Count > 0)
+        if (
+            tuning.Outputs.Any(output => Objective.Covers(output.Type))
+            && tuning
+                is not {
+                    Outputs.Count: 1,
+                    Cut: null,
+                    Take: StartPart.All,
+                    Pooling: GraphPooling.Mean
+                }
+        )
+            reading.ReportKey(
+                "output_features",
+                "a graph's own loss or a named task must be the only output, and takes no 'cut', 'take' or 'pooling'."
+            );
+        if (tuning.Outputs.Count > 0)
             return;
 
         if (isImported)

@@ -135,13 +135,17 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
             [
                 .. Part(input.Ids, id => id < 0 ? tokenizer.PadId : id),
                 .. Part(input.Mask, id => id < 0 ? 0 : 1),
-                .. Part(input.TypeIds, _ => 0), .. Part(input.Labels, id => LabelOf(id)), ], [.. padded.Chunk(length).SelectMany(text => RowOf([.. text, .. rest]))] );
+                .. Part(input.TypeIds, _ => 0),
+                .. Part(input.Labels, id => LabelOf(id)),
+            ],
+            [.. padded.Chunk(length).SelectMany(text => RowOf([.. text, .. rest]))]
+        );
 
         // Every task has the labels 0 and 1.
         static int LabelOf(int id) => id < 0 ? TokenEncoding.IgnoredLabel : id % 2;
 
-        int[] RowOf(int[] ids) => input.Encoding is null ? ids : [.. ids, .. ids.Select(LabelOf), .. new int[ids.Length]];
-
+        int[] RowOf(int[] ids) =>
+            input.Encoding is null ? ids : [.. ids, .. ids.Select(LabelOf), .. new int[ids.Length]];
 
         InferenceTensor[] Part(string? name, Converter<int, double> value) =>
             name is null

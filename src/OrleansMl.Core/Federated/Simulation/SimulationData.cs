@@ -50,7 +50,11 @@ public sealed record SimulationData
     public IReadOnlyList<string> Inputs { get; init; } = [];
 
     /// <summary>The dataset's target column.</summary>
-    [Key("The target column. For a graph's own loss or a named task, it is a column that the loss reads, and may also be an input.", For = "dataset", Required = true)]
+    [Key(
+        "The target column. For a graph's own loss or a named task, it is a column that the loss reads, and may also be an input.",
+        For = "dataset",
+        Required = true
+    )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string Target { get; init; } = "label";
 }

@@ -21,7 +21,10 @@ public static class PlanSignature
         if (plan.Graph is { Served: { } served } graph)
             return served with
             {
-                Inputs = [.. graph.Inputs.Where(input => !input.IsLossOnly).Select(input => input.Tensor)],
+                Inputs =
+                [
+                    .. graph.Inputs.Where(input => !input.IsLossOnly).Select(input => input.Tensor),
+                ],
                 RowByRow = graph.IsRowByRow,
             };
 

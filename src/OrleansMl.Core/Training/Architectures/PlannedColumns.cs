@@ -120,7 +120,9 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
                 "use type: category, type: tags or type: text, or import it as a numeric column if it contains numbers",
             ColumnKind.Image or ColumnKind.ImageFile => "use type: image",
             ColumnKind.Date => "use type: date",
-ColumnKind.Tensor => "use it as an input of type: tensor of an imported model (start_from). To train on it as a target, deploy a model that returns its own loss, and use type: loss",
-            _ => "as an input, use type: vector. For a label per token, deploy a model that returns its own loss, and use type: loss",
+            ColumnKind.Tensor =>
+                "use it as an input of type: tensor of an imported model (start_from). To train on it as a target, deploy a model that returns its own loss, and use type: loss",
+            _ =>
+                "as an input, use type: vector. For a label per token, deploy a model that returns its own loss, and use type: loss",
         };
 }

@@ -65,8 +65,8 @@ public static class TrainingPlanner
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
         var withRealStatistics = dataset;
         dataset = DeclaredStatistics.Apply(config, dataset, reading);
-ObjectiveRules.Check(config, dataset, start, reading);
-start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
+        ObjectiveRules.Check(config, dataset, start, reading);
+        start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
 
         if (reading.Failed)
         {

@@ -65,8 +65,12 @@ public static class TrainingCheck
                 Name = name,
                 Column = column,
                 Type = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{type}"),
-                Values =
-                    type switch { FeatureType.Representation => "trained without labels", FeatureType.Loss => "computed by the graph", _ => Summarize(column) },
+                Values = type switch
+                {
+                    FeatureType.Representation => "trained without labels",
+                    FeatureType.Loss => "computed by the graph",
+                    _ => Summarize(column),
+                },
                 Width = width,
             };
     }

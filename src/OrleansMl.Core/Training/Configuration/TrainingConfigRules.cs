@@ -19,7 +19,7 @@ internal static class TrainingConfigRules
         CheckTrainer(config, reading);
         CheckStart(config, reading);
         RepresentationRules.Check(config, reading);
-ObjectiveRules.Check(config, reading);
+        ObjectiveRules.Check(config, reading);
         Privacy.PrivacyRules.Check(config, reading);
         ModelKindRules.Check(config with { Places = reading.Places }, reading);
         if (config.Promotion is { } promotion)

@@ -67,7 +67,13 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
         StoredLoss.Detach(
             model,
             plan.Objective is OwnLoss loss ? source.Index.DeclarationOf(loss.Tensor) : null,
-            [ObjectiveGraph.LabelsInput, .. plan.Inputs.Where(input => input.IsLossOnly).SelectMany(input => input.TensorNames())]);
+            [
+                ObjectiveGraph.LabelsInput,
+                .. plan
+                    .Inputs.Where(input => input.IsLossOnly)
+                    .SelectMany(input => input.TensorNames()),
+            ]
+        );
     }
 
     /// <summary>Adds adapters of zeros to a graph, whose nodes must be sorted afterwards.</summary>

@@ -20,16 +20,21 @@ internal static class GraphColumns
         if (config.InputsExcept is not { } except)
             return (config, [], []);
 
-        var targets = config.Outputs.Where(output => output.Type is not FeatureType.Loss).Select(output => output.Column).ToList();
+        var targets = config
+            .Outputs.Where(output => output.Type is not FeatureType.Loss)
+            .Select(output => output.Column)
+            .ToList();
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used = config.Outputs is [{ Type: FeatureType.CausalLm } text] ? ChoosePrompt(available, dataset, text) : Choose(
-            available.FindAll(column =>
-                TypeOf(column) is not null && IsReadable(column, start.Signature)
-            ),
-            start.Signature
-        );
+        var used = config.Outputs is [{ Type: FeatureType.CausalLm } text]
+            ? ChoosePrompt(available, dataset, text)
+            : Choose(
+                available.FindAll(column =>
+                    TypeOf(column) is not null && IsReadable(column, start.Signature)
+                ),
+                start.Signature
+            );
 
         var names = new FeatureNames(config.Outputs.Select(output => output.Name)).Of([
             .. used.Select(column => column.Name),
@@ -64,8 +69,18 @@ internal static class GraphColumns
         expected == name || ColumnNames.Normalize(expected) == ColumnNames.Normalize(name);
 
     // Any other text column is more likely an ID or a source than a prompt.
-    private static List<DatasetColumn> ChoosePrompt(List<DatasetColumn> available, DatasetManifest dataset, OutputFeatureConfig text) =>
-        [.. available.Where(column => column.Name == "prompt").Concat(dataset.Schema.Where(column => column.Name == text.Column)).Where(column => column.Kind is ColumnKind.Text).Take(1)];
+    private static List<DatasetColumn> ChoosePrompt(
+        List<DatasetColumn> available,
+        DatasetManifest dataset,
+        OutputFeatureConfig text
+    ) =>
+        [
+            .. available
+                .Where(column => column.Name == "prompt")
+                .Concat(dataset.Schema.Where(column => column.Name == text.Column))
+                .Where(column => column.Kind is ColumnKind.Text)
+                .Take(1),
+        ];
 
     private static List<DatasetColumn> Choose(List<DatasetColumn> columns, ModelSignature signature)
     {

@@ -33,7 +33,14 @@ internal static class GraphPlanner
 
         if (config.HasObjective)
         {
-            var request = new ObjectiveRequest(config.Outputs[0], start, columns, [.. inputPlanner.Features], [.. inputs], notes);
+            var request = new ObjectiveRequest(
+                config.Outputs[0],
+                start,
+                columns,
+                [.. inputPlanner.Features],
+                [.. inputs],
+                notes
+            );
             return ObjectivePlanner.Plan(config, request) is { } head && !reading.Failed
                 ? Connect(config, start, (request.Features, request.Inputs), [head], reading, notes)
                 : null;
@@ -76,7 +83,9 @@ internal static class GraphPlanner
             IsRowByRow = source.Model.Graph.Input.Any(input =>
                 input.Shape() is [1, ..] && inputs.Any(each => each.Fills(input.Name))
             ),
-            Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut, Objective = heads[0].Head.Objective, Served = heads[0].Served,
+            Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut,
+            Objective = heads[0].Head.Objective,
+            Served = heads[0].Served,
         };
         var weights = new GraphWeightPlanner(
             config,

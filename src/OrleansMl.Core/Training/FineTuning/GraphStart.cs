@@ -22,7 +22,7 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
 
     private string[] FileLabels { get; init; } = [];
 
-private Func<Stream>? Open { get; init; }
+    private Func<Stream>? Open { get; init; }
 
     /// <summary>
     /// Runs the graph and returns the dimensions of one row of a tensor. Only a worker can do that. Without it, a plan assumes a width of
@@ -50,7 +50,8 @@ private Func<Stream>? Open { get; init; }
             {
                 Graph = new(source, signature)
                 {
-                    FileLabels = plan.Graph is null ? ReadLabels(source.Model) : [], Open = open,
+                    FileLabels = plan.Graph is null ? ReadLabels(source.Model) : [],
+                    Open = open,
                 },
             };
         }
@@ -79,14 +80,39 @@ private Func<Stream>? Open { get; init; }
                 Source = source,
                 Signature = Signature with
                 {
-                    Inputs = [.. Signature.Inputs, .. after.Input.Skip(before.Input.Count).Select(PreprocessedInputs.SignatureOf)],
-                    Outputs = [.. Signature.Outputs, .. after.Output.Skip(before.Output.Count).Select(PreprocessedInputs.SignatureOf)],
+                    Inputs =
+                    [
+                        .. Signature.Inputs,
+                        .. after
+                            .Input.Skip(before.Input.Count)
+                            .Select(input =>
+                                PreprocessedInputs.SignatureOf(input) with
+                                {
+                                    Dimensions =
+                                    [
+                                        .. input.Type?.TensorType?.Shape?.Dim.Select(size =>
+                                            size.DimParam
+                                        ) ?? [],
+                                    ],
+                                }
+                            ),
+                    ],
+                    Outputs =
+                    [
+                        .. Signature.Outputs,
+                        .. after
+                            .Output.Skip(before.Output.Count)
+                            .Select(PreprocessedInputs.SignatureOf),
+                    ],
                 },
             };
         }
         catch (InvalidDataException error)
         {
-            throw new InvalidInputException($"{version} cannot be trained, because {error.Message}", error);
+            throw new InvalidInputException(
+                $"{version} cannot be trained, because {error.Message}",
+                error
+            );
         }
     }
 

@@ -40,7 +40,9 @@ internal sealed class GraphWeightPlanner
         var final = heads
             .Where(head => head.Head.Layers.Count == 0)
             .SelectMany(head =>
-                FinalLayer.ParametersBehind(graph.Index, head.Scores ?? head.Source.Readout.Tensor)).ToHashSet();
+                FinalLayer.ParametersBehind(graph.Index, head.Scores ?? head.Source.Readout.Tensor)
+            )
+            .ToHashSet();
         _predictsTokens = heads is [{ Scores: { } scores }] && PredictsTokens(graph, scores);
         _weights =
         [
@@ -184,7 +186,12 @@ internal sealed class GraphWeightPlanner
 
     private static bool PredictsTokens(TrainableGraph graph, string scores) =>
         FinalLayer.Find(graph.Index, scores) is { } layer
-        && graph.InputsOf([scores]).Any(input => GraphInputRange.Of(graph, PreprocessedInputs.SignatureOf(input))?.High + 1 == layer.Outputs);
+        && graph
+            .InputsOf([scores])
+            .Any(input =>
+                GraphInputRange.Of(graph, PreprocessedInputs.SignatureOf(input))?.High + 1
+                == layer.Outputs
+            );
 
     private static bool IsTarget(LoraAdapter adapter, string target) =>
         $".{adapter.Matrix.Path.Replace('/', '.')}.".Contains(

@@ -129,12 +129,16 @@ internal static class PreprocessedInputs
     }
 
     /// <summary>Describes a graph's input or output.</summary>
-public static TensorSignature SignatureOf(ValueInfoProto input) =>
+    public static TensorSignature SignatureOf(ValueInfoProto input) =>
         new()
         {
             Name = input.Name,
             Shape = input.Shape() ?? [],
-            Datatype =
-                input.Type() switch { TensorProto.Types.DataType.Float => "FP32", TensorProto.Types.DataType.Double => "FP64", var type => type.ToString().ToUpperInvariant() },
+            Datatype = input.Type() switch
+            {
+                TensorProto.Types.DataType.Float => "FP32",
+                TensorProto.Types.DataType.Double => "FP64",
+                var type => type.ToString().ToUpperInvariant(),
+            },
         };
 }

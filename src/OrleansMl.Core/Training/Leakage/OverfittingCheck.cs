@@ -36,9 +36,7 @@ internal static class OverfittingCheck
 
         // A quantile is not meant to have a high R², and one rare tag says little about its model.
         return model
-            .Heads.Where(head =>
-                head.HasTarget() && head is { Share: null, Tag: null }
-            )
+            .Heads.Where(head => head.HasTarget() && head is { Share: null, Tag: null })
             .SelectMany(head =>
                 heldOut
                     .Select(scores => Compare(model, head, train, scores))

@@ -120,7 +120,9 @@ public static class MetricNames
         MeanAbsoluteError,
         RootMeanSquaredError,
         Pinball,
-        ClassesOff, Perplexity, Forgetting,
+        ClassesOff,
+        Perplexity,
+        Forgetting,
     ];
 
     /// <summary>Returns the unprefixed metric names for an output type.</summary>
@@ -132,8 +134,8 @@ public static class MetricNames
             FeatureType.Tags => Tags,
             FeatureType.Binary => Binary,
             FeatureType.Representation => Representation,
-FeatureType.Loss => [],
-FeatureType.CausalLm => [Perplexity],
+            FeatureType.Loss => [],
+            FeatureType.CausalLm => [Perplexity],
             _ => Number,
         };
 
@@ -146,7 +148,7 @@ FeatureType.CausalLm => [Perplexity],
         {
             FeatureType.Number => R2,
             FeatureType.Representation => Matched,
-FeatureType.Loss or FeatureType.CausalLm => Loss,
+            FeatureType.Loss or FeatureType.CausalLm => Loss,
             _ => Accuracy,
         };
 

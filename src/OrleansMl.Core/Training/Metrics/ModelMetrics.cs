@@ -42,7 +42,7 @@ public sealed class ModelMetrics
                             h.Share
                         ),
                         FeatureType.Representation => new MatchMetrics(),
-_ when h.Objective is { } objective => new ObjectiveMetrics(objective),
+                        _ when h.Objective is { } objective => new ObjectiveMetrics(objective),
                         _ => throw new ArgumentException(
                             $"the output '{h.Name}' has the type {h.Type}, for which no metrics are defined.",
                             nameof(heads)
@@ -58,7 +58,7 @@ _ when h.Objective is { } objective => new ObjectiveMetrics(objective),
         {
             ClassMetrics classes => classes.Confusion.Total,
             MatchMetrics match => match.Total,
-ObjectiveMetrics objective => objective.Total,
+            ObjectiveMetrics objective => objective.Total,
             var number => ((NumberMetrics)number).Total,
         };
 
@@ -102,11 +102,12 @@ ObjectiveMetrics objective => objective.Total,
     }
 
     /// <summary>Every metric by its full name, the loss included if any was added.</summary>
-    public IReadOnlyDictionary<string, double> Compute() {
- if (_metrics[0] is ObjectiveMetrics objective)
- return objective.Compute();
+    public IReadOnlyDictionary<string, double> Compute()
+    {
+        if (_metrics[0] is ObjectiveMetrics objective)
+            return objective.Compute();
 
- var all = new Dictionary<string, double>();
+        var all = new Dictionary<string, double>();
         if (_losses.Count > 0)
             all[MetricNames.Loss] = _losses.Values.Sum(loss =>
                 loss.Weight > 0 ? loss.Sum / loss.Weight : 0
@@ -119,18 +120,20 @@ ObjectiveMetrics objective => objective.Total,
     }
 
     /// <summary>The baseline's metrics on the same rows. Empty without baselines.</summary>
-public IReadOnlyDictionary<string, double> ComputeBaseline() => _baselines.Count == 0 ? [] :
-        Named(
-            [],
-            i =>
-                _metrics[i] is ClassMetrics classes
-                    ? classes.Compute(_baselines[i])
-                    : Number(i).ComputeBaseline(),
-            i =>
-                (_metrics[i] as BinaryMetrics)?.Confusion.ForConstantPrediction(
-                    _baselines[i].MostFrequent
-                )
-        );
+    public IReadOnlyDictionary<string, double> ComputeBaseline() =>
+        _baselines.Count == 0
+            ? []
+            : Named(
+                [],
+                i =>
+                    _metrics[i] is ClassMetrics classes
+                        ? classes.Compute(_baselines[i])
+                        : Number(i).ComputeBaseline(),
+                i =>
+                    (_metrics[i] as BinaryMetrics)?.Confusion.ForConstantPrediction(
+                        _baselines[i].MostFrequent
+                    )
+            );
 
     private Dictionary<string, double> Named(
         Dictionary<string, double> all,

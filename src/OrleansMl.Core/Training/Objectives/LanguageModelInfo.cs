@@ -15,7 +15,14 @@ internal sealed record LanguageModelInfo(string Logits, int? EndId)
     {
         try
         {
-            return JsonSerializer.Deserialize<LanguageModelInfo>(model.FindMetadata(Key) ?? "null", JsonSerializerOptions.Web) is { Logits: not null } info ? info : null;
+            return
+                JsonSerializer.Deserialize<LanguageModelInfo>(
+                    model.FindMetadata(Key) ?? "null",
+                    JsonSerializerOptions.Web
+                )
+                    is { Logits: not null } info
+                ? info
+                : null;
         }
         catch (JsonException)
         {
@@ -23,5 +30,6 @@ internal sealed record LanguageModelInfo(string Logits, int? EndId)
         }
     }
 
-    public void WriteTo(OnnxModel model) => model.SetMetadata(Key, JsonSerializer.Serialize(this, JsonSerializerOptions.Web));
+    public void WriteTo(OnnxModel model) =>
+        model.SetMetadata(Key, JsonSerializer.Serialize(this, JsonSerializerOptions.Web));
 }

@@ -30,7 +30,10 @@ internal sealed class ObjectiveGraph
                 continue;
 
             var labels = _graph.Input.First(input => input.Name == tokens.Values.Name).Clone();
-            (labels.Name, labels.Type.TensorType.ElemType) = (tokens.Labels.Name, (int)DataType.Int64);
+            (labels.Name, labels.Type.TensorType.ElemType) = (
+                tokens.Labels.Name,
+                (int)DataType.Int64
+            );
             _graph.Input.Add(labels);
         }
     }
@@ -45,27 +48,42 @@ internal sealed class ObjectiveGraph
     {
         var isLabeled = labels.Compare("GreaterOrEqual", labels.Constant(0));
         var classes = isLabeled.Choose(labels, labels.Constant(0)).Unsqueeze(2);
-        var picked = logits.Apply("LogSoftmax", Integer("axis", 2)).Apply("GatherElements", classes, Integer("axis", 2)).Flatten(1);
+        var picked = logits
+            .Apply("LogSoftmax", Integer("axis", 2))
+            .Apply("GatherElements", classes, Integer("axis", 2))
+            .Flatten(1);
 
-        return Symbol.Concat(1, isLabeled.Choose(-picked, picked.Constant(0)).Sum(1), isLabeled.Cast(DataType.Float).Sum(1));
+        return Symbol.Concat(
+            1,
+            isLabeled.Choose(-picked, picked.Constant(0)).Sum(1),
+            isLabeled.Cast(DataType.Float).Sum(1)
+        );
     }
 
     /// <summary>Returns one of the graph's tensors as FP32.</summary>
-    public Symbol Floats(string tensor) => new Symbol(_writer, tensor, DataType.Undefined).Cast(DataType.Float);
+    public Symbol Floats(string tensor) =>
+        new Symbol(_writer, tensor, DataType.Undefined).Cast(DataType.Float);
 
     /// <summary>Returns an FP32 constant.</summary>
-    public Symbol Constant(IReadOnlyList<long> shape, params ReadOnlySpan<float> values) => new(_writer, _writer.Floats(shape, values), DataType.Float);
+    public Symbol Constant(IReadOnlyList<long> shape, params ReadOnlySpan<float> values) =>
+        new(_writer, _writer.Floats(shape, values), DataType.Float);
 
     /// <summary>Returns a vector whose only element is the batch's number of rows.</summary>
-    public Symbol CountRows() => new Symbol(_writer, _graph.Input[0].Name, DataType.Undefined).Shape().Slice(0, 1);
+    public Symbol CountRows() =>
+        new Symbol(_writer, _graph.Input[0].Name, DataType.Undefined).Shape().Slice(0, 1);
 
     /// <summary>Applies the head's linear layer to the last axis. Training and export supply the values of a layer that the graph lacks.</summary>
     public Symbol Linear(Symbol features, string head, LinearLayer layer)
     {
         var arrays = ParameterNames.OfLayers(ParameterNames.Head(head), [layer]);
-        foreach (var array in arrays.ExceptBy(_graph.Initializer.Select(tensor => tensor.Name), array => array.Name).ToList())
+        foreach (
+            var array in arrays
+                .ExceptBy(_graph.Initializer.Select(tensor => tensor.Name), array => array.Name)
+                .ToList()
+        )
             _writer.Weights(array.Name, array.Shape, new float[array.Elements]);
 
-        return features.MatMul((features with { Name = arrays[0].Name }).Transpose(1, 0)) + (features with { Name = arrays[1].Name });
+        return features.MatMul((features with { Name = arrays[0].Name }).Transpose(1, 0))
+            + (features with { Name = arrays[1].Name });
     }
 }

@@ -15,8 +15,14 @@ internal static class ObjectivePlanner
     public static ModelStart Prepare(ModelStart start, bool hasObjective) =>
         start switch
         {
-            { Graph: { } graph } when hasObjective => start with { Graph = graph.WithLoss(start.Version) },
-            { Plan.Graph.Objective: not null } => start with { Plan = new ModelPlan([], [], 0, []) },
+            { Graph: { } graph } when hasObjective => start with
+            {
+                Graph = graph.WithLoss(start.Version),
+            },
+            { Plan.Graph.Objective: not null } => start with
+            {
+                Plan = new ModelPlan([], [], 0, []),
+            },
             _ => start,
         };
 
@@ -35,7 +41,12 @@ internal static class ObjectivePlanner
         var served = signature with
         {
             Inputs = [],
-            Outputs = [.. planned.Outputs.Select(output => output.Datatype == "FP16" ? output with { Datatype = "FP32" } : output)],
+            Outputs =
+            [
+                .. planned.Outputs.Select(output =>
+                    output.Datatype == "FP16" ? output with { Datatype = "FP32" } : output
+                ),
+            ],
             Objective = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{request.Output.Type}"),
         };
         var head = new HeadPlan
@@ -50,7 +61,11 @@ internal static class ObjectivePlanner
 
         MarkLossOnly(request, objective, served);
         CheckSettings(config, request, objective);
-        return new PlannedHead(head, GraphHead.Of(new GraphReadout(objective.Tensor, GraphPooling.Flatten, objective.Width)), head.Layers.Count == 0 ? head : null)
+        return new PlannedHead(
+            head,
+            GraphHead.Of(new GraphReadout(objective.Tensor, GraphPooling.Flatten, objective.Width)),
+            head.Layers.Count == 0 ? head : null
+        )
         {
             Served = served,
             Scores = planned.Scores,
@@ -58,37 +73,85 @@ internal static class ObjectivePlanner
     }
 
     /// <summary>Returns the outputs of the start version that a plan still serves.</summary>
-    public static IReadOnlyList<TensorSignature> KeptOutputs(ModelSignature served, GraphStart start) =>
-        [.. served.Outputs.Where(output => start.Signature.Outputs.Any(own => own.Name == output.Name))];
+    public static IReadOnlyList<TensorSignature> KeptOutputs(
+        ModelSignature served,
+        GraphStart start
+    ) =>
+        [
+            .. served.Outputs.Where(output =>
+                start.Signature.Outputs.Any(own => own.Name == output.Name)
+            ),
+        ];
 
-    private static void MarkLossOnly(ObjectiveRequest request, Objective objective, ModelSignature served)
+    private static void MarkLossOnly(
+        ObjectiveRequest request,
+        Objective objective,
+        ModelSignature served
+    )
     {
-        List<string> tensors = [.. KeptOutputs(served, request.Graph).Select(output => output.Name)];
+        List<string> tensors =
+        [
+            .. KeptOutputs(served, request.Graph).Select(output => output.Name),
+        ];
         if (objective is not OwnLoss)
             tensors.Add(objective.Tensor);
 
         var read = request.Graph.Source.InputsOf(tensors).Select(input => input.Name).ToList();
         for (var i = 0; i < request.Inputs.Count; i++)
-            request.Inputs[i] = request.Inputs[i] with { IsLossOnly = !read.Exists(request.Inputs[i].Fills) };
+            request.Inputs[i] = request.Inputs[i] with
+            {
+                IsLossOnly = !read.Exists(request.Inputs[i].Fills),
+            };
 
         var reading = request.Columns.Reading;
-        if (read.FindAll(name => !request.Inputs.Exists(input => input.Fills(name))) is [_, ..] lacking)
-            reading.ReportKey("input_features", $"the graph also needs {GraphText.Names(lacking)}; add an input feature of that name for each.");
+        if (
+            read.FindAll(name => !request.Inputs.Exists(input => input.Fills(name)))
+            is [_, ..] lacking
+        )
+            reading.ReportKey(
+                "input_features",
+                $"the graph also needs {GraphText.Names(lacking)}; add an input feature of that name for each."
+            );
 
         if (request.Inputs.FindAll(input => input.IsLossOnly) is [_, ..] targets)
-            request.Notes.Add($"Only the loss reads {GraphText.Names(targets.Select(input => input.Tensor.Name))}, which the new version does not take.");
-        if (request.Graph.Signature.Outputs.Select(output => output.Name).Except([objective.Tensor, .. tensors]).ToList() is [_, ..] dropped)
-            request.Notes.Add($"The fine-tuned version does not return {GraphText.Names(dropped)} of {request.Start.Version}.");
+            request.Notes.Add(
+                $"Only the loss reads {GraphText.Names(targets.Select(input => input.Tensor.Name))}, which the new version does not take."
+            );
+        if (
+            request
+                .Graph.Signature.Outputs.Select(output => output.Name)
+                .Except([objective.Tensor, .. tensors])
+                .ToList()
+            is [_, ..] dropped
+        )
+            request.Notes.Add(
+                $"The fine-tuned version does not return {GraphText.Names(dropped)} of {request.Start.Version}."
+            );
     }
 
-    private static void CheckSettings(TrainingConfig config, ObjectiveRequest request, Objective objective)
+    private static void CheckSettings(
+        TrainingConfig config,
+        ObjectiveRequest request,
+        Objective objective
+    )
     {
         var reading = request.Columns.Reading;
         if (config.Privacy is not null && objective.IsBatchLevel)
-            reading.ReportKey("privacy",
-                $"the loss '{objective.Tensor}' is a scalar for the whole batch, but DP-SGD clips each row's own gradient. Deploy a model that returns one loss per row, as with reduction='none'.");
+            reading.ReportKey(
+                "privacy",
+                $"the loss '{objective.Tensor}' is a scalar for the whole batch, but DP-SGD clips each row's own gradient. Deploy a model that returns one loss per row, as with reduction='none'."
+            );
 
-        if (config.Trainer.Augmentation is not null && request.Inputs.Find(input => input.IsLossOnly && input.RowShape.Any(size => size != 1)) is { } target)
-            reading.ReportKey("trainer.augmentation", $"augmentation would not change the target '{target.Tensor.Name}' together with the image; remove this setting.");
+        if (
+            config.Trainer.Augmentation is not null
+            && request.Inputs.Find(input =>
+                input.IsLossOnly && input.RowShape.Any(size => size != 1)
+            )
+                is { } target
+        )
+            reading.ReportKey(
+                "trainer.augmentation",
+                $"augmentation would not change the target '{target.Tensor.Name}' together with the image; remove this setting."
+            );
     }
 }

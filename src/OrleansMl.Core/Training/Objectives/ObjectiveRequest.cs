@@ -9,7 +9,14 @@ using OrleansMl.Core.Training.WarmStart;
 namespace OrleansMl.Core.Training.Objectives;
 
 /// <summary>What a task is planned from. The task may change how the inputs are read.</summary>
-internal sealed record ObjectiveRequest(OutputFeatureConfig Output, ModelStart Start, PlannedColumns Columns, List<InputPlan> Features, List<GraphInput> Inputs, List<string> Notes)
+internal sealed record ObjectiveRequest(
+    OutputFeatureConfig Output,
+    ModelStart Start,
+    PlannedColumns Columns,
+    List<InputPlan> Features,
+    List<GraphInput> Inputs,
+    List<string> Notes
+)
 {
     private const string Path = "output_features[0]";
 
@@ -19,12 +26,16 @@ internal sealed record ObjectiveRequest(OutputFeatureConfig Output, ModelStart S
     public bool IsRowByRow => Graph.Source.Model.Graph.Input.Any(input => input.Shape() is [1, ..]);
 
     /// <summary>Reports an error at a key of the output feature, and returns null.</summary>
-    public PlannedObjective? Reject(string key, string message) => Columns.Reading.Reject<PlannedObjective>(Path, key, message);
+    public PlannedObjective? Reject(string key, string message) =>
+        Columns.Reading.Reject<PlannedObjective>(Path, key, message);
 
     /// <summary>Returns the output's column, which must have a value in every row; null when errors were reported.</summary>
     public PlannedColumn? FindTarget(FeatureType type) =>
         Columns.Find(Output.Column, type, Path) is { Missing: > 0 } sparse
-            ? sparse.Reject<PlannedColumn>("column", $"'{sparse.Name}' has missing values in {Plurals.Count(sparse.Missing, "row")}; import the dataset without those rows.")
+            ? sparse.Reject<PlannedColumn>(
+                "column",
+                $"'{sparse.Name}' has missing values in {Plurals.Count(sparse.Missing, "row")}; import the dataset without those rows."
+            )
             : Columns.Peek(Output.Column);
 
     /// <summary>Makes the graph's only input, a text, take a task's tokens and labels in training.</summary>
@@ -36,7 +47,14 @@ internal sealed record ObjectiveRequest(OutputFeatureConfig Output, ModelStart S
         Features[0] = feature with { Transform = transform, Width = transform.Width };
         Inputs[0] = Inputs[0] with
         {
-            Preprocessing = tokens with { Labels = tokens.Values with { Name = ObjectiveGraph.LabelsInput, Datatype = "INT64" } },
+            Preprocessing = tokens with
+            {
+                Labels = tokens.Values with
+                {
+                    Name = ObjectiveGraph.LabelsInput,
+                    Datatype = "INT64",
+                },
+            },
         };
     }
 }

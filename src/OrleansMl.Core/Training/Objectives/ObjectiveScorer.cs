@@ -45,9 +45,17 @@ public sealed class ObjectiveScorer
 
         var text = PreprocessedInputs.Of(source.Model).OfType<TextInput>().Single();
         _encoder = TokenEncoder.Create(encoding, text.CreateTokenizer(), tokens.MaxTokens);
-        Columns = [.. encoding.Columns.Select(name =>
-            schema.FirstOrDefault(column => column.Name == name && column.Kind is ColumnKind.Text)
-            ?? throw new InvalidInputException($"The model was trained on the text column '{name}', which the dataset lacks."))];
+        Columns =
+        [
+            .. encoding.Columns.Select(name =>
+                schema.FirstOrDefault(column =>
+                    column.Name == name && column.Kind is ColumnKind.Text
+                )
+                ?? throw new InvalidInputException(
+                    $"The model was trained on the text column '{name}', which the dataset lacks."
+                )
+            ),
+        ];
     }
 
     /// <summary>The columns to read.</summary>
@@ -61,24 +69,67 @@ public sealed class ObjectiveScorer
     /// <param name="batches">The values of <see cref="Columns"/>, and the rows to score.</param>
     /// <param name="images">The dataset's image files, if a column has any.</param>
     /// <param name="cancellationToken">Checked between batches.</param>
-    public List<float> Score(Func<ObjectiveScoring, IInferenceSession> load, IEnumerable<(IReadOnlyList<ColumnBatch> Columns, int[] Rows)> batches, IImageFiles? images, CancellationToken cancellationToken)
+    public List<float> Score(
+        Func<ObjectiveScoring, IInferenceSession> load,
+        IEnumerable<(IReadOnlyList<ColumnBatch> Columns, int[] Rows)> batches,
+        IImageFiles? images,
+        CancellationToken cancellationToken
+    )
     {
         using var session = load(_scoring);
-        var size = _plan.IsRowByRow ? 1 : Objective.IsBatchLevel ? BatchLevelRows : FewRows;
+        var size =
+            _plan.IsRowByRow ? 1
+            : Objective.IsBatchLevel ? BatchLevelRows
+            : FewRows;
         List<float> statistics = [];
         foreach (var (columns, rows) in batches)
         {
             foreach (var part in rows.Chunk(size))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var inputs = _inputs?.ToTensors(columns, part, images) ?? Encode(columns, part);
-                statistics.AddRange(MemoryMarshal.Cast<byte, float>(session.Run(inputs, [])[0].Data.Span));
+                var inputs = _inputs is null ? Encode(columns, part) : Read(columns, part, images);
+                statistics.AddRange(
+                    MemoryMarshal.Cast<byte, float>(session.Run(inputs, [])[0].Data.Span)
+                );
             }
         }
 
         return statistics;
     }
 
+    private IReadOnlyList<InferenceTensor> Read(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        IImageFiles? images
+    )
+    {
+        if (!_plan.Inputs.Any(input => input.Layout is { IsRagged: true }))
+            return _inputs!.ToTensors(columns, rows, images);
+
+        var each = Array.ConvertAll(rows, row => _inputs!.ToTensors(columns, [row], images));
+        return
+        [
+            .. each[0]
+                .Select(
+                    (tensor, i) =>
+                        PaddedRows.Stack(
+                            Array.ConvertAll(each, row => row[i]),
+                            _plan
+                                .Inputs.First(input => input.Tensor.Name == tensor.Name)
+                                .Layout?.PadValue
+                        )
+                ),
+        ];
+    }
+
     private List<InferenceTensor> Encode(IReadOnlyList<ColumnBatch> columns, int[] rows) =>
-        [.. ObjectiveScoring.Pad(_plan.Inputs[0].Preprocessing!, Array.ConvertAll(rows, row => _encoder!.Encode([.. columns.Select(column => column.Texts![row])])))];
+        [
+            .. ObjectiveScoring.Pad(
+                _plan.Inputs[0].Preprocessing!,
+                Array.ConvertAll(
+                    rows,
+                    row => _encoder!.Encode([.. columns.Select(column => column.Texts![row])])
+                )
+            ),
+        ];
 }

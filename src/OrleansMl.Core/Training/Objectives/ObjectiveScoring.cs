@@ -21,38 +21,89 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
         var (model, readouts) = GraphAssembly.ForServing(source, plan);
         model.Graph.KeepOnly(readouts);
         model.Graph.Output.Clear();
-        model.Graph.Output.Add(new ValueInfoProto
-        {
-            Name = readouts[0],
-            Type = new() { TensorType = new() { ElemType = (int)TensorProto.Types.DataType.Float, Shape = new() { Dim = { new TensorShapeProto.Types.Dimension(), new TensorShapeProto.Types.Dimension() } } } },
-        });
-        PreprocessedInputs.UpdateMetadata(model, plan with { Inputs = [.. plan.Inputs.Where(input => !input.IsEncoded())] });
+        model.Graph.Output.Add(
+            new ValueInfoProto
+            {
+                Name = readouts[0],
+                Type = new()
+                {
+                    TensorType = new()
+                    {
+                        ElemType = (int)TensorProto.Types.DataType.Float,
+                        Shape = new()
+                        {
+                            Dim =
+                            {
+                                new TensorShapeProto.Types.Dimension(),
+                                new TensorShapeProto.Types.Dimension(),
+                            },
+                        },
+                    },
+                },
+            }
+        );
+        PreprocessedInputs.UpdateMetadata(
+            model,
+            plan with
+            {
+                Inputs = [.. plan.Inputs.Where(input => !input.IsEncoded())],
+            }
+        );
 
-        return new(model, new ModelSignature
-        {
-            Inputs = [.. plan.Inputs.SelectMany(input => input.IsEncoded() ? input.Preprocessing!.Tensors() : [input.Tensor])],
-            Outputs = [new TensorSignature { Name = readouts[0], Datatype = "FP32", Shape = [-1, -1] }],
-            RowByRow = plan.IsRowByRow,
-        });
+        return new(
+            model,
+            new ModelSignature
+            {
+                Inputs =
+                [
+                    .. plan.Inputs.SelectMany(input =>
+                        input.IsEncoded() ? input.Preprocessing!.Tensors() : [input.Tensor]
+                    ),
+                ],
+                Outputs =
+                [
+                    new TensorSignature
+                    {
+                        Name = readouts[0],
+                        Datatype = "FP32",
+                        Shape = [-1, -1],
+                    },
+                ],
+                RowByRow = plan.IsRowByRow,
+            }
+        );
     }
 
     /// <summary>Returns the tensors of encoded examples, padded to the longest unless the graph fixes their length.</summary>
-    public static IEnumerable<InferenceTensor> Pad(GraphPreprocessing input, IReadOnlyList<EncodedTokens> examples)
+    public static IEnumerable<InferenceTensor> Pad(
+        GraphPreprocessing input,
+        IReadOnlyList<EncodedTokens> examples
+    )
     {
-        var length = input.HasVariableLength() ? Math.Max(1, examples.Max(example => example.Ids.Count)) : (int)input.Values.Shape[1];
+        var length = input.HasVariableLength()
+            ? Math.Max(1, examples.Max(example => example.Ids.Count))
+            : (int)input.Values.Shape[1];
 
-        return input.Tensors().Select(tensor =>
-        {
-            var size = TensorDatatypes.SizeOf(tensor.Datatype)!.Value;
-            var data = new byte[examples.Count * length * size];
-            for (var i = 0; i < examples.Count * length; i++)
+        return input
+            .Tensors()
+            .Select(tensor =>
             {
-                var value = ValueAt(tensor, examples[i / length], i % length);
-                TensorValues.Write(tensor.Datatype, data.AsSpan(i * size, size), value, value);
-            }
+                var size = TensorDatatypes.SizeOf(tensor.Datatype)!.Value;
+                var data = new byte[examples.Count * length * size];
+                for (var i = 0; i < examples.Count * length; i++)
+                {
+                    var value = ValueAt(tensor, examples[i / length], i % length);
+                    TensorValues.Write(tensor.Datatype, data.AsSpan(i * size, size), value, value);
+                }
 
-            return new InferenceTensor { Name = tensor.Name, Datatype = tensor.Datatype, Shape = [examples.Count, length], Data = data };
-        });
+                return new InferenceTensor
+                {
+                    Name = tensor.Name,
+                    Datatype = tensor.Datatype,
+                    Shape = [examples.Count, length],
+                    Data = data,
+                };
+            });
 
         int ValueAt(TensorSignature tensor, EncodedTokens example, int position)
         {
@@ -62,7 +113,9 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
             if (tensor == input.Labels)
                 return isToken ? example.Labels[position] : TokenEncoding.IgnoredLabel;
 
-            return !isToken ? 0 : tensor == input.Mask ? 1 : example.TypeIds[position];
+            return !isToken ? 0
+                : tensor == input.Mask ? 1
+                : example.TypeIds[position];
         }
     }
 }

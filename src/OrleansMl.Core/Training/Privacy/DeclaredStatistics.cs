@@ -104,7 +104,12 @@ internal static class DeclaredStatistics
         config
             .Inputs.Select((input, i) => ($"input_features[{i}]", input.Column, input.Type))
             .Concat(
-                config.Outputs.Select((output, i) => ($"output_features[{i}]", output.Column, output.Type)).Where(output => output.Type is not FeatureType.Loss));
+                config
+                    .Outputs.Select(
+                        (output, i) => ($"output_features[{i}]", output.Column, output.Type)
+                    )
+                    .Where(output => output.Type is not FeatureType.Loss)
+            );
 
     /// <summary>
     /// Returns whether the configuration itself lists a column, and only as a text input. Hashing fits nothing to the rows, and

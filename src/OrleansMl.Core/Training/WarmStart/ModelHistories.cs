@@ -15,7 +15,9 @@ public static class ModelHistories
     [
         MetricNames.Accuracy,
         MetricNames.R2,
-        MetricNames.Matched, MetricNames.Perplexity, ];
+        MetricNames.Matched,
+        MetricNames.Perplexity,
+    ];
 
     /// <param name="versions">Newest first.</param>
     public static ModelHistory Of(string model, IReadOnlyList<ModelVersionSnapshot> versions)
@@ -26,7 +28,12 @@ public static class ModelHistories
                 .Select(FindEvaluation)
                 .OfType<Evaluation>()
                 .SelectMany(evaluation => evaluation.Metrics.Keys)
-                .FirstOrDefault(IsScore) ?? (versions is [{ Signature.Objective: not null }, ..] ? MetricNames.Loss : MetricNames.Accuracy);
+                .FirstOrDefault(IsScore)
+            ?? (
+                versions is [{ Signature.Objective: not null }, ..]
+                    ? MetricNames.Loss
+                    : MetricNames.Accuracy
+            );
         var forgetting =
             metric[..^Scores.FirstOrDefault(score => IsScoreOf(metric, score), metric).Length]
             + MetricNames.Forgetting;

@@ -80,9 +80,9 @@ internal sealed class RoundEvaluation(
         plan.Heads.Sum(head =>
         {
             if (head.Objective is not null)
-return scores[MetricNames.Loss];
+                return scores[MetricNames.Loss];
 
-var name = MetricNames.Prefix(head.Name, plan.Heads.Count);
+            var name = MetricNames.Prefix(head.Name, plan.Heads.Count);
             if (head.Type is not FeatureType.Number)
                 return scores[name + MetricNames.LogLoss];
             var error = scores[name + MetricNames.RootMeanSquaredError];

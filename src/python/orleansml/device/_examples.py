@@ -47,6 +47,7 @@ class ExampleEncoder:
             for key in ("ids", "mask", "typeIds")
             if text.get("mask") and text.get(key)
         }
+        self._loss_padding = {c["tensor"]: c["padValue"] for c in self._inputs if c.get("padValue") is not None}
 
     def encode(self, examples: Examples, index: int, with_targets: bool) -> Tensors:
         example = examples[index]
@@ -71,21 +72,22 @@ class ExampleEncoder:
                 raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
         return tensors
 
-    def batch(self, rows: Sequence[Tensors], names: Sequence[str]) -> list[tuple[list[int], Tensors]]:
+    def batch(self, rows: Sequence[Tensors], names: Sequence[str], for_loss: bool) -> list[tuple[list[int], Tensors]]:
         """Stacks the named tensors. Returns one part for each set of rows whose shapes fit together."""
+        padding = self._padding | (self._loss_padding if for_loss else {})
         groups: dict[object, list[int]] = {}
         for index, row in enumerate(rows):
-            groups.setdefault(tuple(row[name].shape for name in names if name not in self._padding), []).append(index)
+            groups.setdefault(tuple(row[name].shape for name in names if name not in padding), []).append(index)
         return [
-            (group, {name: self._stack(name, [rows[index][name] for index in group]) for name in names})
+            (group, {name: self._stack([rows[index][name] for index in group], padding.get(name)) for name in names})
             for group in groups.values()
         ]
 
-    def _stack(self, name: str, values: list[Array]) -> Array:
-        if name not in self._padding:
+    def _stack(self, values: list[Array], padding: float | None) -> Array:
+        if padding is None:
             return np.stack(values)
 
-        padded = np.full((len(values), max(1, *map(len, values))), self._padding[name], values[0].dtype)
+        padded = np.full((len(values), max(1, *map(len, values))), padding, values[0].dtype)
         for row, value in zip(padded, values, strict=True):
             row[: len(value)] = value
         return padded

@@ -51,7 +51,8 @@ class Graphs:
         self, graph: str, weights: Tensors, rows: Sequence[Tensors], interruption: Interruption
     ) -> Iterator[tuple[list[int], Tensors]]:
         inputs = self.sessions.inputs_of(graph)
-        for part, feed in self.encoder.batch(rows, [name for name in inputs if name not in weights]):
+        columns = [name for name in inputs if name not in weights]
+        for part, feed in self.encoder.batch(rows, columns, for_loss=graph in ("training", "evaluation")):
             feed |= {name: weights[name] for name in inputs if name in weights}
             yield part, self.sessions.run(graph, feed, interruption)
 

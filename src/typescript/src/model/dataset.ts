@@ -65,7 +65,7 @@ export class Dataset {
             if (batches.length > 1 && this.withTargets && this.model.manifest.batchLoss) {
                 const [first, other] = batches.map(({ positions }) => part[positions[0]]);
                 throw new TypeError(
-                    `The model's loss is computed for a whole batch, but the examples ${first} and ${other} have different shapes. Pad them to the same shape.`,
+                    `The model's loss is computed for a whole batch, but the examples ${first} and ${other} have different shapes. Pad them, or declare the inputs with type: tensor in the job.`,
                 );
             }
 

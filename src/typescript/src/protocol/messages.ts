@@ -94,6 +94,8 @@ export interface TensorInput {
     optional?: boolean;
     /** Whether the values are microseconds since 1970. */
     date?: boolean;
+    /** The value that pads a sequence to the batch's longest, except in predictions. */
+    padValue?: number;
 }
 
 export interface TextInput {

@@ -120,14 +120,34 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
     /// <summary>Connects a model whose loss or task takes its targets as inputs.</summary>
     private Task<SimulationModel> ConnectByNameAsync(GraphModel model)
     {
-        var columns = model.Columns.SelectMany(column => column.Names).Distinct().ToDictionary(name => name, source.IndexOf);
-        if (source.Columns.Take(source.Inputs + 1).FirstOrDefault(column => !columns.ContainsKey(column.Name)) is { } unused)
-            throw new InvalidInputException($"data: the model does not read the column '{unused.Name}'; it reads {string.Join(", ", columns.Keys)}.");
+        var columns = model
+            .Columns.SelectMany(column => column.Names)
+            .Distinct()
+            .ToDictionary(name => name, source.IndexOf);
+        if (
+            source
+                .Columns.Take(source.Inputs + 1)
+                .FirstOrDefault(column => !columns.ContainsKey(column.Name)) is
+            { } unused
+        )
+            throw new InvalidInputException(
+                $"data: the model does not read the column '{unused.Name}'; it reads {string.Join(", ", columns.Keys)}."
+            );
 
-        return CreateModelAsync(model, columns, [.. Enumerable.Range(0, source.Inputs)], target: null);
+        return CreateModelAsync(
+            model,
+            columns,
+            [.. Enumerable.Range(0, source.Inputs)],
+            target: null
+        );
     }
 
-    private async Task<SimulationModel> CreateModelAsync(GraphModel model, Dictionary<string, int> columns, int[] order, DeviceTarget? target)
+    private async Task<SimulationModel> CreateModelAsync(
+        GraphModel model,
+        Dictionary<string, int> columns,
+        int[] order,
+        DeviceTarget? target
+    )
     {
         foreach (
             var images in model.Columns.OfType<ImageColumn>().GroupBy(image => columns[image.Name])
@@ -157,9 +177,12 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         SimulationRow row,
         ILookup<string, Column> readers,
         Dictionary<string, int> columns,
-        DeviceTarget? target ) { var example = new Example();
-foreach (var (name, column) in columns)
- example[name] = row.Values[column];
+        DeviceTarget? target
+    )
+    {
+        var example = new Example();
+        foreach (var (name, column) in columns)
+            example[name] = row.Values[column];
 
         foreach (var reading in readers)
         {

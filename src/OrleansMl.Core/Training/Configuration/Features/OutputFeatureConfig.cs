@@ -12,7 +12,16 @@ public sealed record OutputFeatureConfig
     [Key(
         "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, and 'causal_lm' trains a language model on a text column."
     )]
-    [Words("category", "ordinal", "tags", "binary", "number", "representation", "loss", "causal_lm")]
+    [Words(
+        "category",
+        "ordinal",
+        "tags",
+        "binary",
+        "number",
+        "representation",
+        "loss",
+        "causal_lm"
+    )]
     public required FeatureType Type { get; init; }
 
     /// <summary>The feature name. It appears in metric names, and promotion rules parse '-' as minus.</summary>
