@@ -21,7 +21,7 @@ import orleansml
 from orleansml.device import Device
 
 LOSS = {"name": "loss", "type": "loss"}
-WORDS = ["<s>", "</s>", "<pad>", *"zero one two three four five six seven eight nine".split()]
+WORDS = ["<s>", "</s>", "<pad>", "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"]
 MAX_TOKENS = 10
 
 

@@ -20,7 +20,7 @@ from .sample import Sample
 from .torch_export import Axes, Call, Exported, export, rename
 from .torch_heads import find_labels
 from .torch_lengths import Shapes
-from .torch_losses import BATCH_LOSS, LOSS, detach_losses
+from .torch_losses import BATCH_LOSS, LOSS, detach_losses, read_sizes_without_targets
 from .torch_marks import Layers, mark_padding
 from .torch_step import TrainingCheck
 from .torch_training import enable_dropout, find_layers, find_trained
@@ -68,12 +68,15 @@ def convert(
 
     exported, axes, shapes = _export(call, example, sequences, modes, graph.caveats)
     mark_padding(exported.model.graph, layers.padding)
+    read_sizes_without_targets(exported.model.graph, expected)
 
     if isinstance(sample.original, pd.DataFrame):
         inputs = [sample.declare(graph).matrix(_onnx_type(tensors["input"]))]
     else:
         inputs = _declare_inputs(graph, tensors, axes, exported.model)
-    results = _add(graph, module, layers, exported.model, inputs, {*reserved, *sample.arrays, *expected, LOSS, BATCH_LOSS})
+    results = _add(
+        graph, module, layers, exported.model, inputs, {*reserved, *sample.arrays, *expected, LOSS, BATCH_LOSS}
+    )
     outputs = dict(zip(expected, results, strict=True))
 
     # A training step is compared through the served outputs, of which a classifier has only the first.
