@@ -73,7 +73,8 @@ class Cnn(nn.Sequential):
 
 
 def bert(dropout):
-    sizes = {"vocab_size": 16, "hidden_size": 16, "intermediate_size": 16, "max_position_embeddings": 32}
+    # The embedding is large enough for a file of frozen weights.
+    sizes = {"vocab_size": 300, "hidden_size": 16, "intermediate_size": 16, "max_position_embeddings": 32}
     layers = {"num_hidden_layers": 1, "num_attention_heads": 2, "initializer_range": 0.3}
     rates = {"hidden_dropout_prob": dropout, "attention_probs_dropout_prob": dropout}
     config = transformers.BertConfig(**sizes, **layers, **rates, id2label=dict(enumerate(CLASSES)))

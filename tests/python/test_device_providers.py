@@ -19,7 +19,8 @@ GRAPH = """<ir_version: 8, opset_import: ["": 17]>
     step (float[64] x, float[64] b) => (float loss, float[64] "gradient/b", float[64] "gradient/a")
     <float ratio = {0.5}, bool drops = {1}> {
         "gradient/b", mask = Dropout(x, ratio, drops)
-        "gradient/a" = Mul(x, b)
+        scaled = Mul(x, frozen)
+        "gradient/a" = Mul(scaled, b)
         loss = ReduceSum<keepdims = 0>(x)
     }"""
 X = np.linspace(1, 2, 64, dtype=np.float32)
@@ -28,7 +29,9 @@ X = np.linspace(1, 2, 64, dtype=np.float32)
 @pytest.fixture
 def train(tmp_path, monkeypatch):
     """Runs three steps. `fault(step, outputs)` changes the provider's outputs."""
-    onnx.save(onnx.parser.parse_model(GRAPH), tmp_path / "training")
+    graph = onnx.parser.parse_model(GRAPH)
+    graph.graph.initializer.append(onnx.numpy_helper.from_array(np.ones_like(X), "frozen"))
+    onnx.save(graph, tmp_path / "training", save_as_external_data=True, location="frozen", size_threshold=0)
 
     def run(fault, placement=FAKE, x=X):
         class Session(onnxruntime.InferenceSession):

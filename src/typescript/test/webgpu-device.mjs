@@ -28,7 +28,8 @@ await once(server.listen(0, "127.0.0.1"), "listening");
 
 const browser = await chromium.launch({
     executablePath: process.argv[2],
-    args: ["--enable-unsafe-webgpu", "--use-webgpu-adapter=swiftshader"],
+    // Optimizing the runtime's WebAssembly would cost more time than the tiny models save.
+    args: ["--enable-unsafe-webgpu", "--use-webgpu-adapter=swiftshader", "--js-flags=--liftoff-only"],
 });
 try {
     const page = await browser.newPage();

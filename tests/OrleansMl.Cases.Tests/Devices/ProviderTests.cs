@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Cases.Tests.Preprocessed;
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Devices;
+using OrleansMl.Testing.Training;
 
 namespace OrleansMl.Cases.Tests.Devices;
 
@@ -52,7 +54,7 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
             options =>
             {
                 AppendWebGpu(options);
-                options.AddInitializer("words", wrongWords);
+                options.AddInitializer(FindWordTable("provider-wrong-only"), wrongWords);
             }
         );
         // The first session is that of a check, which passes.
@@ -72,9 +74,11 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
     }
 
     [Fact]
-    public async Task A_network_with_dropout_passes_the_check()
+    public async Task A_network_with_dropout_and_a_frozen_encoder_passes_the_checks()
     {
         RequireAdapter();
+        var encoder = RandomEncoders.WriteTextEncoder(Silo.Scratch("provider-encoder.onnx"));
+        (await Silo.Oml("model", "import", "provider-encoder", encoder)).Done();
         await ImportRowsAsync("provider-texts", "text");
         var config = await WriteAsync(
             "provider-texts.yaml",
@@ -82,7 +86,7 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
             model: provider-texts
             dataset: provider-texts
             model_type: network
-            input_features: [{ name: text, type: text }]
+            input_features: [{ name: text, type: text, encoder: { type: pretrained, model: provider-encoder } }]
             output_features: [{ name: label, type: category }]
             combiner: { type: concat, hidden: [8], dropout: 0.5 }
             trainer: { max_steps: 1 }
@@ -142,6 +146,16 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
 
     [DllImport("libc", EntryPoint = "setenv")]
     private static extern int SetEnv(byte[] name, byte[] value, int overwrite);
+
+    /// <summary>Returns the name that the job's graphs give to the color model's frozen table.</summary>
+    private string FindWordTable(string device) =>
+        Directory
+            .GetFiles(Path.Combine(Silo.Scratch(device), "files"))
+            .Select(File.ReadAllBytes)
+            .Where(file => file.AsSpan().IndexOf("Gather"u8) >= 0 && file[0] != '{')
+            .SelectMany(file => ModelProto.Parser.ParseFrom(file).Graph.Initializer)
+            .First(tensor => tensor.Dims is [5, 3])
+            .Name;
 
     /// <summary>Runs a job of one device, and returns the final model's probabilities for a text.</summary>
     private async Task<(ProviderStatus, float[])> TrainAsync(
