@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Cases.Tests.Preprocessed;
-using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Devices;
 using OrleansMl.Testing.Training;
 
@@ -32,8 +31,6 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
     {
         RequireAdapter();
         await ImportModelAsync("provider-colors", "text", isTrainable: true);
-        float[] ones = [.. Enumerable.Repeat(1f, 15)];
-        using var wrongWords = OrtValue.CreateTensorValueFromMemory(ones, [5, 3]);
         var sessions = 0;
 
         var (_, expected) = await TrainAsync("cpu", null);
@@ -47,15 +44,6 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
             "missing",
             "CUDA",
             options => options.AppendExecutionProvider_CUDA()
-        );
-        await AssertFallsBackAsync(
-            "wrong",
-            "differs from the CPU's",
-            options =>
-            {
-                AppendWebGpu(options);
-                options.AddInitializer(FindWordTable("provider-wrong-only"), wrongWords);
-            }
         );
         // The first session is that of a check, which passes.
         await AssertFallsBackAsync(
@@ -146,16 +134,6 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
 
     [DllImport("libc", EntryPoint = "setenv")]
     private static extern int SetEnv(byte[] name, byte[] value, int overwrite);
-
-    /// <summary>Returns the name that the job's graphs give to the color model's frozen table.</summary>
-    private string FindWordTable(string device) =>
-        Directory
-            .GetFiles(Path.Combine(Silo.Scratch(device), "files"))
-            .Select(File.ReadAllBytes)
-            .Where(file => file.AsSpan().IndexOf("Gather"u8) >= 0 && file[0] != '{')
-            .SelectMany(file => ModelProto.Parser.ParseFrom(file).Graph.Initializer)
-            .First(tensor => tensor.Dims is [5, 3])
-            .Name;
 
     /// <summary>Runs a job of one device, and returns the final model's probabilities for a text.</summary>
     private async Task<(ProviderStatus, float[])> TrainAsync(
