@@ -40,6 +40,19 @@ class Hashed(nn.Module):
         return self.head(hidden.sum(1) / mask.sum(1))
 
 
+class Forecaster(nn.Module):
+    """Predicts 3 steps of 2 channels from a history of any length."""
+
+    def __init__(self):
+        super().__init__()
+        self.step, self.head = nn.Linear(3, 5), nn.Linear(5, 6)
+
+    def forward(self, frames):
+        # Rows of zeros are padding.
+        mask = frames.abs().sum(2, keepdim=True) > 0
+        return self.head((torch.tanh(self.step(frames)) * mask).sum(1) / mask.sum(1)).view(-1, 3, 2)
+
+
 @pytest.fixture(scope="module")
 def client(silo):
     return orleansml.Client(silo.url, silo.key)
@@ -150,6 +163,12 @@ def test_ragged_rows_train_like_padded_batches_and_are_scored_unpadded(client, s
         scored = pd.read_csv(io.StringIO(silo.oml("predict", run.model, "--file", tmp_path / file).stdout))
         assert scored.sort_values("row").predicted_y.tolist() == predicted
 
+    job = {"model": run.model, "dataset": "hashed", "keep": ["row", "ids"], "prefix": "p_", "output": "hashed-scored"}
+    (tmp_path / "job.json").write_text(json.dumps(job))
+    silo.oml("batch", tmp_path / "job.json", "--follow")
+    scored = client.export_dataset("hashed-scored").sort_values("row")
+    assert (scored.p_y.tolist(), as_lists(scored.ids)) == (predicted, as_lists(rows.ids))
+
 
 def test_padding_does_not_hide_columns_of_unequal_length(client):
     rows = sequences(8)
@@ -162,3 +181,59 @@ def test_padding_does_not_hide_columns_of_unequal_length(client):
         client.train(
             model="unequal", dataset="unequal", start_from="unequal", input_features="all", output_features=TARGET
         )
+
+
+@pytest.fixture(scope="module")
+def forecast(client):
+    """A deployed forecaster, its dataset, and the weights after PyTorch's steps on one padded batch."""
+    torch.manual_seed(0)
+    module, rows = Forecaster(), sequences(40).drop(columns=["ids", "y"])
+    rows["future"] = [np.outer([1, 2, 3], frames.mean(0)[:2]).astype(np.float32) + 1 for frames in rows.frames]
+    frames, future = padded(rows.frames), torch.tensor(np.stack(rows.future))
+    client.deploy(module, "forecaster", {"frames": frames}, dynamic_length=True)
+    client.import_dataset("series", rows, validation=0, test=0)
+
+    expected = descend(module, lambda model: nn.functional.mse_loss(model(frames), future))
+    return rows, expected, expected(frames).detach().numpy()
+
+
+def test_a_forecaster_keeps_its_last_layer_and_is_scored_against_the_mean_of_each_step(client, silo, forecast):
+    rows, expected, predicted = forecast
+    future = np.stack(rows.future)
+    outputs = [{"name": "future", "type": "vector"}]
+
+    run = client.train(
+        model="forecasts",
+        dataset="series",
+        start_from="forecaster",
+        input_features="all",
+        output_features=outputs,
+        trainer=PLAIN_SGD,
+    )
+
+    assert_same_weights(client, run.model, Forecaster(), expected)
+    np.testing.assert_allclose(np.stack(client.predict(run.model, rows)["prediction"]), predicted, atol=1e-4)
+    error, baseline = np.abs(predicted - future).mean(), np.abs(future.mean(0) - future).mean()
+    [trained] = run.raw["evaluations"]
+    assert (trained["examples"], trained["metrics"]["mae"], trained["baseline"]["mae"]) == pytest.approx(
+        (40, error, baseline), rel=1e-3
+    )
+    assert client.evaluate(run.model, "series", split="all").metrics.loc["mae"].tolist() == pytest.approx(
+        [error, baseline], rel=1e-3
+    )
+    silo.oml("evaluate", run.model, "--dataset", "series", "--split", "train", "--check")
+
+
+def test_devices_train_a_vector_target_from_ragged_examples(client, silo, forecast, tmp_path):
+    _, expected, _ = forecast
+    work = {"steps": STEPS, "batch": 0, "learning_rate": LEARNING_RATE, "max_examples": 100}
+    model = {"start": "forecaster", "output_features": [{"name": "future", "type": "vector"}]}
+    sections = {"cohort": {"size": 1, "quorum": 1, "overprovision": 1}, "stop": {"rounds": 1}, "work": work}
+    job = {"name": "simulated", "model": model | {"register_as": "simulated"}} | sections
+    data = {"type": "dataset", "name": "series", "split": "train", "inputs": ["frames"], "target": "future"}
+    (tmp_path / "job.yaml").write_text(json.dumps(job | {"evaluation": {"dataset": "series", "split": "train"}}))
+    (tmp_path / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 1, "data": data}))
+
+    silo.oml("fl", "simulate", tmp_path / "simulation.yaml")
+
+    assert_same_weights(client, "simulated@1", Forecaster(), expected)

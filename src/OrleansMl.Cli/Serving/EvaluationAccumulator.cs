@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -36,7 +37,11 @@ internal sealed class EvaluationAccumulator(
 
     /// <summary>Whether each label was right: gives accuracy its interval where there are no probabilities.</summary>
     private readonly BinaryMetrics _hits = new();
-    private readonly NumberMetrics _number = new(OutputBaseline.Of(trained), trained?.Quantile);
+    private readonly NumberMetrics _number = new(
+        OutputBaseline.Of(trained),
+        trained?.Quantile,
+        output.Width
+    );
 
     /// <summary>One accumulator for each class that may be positive: which of two is rarer is known only after the last row.</summary>
     private readonly CategoryMetrics[] _categories =
@@ -145,6 +150,9 @@ internal sealed class EvaluationAccumulator(
         string? Method
     ) ComputeIntervals(IReadOnlyDictionary<string, double> metrics)
     {
+        if (output.Width > 1)
+            return (new Dictionary<string, ConfidenceInterval>(), null);
+
         var estimator = new MetricIntervals(keys.ToDependence());
         var intervals = (Metrics ?? _hits).ComputeIntervals(estimator, metrics);
         return (intervals, intervals.Count > 0 ? estimator.Method : null);
@@ -193,6 +201,15 @@ internal sealed class EvaluationAccumulator(
     {
         switch (output.Type)
         {
+            case FeatureType.Number when output.Width > 1:
+                if (
+                    TensorText.Parse(example.Truth.ToString(), new TensorBuilder()) is not { } cell
+                    || cell.Length != output.Width
+                )
+                    return false;
+                for (var i = 0; i < cell.Length; i++)
+                    _number.Add(example.Scores[i], cell[i]);
+                return true;
             case FeatureType.Number:
                 if (_groundTruthValues.Number(example.Truth) is not { } number)
                     return false;

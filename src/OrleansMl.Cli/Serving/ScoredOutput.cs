@@ -24,6 +24,15 @@ internal sealed record ScoredOutput(
     /// <summary>The target column in the training data.</summary>
     public string Column => Output.Column ?? Output.Name;
 
+    /// <summary>The numbers that a regression predicts per row.</summary>
+    public int Width =>
+        Type is FeatureType.Number
+            ? (int)
+                Output
+                    .Shape.Skip(1)
+                    .Aggregate(1L, (product, length) => product * Math.Max(1, length))
+            : 1;
+
     /// <summary>The positive class that the version records; null if it records none.</summary>
     public string? PositiveClass { get; init; }
 
@@ -96,7 +105,9 @@ internal sealed record ScoredOutput(
         return new ScoredExample(
             groundTruth,
             LabelOf(prediction),
-            Scores is null ? [] : [.. Numbers(prediction.Outputs[Scores])],
+            Width > 1 ? [.. Numbers(prediction.Outputs[Output.Name])]
+                : Scores is null ? []
+                : [.. Numbers(prediction.Outputs[Scores])],
             Type is FeatureType.Number ? Number(First(prediction.Outputs[Output.Name])) : null
         );
     }

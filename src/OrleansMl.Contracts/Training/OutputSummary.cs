@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Training;
@@ -66,4 +67,9 @@ public sealed record OutputSummary
     /// </summary>
     [Id(7)]
     public float? Quantile { get; init; }
+
+    /// <summary>For a vector target, the baseline's constant for each position in row-major order; otherwise null.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<double>? BaselineValues { get; init; }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
@@ -29,6 +30,8 @@ internal sealed record ComparedOutput(
 
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
+
+    private bool IsVector => Truth.Kind is ColumnKind.Vector or ColumnKind.Tensor;
 
     /// <summary>Matches a version's outputs to dataset columns by name. Empty if none match.</summary>
     /// <exception cref="InvalidInputException">An output cannot be evaluated.</exception>
@@ -99,14 +102,23 @@ internal sealed record ComparedOutput(
 
     /// <summary>Extracts this output's predictions from a batch response.</summary>
     public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
-        PredictedValues.Read(
-            Signature,
-            [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
-        );
+        IsVector
+            ? VectorScores.Read(outputs.First(output => output.Name == Name))
+            : PredictedValues.Read(
+                Signature,
+                [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
+            );
 
     /// <summary>Scores a prediction against the ground truth. Returns null if the ground truth is missing or the prediction is not finite.</summary>
     public ScoredPrediction? Score(PredictedValue prediction, ColumnBatch truths, int row)
     {
+        if (IsVector)
+            return VectorScores.Score(
+                this,
+                prediction,
+                Baseline,
+                TensorColumns.CellOf(Truth, truths, row)
+            );
         if (prediction.Label is not null)
         {
             var label =
@@ -157,7 +169,14 @@ internal sealed record ComparedOutput(
         if (OutputBaseline.Of(trained) is not { } baseline)
             return this;
         if (trained!.Classes.Count == 0)
-            return this with { Baseline = new PredictedValue { Number = baseline.Mean } };
+            return this with
+            {
+                Baseline = new PredictedValue
+                {
+                    Number = baseline.Mean,
+                    Vector = baseline.Means.ToArray(),
+                },
+            };
 
         var frequencies = trained
             .Classes.Index()

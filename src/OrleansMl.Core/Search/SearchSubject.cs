@@ -99,13 +99,14 @@ public static class SearchSubject
                 : config.HasObjective || config.Outputs is not [{ Type: not FeatureType.Tags }]
                     ? [MetricNames.Loss]
                 : config.Outputs[0].Loss.Kind is LossKind.Quantile ? [MetricNames.Loss]
-                : config.Outputs[0].Type is FeatureType.Number ? [MetricNames.RootMeanSquaredError]
+                : config.Outputs[0].Type is FeatureType.Number or FeatureType.Vector
+                    ? [MetricNames.RootMeanSquaredError]
                 : [MetricNames.LogLoss],
             Folds = config.CrossValidation is { } parts ? parts.Tried ?? parts.Folds : 1,
             Rows = DefaultSpaces.CountTrainingRows(dataset),
             Parallel = document.Parallel ?? slots,
             IsValidatedByTime = (config.CrossValidation?.Time ?? dataset.Splits.Time) is not null,
-            HasNumbers = config.Outputs[0].Type is FeatureType.Number,
+            HasNumbers = config.Outputs[0].Type is FeatureType.Number or FeatureType.Vector,
             Notes = document.Training is null ? [.. NoteIntegerClasses(plan)] : [],
         };
     }

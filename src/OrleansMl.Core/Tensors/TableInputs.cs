@@ -22,7 +22,7 @@ public sealed class TableInputs
                 source.Schema.FirstOrDefault(column =>
                     column.Name == (output.Column ?? output.Name)
                 )
-                is not { Shape.Count: 0 } truth
+                is not { Kind: not ColumnKind.Image } truth
             )
                 continue;
             // Dates can only be class labels, which are text.

@@ -21,10 +21,25 @@ internal sealed class TargetColumn(DeviceTarget target)
             label => new Cell([], BitConverter.GetBytes((long)label.Index))
         );
 
+    private readonly TensorColumn? _vector = target.Shape is null
+        ? null
+        : new(
+            new DeviceInput
+            {
+                Name = target.Name,
+                Type = DeviceInput.TensorType,
+                Tensor = target.Tensor,
+                Datatype = "FP32",
+                Shape = target.Shape,
+            }
+        );
+
     public override bool Accepts(string word) => _classes.ContainsKey(word);
 
     protected override Cell Encode(object? value)
     {
+        if (_vector is not null)
+            return _vector.Read(value);
         if (Type is TensorElementType.String)
             return new Cell(
                 [],

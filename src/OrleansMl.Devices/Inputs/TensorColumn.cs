@@ -1,4 +1,3 @@
-using Microsoft.ML.OnnxRuntime;
 using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
@@ -14,37 +13,10 @@ internal sealed class TensorColumn(DeviceInput input)
     /// <summary>The number of elements if each variable dimension is 1.</summary>
     private long Size => _shape.Aggregate(1L, (size, length) => size * Math.Abs(length));
 
-    public override bool IsPadded => input.PadValue is not null;
+    protected override Cell Encode(object? value) => Read(value);
 
-    /// <summary>Predictions are never padded.</summary>
-    public override Column ForPrediction() =>
-        IsPadded ? new TensorColumn(input with { PadValue = null }) : this;
-
-    public override OrtValue CreateTensor(string tensorName, Cell[] cells)
-    {
-        if (input.PadValue is not { } value)
-            return Stack(Type, cells);
-
-        var longest = cells.MaxBy(cell => cell.Shape[0])!;
-        var padding = Elements.Pack(
-            Enumerable.Repeat(value, (int)longest.Shape[0]).ToArray(),
-            Type
-        );
-
-        return Stack(
-            Type,
-            Array.ConvertAll(
-                cells,
-                cell =>
-                    longest with
-                    {
-                        Data = (byte[])[.. cell.Data.Span, .. padding.AsSpan(cell.Data.Length)],
-                    }
-            )
-        );
-    }
-
-    protected override Cell Encode(object? value)
+    /// <summary>Checks a value against the column's shape and type, and encodes it.</summary>
+    public Cell Read(object? value)
     {
         if (value is null && !input.Optional)
             throw RawValue.Mismatch("a value", value);

@@ -4,7 +4,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>A batch of rows as tensors.</summary>
 /// <param name="Features">One tensor per input group: image float N×H×W×C, category int64 N, dense float N×W. N doubles when each row has two augmented views.</param>
-/// <param name="Targets">One tensor per head: category int64 N, binary float N, number float N (scaled).</param>
+/// <param name="Targets">One tensor per head: category int64 N, binary float N, number float N, or N×W for a vector (scaled).</param>
 internal sealed record Batch(
     int Rows,
     IReadOnlyList<torch.Tensor> Features,

@@ -162,6 +162,14 @@ internal sealed class BatchAssembler : IDisposable
             return;
         }
         var floats = MemoryMarshal.Cast<byte, float>(destination);
+        if (target is TargetColumn.Number { Values.Width: > 1 } vectors)
+        {
+            Gather(vectors.Values, rows, destination);
+            foreach (ref var value in floats)
+                value = (value - head.TargetShift) / head.TargetScale;
+            return;
+        }
+
         for (var i = 0; i < rows.Length; i++)
         {
             floats[i] = target switch
@@ -186,7 +194,9 @@ internal sealed class BatchAssembler : IDisposable
             [
                 .. _table.Targets.Select(target =>
                     torch.empty(
-                        rows,
+                        target is TargetColumn.Number { Values.Width: > 1 and var width }
+                            ? [rows, width]
+                            : [rows],
                         dtype: target is TargetColumn.Category
                             ? torch.ScalarType.Int64
                             : torch.ScalarType.Float32

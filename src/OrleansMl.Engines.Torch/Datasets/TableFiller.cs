@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
@@ -326,6 +327,11 @@ internal sealed class TableFiller
                 binary.Flags[index][0] = TableColumnWriter.IsTrue(_heads[head], column, row, _place)
                     ? 1
                     : 0;
+                break;
+            case TargetColumn.Number vectors when _heads[head].Shape.Count > 0:
+                var cell = TensorColumns.CellOf(_heads[head].Source!, column, row)!;
+                for (var i = 0; i < cell.Length; i++)
+                    vectors.Values[index][i] = (float)cell[i];
                 break;
             case TargetColumn.Number numbers:
                 numbers.Values[index][0] = TableColumnWriter.RequiredNumber(

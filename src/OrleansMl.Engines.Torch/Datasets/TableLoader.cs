@@ -213,7 +213,9 @@ internal sealed class TableLoader(
                             FeatureType.Binary => new TargetColumn.Binary(
                                 new RowStore<float>(rows, 1, spill)
                             ),
-                            _ => new TargetColumn.Number(new RowStore<float>(rows, 1, spill)),
+                            _ => new TargetColumn.Number(
+                                new RowStore<float>(rows, head.TargetWidth(), spill)
+                            ),
                         }
                     ),
             ]

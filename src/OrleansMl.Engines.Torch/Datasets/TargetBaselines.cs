@@ -32,21 +32,26 @@ internal static class TargetBaselines
                 return OutputBaseline.OfClasses([rows - positive, positive]);
             default:
                 var values = ((TargetColumn.Number)target).Values;
+                var means = new double[values.Width];
                 if (head.Share is { } share)
-                    return OutputBaseline.OfMean(Quantile(values, rows, share));
-                var mean = 0.0;
+                    return OutputBaseline.OfMeans([
+                        .. means.Select((_, i) => (double)Quantile(values, rows, i, share)),
+                    ]);
                 for (var row = 0; row < rows; row++)
-                    mean += (values[row][0] - mean) / (row + 1);
-                return OutputBaseline.OfMean(mean);
+                for (var i = 0; i < means.Length; i++)
+                    means[i] += (values[row][i] - means[i]) / (row + 1);
+                return OutputBaseline.OfMeans(means);
         }
     }
 
-    private static float Quantile(RowStore<float> values, int rows, float share)
+    private static float Quantile(RowStore<float> values, int rows, int position, float share)
     {
         var count = values.Spill is null ? rows : Math.Min(rows, MaxSortedRows);
         float[] sample =
         [
-            .. Enumerable.Range(0, count).Select(i => values[(int)((long)i * rows / count)][0]),
+            .. Enumerable
+                .Range(0, count)
+                .Select(i => values[(int)((long)i * rows / count)][position]),
         ];
         return OrderStatistics.Quantile(sample, share);
     }

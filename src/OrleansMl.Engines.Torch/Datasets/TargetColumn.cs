@@ -17,7 +17,7 @@ internal abstract record TargetColumn
             _ => ((Number)this).Values,
         };
 
-    /// <summary>Returns a row's class index, flag or number.</summary>
+    /// <summary>Returns a row's class index, flag or first number.</summary>
     public float Read(int row) =>
         this switch
         {
@@ -69,6 +69,6 @@ internal abstract record TargetColumn
     /// <summary>0 or 1 per row.</summary>
     public sealed record Binary(RowStore<float> Flags) : TargetColumn;
 
-    /// <summary>A value a row in its own unit, less the output's offset.</summary>
+    /// <summary>Each row's values in their own unit, less the output's offset.</summary>
     public sealed record Number(RowStore<float> Values) : TargetColumn;
 }

@@ -158,7 +158,13 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
         {
             var truths = Enumerable
                 .Range(0, rows)
-                .Select(row => (double)target.Read(row))
+                .Select(row =>
+                    (double)(
+                        target is TargetColumn.Number number
+                            ? number.Values[row][index]
+                            : target.Read(row)
+                    )
+                )
                 .ToArray();
             if (head.Type is FeatureType.Category)
                 truths = Array.ConvertAll(truths, label => label == index ? 1.0 : 0.0);

@@ -58,7 +58,22 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             _ => graph.Node(
                 "Add",
                 [
-                    graph.Node("Mul", [Column(x), graph.Floats([], head.TargetScale)]),
+                    graph.Node(
+                        "Mul",
+                        [
+                            graph.Node(
+                                "Reshape",
+                                [
+                                    x,
+                                    graph.Integers([
+                                        -1,
+                                        .. head.Shape.Select(length => (long)length),
+                                    ]),
+                                ]
+                            ),
+                            graph.Floats([], head.TargetScale),
+                        ]
+                    ),
                     graph.Floats([], head.TargetShift),
                 ]
             ),

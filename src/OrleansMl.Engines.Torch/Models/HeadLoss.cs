@@ -136,10 +136,10 @@ internal sealed class HeadLoss : IDisposable
                 label_smoothing: head.LabelSmoothing
             ),
             LossKind.BinaryCrossEntropy => Binary(head, output.view(-1), target),
-            LossKind.MeanSquared => mse_loss(output.view(-1), target),
-            LossKind.MeanAbsolute => l1_loss(output.view(-1), target),
-            LossKind.Huber => huber_loss(output.view(-1), target, head.HuberDelta),
-            LossKind.Quantile => Quantile(target - output.view(-1), head.Share!.Value),
+            LossKind.MeanSquared => mse_loss(output.view_as(target), target),
+            LossKind.MeanAbsolute => l1_loss(output.view_as(target), target),
+            LossKind.Huber => huber_loss(output.view_as(target), target, head.HuberDelta),
+            LossKind.Quantile => Quantile(target - output.view_as(target), head.Share!.Value),
             _ => throw new NotSupportedException($"The loss {head.Loss} is unknown."),
         };
     }

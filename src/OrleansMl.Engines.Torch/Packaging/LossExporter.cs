@@ -40,6 +40,7 @@ internal sealed class LossExporter(OnnxModel model)
             Name = head.Column,
             Tensor = $"target/{datatype ?? "FP32"}/{head.Column}",
             Datatype = datatype,
+            Shape = head.Shape.Count == 0 ? null : [.. head.Shape.Select(length => (long)length)],
         };
     }
 
@@ -59,7 +60,7 @@ internal sealed class LossExporter(OnnxModel model)
                     target.Classes is null
                         ? GraphValues.TypeOf(target.Datatype ?? "FP32")
                         : DataType.Int64,
-                    []
+                    target.Shape ?? []
                 )
             );
 
@@ -178,6 +179,8 @@ internal sealed class LossExporter(OnnxModel model)
     private string ScaledTarget(HeadPlan head)
     {
         var target = TargetOf(head).Tensor;
+        if (head.Shape.Count > 0)
+            target = Flat(target);
         if (head.TargetOffset is { } offset)
             target = _graph.Cast(Apply("Sub", target, _graph.Double(offset)), DataType.Float);
         return Apply("Div", Apply("Sub", target, head.TargetShift), head.TargetScale);

@@ -90,6 +90,7 @@ internal sealed record SampleBatch(
                     (head, target) =>
                         torch
                             .tensor(target.Encoded)
+                            .view(head.Shape.Count == 0 ? [Rows] : [Rows, -1])
                             .to(head.Type is FeatureType.Category ? torch.int64 : torch.float32)
                 ),
             ]

@@ -104,6 +104,7 @@ internal static class LinearProbe
         if (
             head.Layers is not [LinearLayer]
             || present is [_]
+            || head.Shape.Count > 0
             || plan.Continuation?.Rates.Of(NameOf(head, 0), 1) == 0
         )
             return false;

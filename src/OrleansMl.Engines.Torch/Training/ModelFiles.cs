@@ -195,7 +195,14 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
                 );
                 break;
             default:
-                yield return Tensor(signature[head.Name], [prediction.Values.Length], floats);
+                yield return Tensor(
+                    signature[head.Name],
+                    [
+                        prediction.Values.Length / head.TargetWidth(),
+                        .. head.Shape.Select(length => (long)length),
+                    ],
+                    floats
+                );
                 break;
         }
     }

@@ -140,6 +140,6 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
                         : 0
                     : Math.Abs((double)values[row] - targets[row]) * head.TargetScale;
         }
-        return score;
+        return head.Shape.Count == 0 ? score : score / head.TargetWidth();
     }
 }

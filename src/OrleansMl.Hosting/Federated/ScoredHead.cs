@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
@@ -69,6 +70,14 @@ internal sealed class ScoredHead
                         [.. rows.Select(row => FlagOf(groundTruth, row))]
                     );
                 break;
+            case FeatureType.Number when _head.Shape.Count > 0:
+                metrics
+                    .Number(index)
+                    .Add(
+                        Values(outputs, _head.Name),
+                        [.. rows.SelectMany(row => VectorOf(groundTruth, row))]
+                    );
+                break;
             default:
                 metrics
                     .Number(index)
@@ -122,6 +131,15 @@ internal sealed class ScoredHead
             );
     }
 
+    private IEnumerable<float> VectorOf(ColumnBatch groundTruth, int row) =>
+        Column.Kind is ColumnKind.Vector or ColumnKind.Tensor
+        && TensorColumns.CellOf(Column, groundTruth, row) is { } cell
+        && cell.Length == _head.TargetWidth()
+            ? Enumerable.Range(0, cell.Length).Select(i => (float)cell[i])
+            : throw new InvalidInputException(
+                $"Column '{Column.Name}' must have {_head.TargetWidth()} values per row, but it is {DatasetSchemas.Describe(Column)}."
+            );
+
     private bool FlagOf(ColumnBatch groundTruth, int row)
     {
         if (Missing(groundTruth, row))
@@ -143,6 +161,7 @@ internal sealed class ScoredHead
     /// <summary>Whether a row has no value in a target column.</summary>
     public static bool Missing(ColumnBatch groundTruth, int row) =>
         (groundTruth.Missing is { } missing && missing[row])
+        || (groundTruth.Tensors is { } tensors && tensors[row] is null)
         || (groundTruth.Texts is { } texts && texts[row] is null)
         || (groundTruth.Numbers is { } numbers && double.IsNaN(numbers[row]));
 

@@ -27,7 +27,9 @@ class PredictionFrame:
         for name, value in prediction["outputs"].items():
             if self._outputs.get(name, {}).get("auxiliary"):
                 continue
-            self._values[name].append(value[0] if isinstance(value, list) and len(value) == 1 else value)
+            is_sequence = self._outputs.get(name, {}).get("shape", [])[1:2] == [-1]
+            is_single = isinstance(value, list) and len(value) == 1 and not is_sequence
+            self._values[name].append(value[0] if is_single else value)
         for label, probability in prediction.get("probabilities", {}).items():
             self._probabilities[label].append(probability)
         if "label" in prediction:

@@ -127,6 +127,7 @@ internal sealed class Import : IDisposable
             ColumnKind.Boolean => values.Booleans![row],
             ColumnKind.Text or ColumnKind.ImageFile => values.Texts![row],
             ColumnKind.Image => values.Pixels.AsSpan(row * width, width).ToArray(),
+            ColumnKind.Tensor => values.Tensors![row]?.ToString(),
             _ => values.Vectors.AsSpan(row * width, width).ToArray(),
         };
     }

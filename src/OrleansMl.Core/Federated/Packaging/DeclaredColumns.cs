@@ -265,7 +265,7 @@ internal sealed class DeclaredColumns
 
         IReadOnlyList<string> classes = type switch
         {
-            FeatureType.Number => [],
+            FeatureType.Number or FeatureType.Vector => [],
             FeatureType.Binary => ["false", "true"],
             _ => output.Classes.Count > 0 ? output.Classes : _labels,
         };
@@ -275,6 +275,7 @@ internal sealed class DeclaredColumns
         var kind = type switch
         {
             FeatureType.Number => ColumnKind.Number,
+            FeatureType.Vector => ColumnKind.Tensor,
             FeatureType.Binary => ColumnKind.Boolean,
             not FeatureType.Tags
                 when classes.All(label =>
@@ -286,8 +287,18 @@ internal sealed class DeclaredColumns
             .SelectMany(other => ModelOutputs.ReservedNames(other.Name))
             .Concat(Inputs.Select(input => input.Name));
         if (
-            !_columns.TryAdd(name, (new DatasetColumn { Name = name, Kind = kind }, classes))
-            || taken.Intersect(ModelOutputs.ReservedNames(output.Name)).Any()
+            !_columns.TryAdd(
+                name,
+                (
+                    new DatasetColumn
+                    {
+                        Name = name,
+                        Kind = kind,
+                        Shape = type is FeatureType.Vector ? ShapeOf(output, path) : [],
+                    },
+                    classes
+                )
+            ) || taken.Intersect(ModelOutputs.ReservedNames(output.Name)).Any()
         )
             _reading.ReportKey(
                 path,
@@ -304,7 +315,7 @@ internal sealed class DeclaredColumns
                 Order = type is FeatureType.Ordinal ? classes : [],
                 Loss = type switch
                 {
-                    FeatureType.Number => new NumberLoss(),
+                    FeatureType.Number or FeatureType.Vector => new NumberLoss(),
                     FeatureType.Binary or FeatureType.Tags => new BinaryLoss(),
                     _ => new CategoryLoss(),
                 },
@@ -338,9 +349,27 @@ internal sealed class DeclaredColumns
         );
     }
 
+    private IReadOnlyList<int> ShapeOf(DeclaredOutput output, string path)
+    {
+        if (output.Shape.Count > 0)
+            return output.Shape;
+
+        var served =
+            Signature.Outputs.FirstOrDefault(tensor => tensor.Name == output.Name)
+            ?? Signature.Outputs[0];
+        List<int> shape = [.. served.Shape.Skip(1).Select(length => (int)length)];
+        if (shape.Count == 0 || shape.Contains(TensorColumns.Variable))
+            _reading.ReportKey(
+                path,
+                "shape",
+                $"the model's output '{served.Name}' has no fixed shape; give the shape of one example's target."
+            );
+        return shape;
+    }
+
     private static string? FindProblem(FeatureType type, IReadOnlyList<string> classes)
     {
-        if (type is not FeatureType.Number && classes.Count < 2)
+        if (type is not (FeatureType.Number or FeatureType.Vector) && classes.Count < 2)
             return "the model has no class labels, and the cluster cannot see the devices' examples; list the classes.";
         if (
             classes.CountBy(label => label).FirstOrDefault(label => label.Value > 1).Key is

@@ -11,7 +11,7 @@ public sealed record DeclaredOutput
     [Key(
         "The type of the target. 'loss' minimizes the graph's output of this name, and 'causal_lm' trains a language model on a text column."
     )]
-    [Words("category", "ordinal", "tags", "binary", "number", "loss", "causal_lm")]
+    [Words("category", "ordinal", "tags", "binary", "number", "vector", "loss", "causal_lm")]
     public required FeatureType Type { get; init; }
 
     /// <summary>The name of the served model's output.</summary>
@@ -37,4 +37,14 @@ public sealed record DeclaredOutput
     [Count(2, 10_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Classes { get; init; } = [];
+
+    /// <summary>The dimensions of a vector target; none: those of the model's output.</summary>
+    [Key(
+        "The shape of one example's target.",
+        For = "vector",
+        Unset = "the shape of the model's output"
+    )]
+    [Count(1, 8)]
+    [Range(1, 1_000_000)]
+    public IReadOnlyList<int> Shape { get; init; } = [];
 }

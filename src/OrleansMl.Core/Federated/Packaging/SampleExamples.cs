@@ -89,16 +89,18 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         }
 
         var (first, datatype) = (sharing[0], target.Datatype ?? "FP32");
-        var values = Each(row =>
-            Round(
-                (first.TargetOffset ?? 0)
-                    + first.TargetShift
-                    + (2 * Math.Sin(1 + (2 * row)) * first.TargetScale),
-                datatype
-            )
+        var values = Each(
+            row =>
+                Round(
+                    (first.TargetOffset ?? 0)
+                        + first.TargetShift
+                        + (2 * Math.Sin(1 + (2 * row)) * first.TargetScale),
+                    datatype
+                ),
+            head.TargetWidth()
         );
         return new(
-            [Tensor(target.Tensor, datatype, [], values)],
+            [Tensor(target.Tensor, datatype, target.Shape ?? [], values)],
             Array.ConvertAll(
                 values,
                 value =>

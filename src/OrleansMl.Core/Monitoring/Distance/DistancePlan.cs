@@ -76,7 +76,7 @@ public sealed record DistancePlan(
         }
         if (leftOut.Count > 0)
             problems.Add(
-                $"Out-of-distribution detection ignores dates, optional inputs and inputs that the reference dataset lacks. Ignored inputs: {ImportedColumns.Quote(leftOut)}."
+                $"Out-of-distribution detection ignores dates, tensors, optional inputs and inputs that the reference dataset lacks. Ignored inputs: {ImportedColumns.Quote(leftOut)}."
             );
         return new DistancePlan(reference, policy.ReferenceSplit, inputs, wanted.FalsePositiveRate);
     }
@@ -84,6 +84,6 @@ public sealed record DistancePlan(
     // Live dates are always later than those of the reference.
     private static bool IsComparable(TensorSignature input, DatasetColumn column) =>
         !input.Optional
-        && column.Kind is not ColumnKind.Date
+        && column.Kind is not (ColumnKind.Date or ColumnKind.Tensor)
         && (input.Datatype != TensorDatatypes.Bytes || column.Shape.Count == 0);
 }

@@ -24,6 +24,9 @@ public sealed record PredictedValue
     /// <summary>The predicted number, or null for classification.</summary>
     public double? Number { get; init; }
 
+    /// <summary>The values of a vector output, which only comparisons read; otherwise empty.</summary>
+    internal ReadOnlyMemory<double> Vector { get; init; }
+
     /// <summary>Returns the model's spelling of a true label, or the label itself if it matches no class.</summary>
     public string MatchClass(string label) => ClassSpelling.Match(this, label);
 }

@@ -33,6 +33,10 @@ internal sealed record ReportTarget(
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";
+        if (outputs.Any(output => output.Type is FeatureType.Vector))
+            return "reports do not support vector targets";
+        if (ConfigOf(version)?.Inputs.Any(input => input.Type is FeatureType.Tensor) is true)
+            return "reports do not support tensor inputs";
         var isEmbedding =
             outputs.Count == 0
                 ? Encoders.OnlyEmbeds(version.Signature)

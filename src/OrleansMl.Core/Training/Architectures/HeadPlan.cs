@@ -44,6 +44,9 @@ public sealed record HeadPlan
     /// <summary>The loss inside an imported graph, whose statistics are the head's output; null for a head that predicts.</summary>
     public Objective? Objective { get; init; }
 
+    /// <summary>Number: the dimensions of a target with several values per row, whose loss and metrics are means over all of them; otherwise empty.</summary>
+    public IReadOnlyList<int> Shape { get; init; } = [];
+
     /// <summary>Category: the labels by class index, as text. Binary: empty.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
@@ -94,6 +97,9 @@ public sealed record HeadPlan
 
     /// <summary>Returns whether the head predicts one value of its column per row, which training compares with the true one.</summary>
     public bool HasTarget() => Type is not FeatureType.Representation && Objective is null;
+
+    /// <summary>Returns the number of target values per row.</summary>
+    public int TargetWidth() => Shape.Aggregate(1, (product, length) => product * length);
 
     /// <summary>Returns the labels by class index: <see cref="Classes"/>, or <c>false</c> and <c>true</c> for a binary output.</summary>
     public IReadOnlyList<string> Labels() =>

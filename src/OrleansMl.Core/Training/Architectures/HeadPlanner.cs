@@ -31,7 +31,11 @@ internal static class HeadPlanner
     {
         if (output.Type is FeatureType.Representation)
             return Representation(output, width);
-        var column = columns.Find(output.Column, output.Type, path);
+        var column = columns.Find(
+            output.Column,
+            output.Type is FeatureType.Vector ? FeatureType.Tensor : output.Type,
+            path
+        );
         if (column is null)
             return null;
         var head = new HeadPlan
@@ -58,6 +62,7 @@ internal static class HeadPlanner
                 [.. fixedClasses ?? Classes(column, then)]
             ),
             FeatureType.Binary => Binary(head, output, column),
+            FeatureType.Vector => Vector(head, output, column, width, then),
             _ => Number(head, output, column, then),
         };
         return planned is null ? null : ThresholdPlanner.Plan(planned, output, column, then);
@@ -218,6 +223,30 @@ internal static class HeadPlanner
             // Without scaling the shift is 0, and the offset alone centers the target.
             TargetShift = scaling.Shift == 0 ? 0 : (float)(scaling.Shift - (offset ?? 0)),
             TargetScale = scaling.FiniteScale,
+        };
+    }
+
+    private static HeadPlan? Vector(
+        HeadPlan head,
+        OutputFeatureConfig output,
+        PlannedColumn column,
+        int width,
+        HeadPlan? then
+    )
+    {
+        if (column.Column.Shape.Any(length => length < 0))
+            return column.Reject<HeadPlan>(
+                "column",
+                $"a target must have one shape in all rows, but '{column.Name}' is {Datasets.DatasetSchemas.Describe(column.Column)}. For targets of varying length, let the model compute its loss (type: loss)."
+            );
+
+        head = head with { Type = FeatureType.Number, Shape = column.Column.Shape };
+        var scaling = Scaling.Of(column.Train, output.Preprocessing.Scaling);
+        return head with
+        {
+            Layers = [new LinearLayer(width, head.TargetWidth())],
+            TargetShift = then?.TargetShift ?? (float)scaling.Shift,
+            TargetScale = then?.TargetScale ?? scaling.FiniteScale,
         };
     }
 

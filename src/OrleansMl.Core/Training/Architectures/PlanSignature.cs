@@ -77,7 +77,7 @@ public static class PlanSignature
             {
                 FeatureType.Category => "classification",
                 FeatureType.Binary => "binary",
-                FeatureType.Number => "regression",
+                FeatureType.Number when plan.Heads[0].Shape.Count == 0 => "regression",
                 _ => "unknown",
             },
         };
@@ -191,7 +191,11 @@ public static class PlanSignature
             ],
             FeatureType.Number =>
             [
-                Tensor(head.Name, head.TargetOffset is null ? "FP32" : "FP64", -1),
+                Tensor(
+                    head.Name,
+                    head.TargetOffset is null ? "FP32" : "FP64",
+                    [-1, .. head.Shape.Select(length => (long)length)]
+                ),
             ],
             FeatureType.Representation => [Tensor(head.Name, "FP32", -1, width)],
             _ => throw new NotSupportedException(

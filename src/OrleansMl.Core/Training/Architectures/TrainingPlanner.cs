@@ -206,6 +206,16 @@ public static class TrainingPlanner
             .. config.Outputs.Select(output => output.Name),
             .. start?.Plan.Heads.Select(head => head.Name) ?? [],
         ]);
+        foreach (
+            var (i, _) in config
+                .Outputs.Index()
+                .Where(output => output.Item.Type is FeatureType.Vector)
+        )
+            reading.ReportKey(
+                $"output_features[{i}].type",
+                "a vector target needs an imported model (start_from); for other models, give each value its own column and output."
+            );
+
         var heads = config
             .Outputs.SelectMany(
                 (output, i) =>

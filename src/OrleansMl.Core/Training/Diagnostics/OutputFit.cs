@@ -38,7 +38,7 @@ internal sealed record OutputFit(
     /// <summary>The loss that is compared with the baseline's.</summary>
     public string LossMetric => IsNumber ? MetricNames.MeanAbsoluteError : MetricNames.LogLoss;
 
-    /// <summary>Lists the outputs whose scores can be compared with guessing; quantiles, tags and representations cannot.</summary>
+    /// <summary>Lists the outputs whose scores can be compared with guessing; quantiles, vectors, tags and representations cannot.</summary>
     public static IEnumerable<(int Index, OutputFit Fit)> Of(
         ModelPlan model,
         IReadOnlyList<Evaluation> evaluations
@@ -52,7 +52,7 @@ internal sealed record OutputFit(
             .MaxBy(scores => scores.Examples);
         foreach (var (index, head) in model.Heads.Index())
         {
-            if (head.HasTarget() && head is { Share: null, Tag: null })
+            if (head.HasTarget() && head is { Share: null, Tag: null, Shape.Count: 0 })
                 yield return (
                     index,
                     new OutputFit(

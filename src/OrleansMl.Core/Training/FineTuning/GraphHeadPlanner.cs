@@ -90,6 +90,21 @@ internal sealed class GraphHeadPlanner(
         if (IsEmbedding(tensor))
             return [];
 
+        if (output.Type is FeatureType.Vector)
+            return readouts.Values(tensor, heads[0].Shape) is { } values
+                ? new()
+                {
+                    [heads[0].Name] = (
+                        heads[0] with
+                        {
+                            TargetShift = 0,
+                            TargetScale = 1,
+                        },
+                        GraphHead.Of(values)
+                    ),
+                }
+                : [];
+
         var logits =
             output.Type is FeatureType.Number
                 ? tensor
@@ -180,6 +195,7 @@ internal sealed class GraphHeadPlanner(
             var head = heads.FirstOrDefault(now =>
                 (now.Column == then.Column || now.Name == then.Name)
                 && (now.Type, now.Tag?.Value, now.Share) == (then.Type, then.Tag?.Value, then.Share)
+                && now.Shape.SequenceEqual(then.Shape)
             );
             if (head is not null && (From.Cut is null || From.Cut == earlier.Cut))
                 offers.TryAdd(head.Name, (then with { Name = head.Name }, scores));
@@ -236,7 +252,10 @@ internal sealed class GraphHeadPlanner(
         if (FeaturesOf(tensor) is not { } features)
             return null;
 
-        var layer = new LinearLayer(features.Width, Math.Max(1, head.Classes.Count));
+        var layer = new LinearLayer(
+            features.Width,
+            Math.Max(head.TargetWidth(), head.Classes.Count)
+        );
         return new PlannedHead(head with { Layers = [layer] }, GraphHead.Of(features), Then: null);
     }
 

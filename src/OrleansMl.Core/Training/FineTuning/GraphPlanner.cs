@@ -165,6 +165,11 @@ internal static class GraphPlanner
                     $"output_features[{i}].type",
                     "an imported graph needs labels; self-supervised training is available only for configured networks."
                 );
+            if (output.Type is FeatureType.Vector && config is not { Online: null, Privacy: null })
+                reading.ReportKey(
+                    $"output_features[{i}].type",
+                    "online and differentially private training do not support vector targets."
+                );
             if (output.Type is FeatureType.Ordinal && source.Model.Opset < OrdinalOpset)
                 reading.ReportKey(
                     $"output_features[{i}].type",

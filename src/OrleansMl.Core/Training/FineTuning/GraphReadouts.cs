@@ -29,6 +29,13 @@ internal sealed class GraphReadouts(
             : null;
     }
 
+    /// <summary>Returns a tensor as the values of a target; null unless it has the target's shape or the target is flat.</summary>
+    public GraphReadout? Values(string tensor, IReadOnlyList<int> target) =>
+        (Declared(tensor) ?? Measure(tensor) ?? Open(tensor)) is { } shape
+        && RowShapes.Fit(shape, target) is { } fitted
+            ? new GraphReadout(tensor, GraphPooling.Flatten, WidthOf(fitted))
+            : null;
+
     /// <summary>Returns a tensor as the features of a new head; null when errors were reported.</summary>
     public GraphReadout? Features(string tensor, GraphPooling pooling)
     {

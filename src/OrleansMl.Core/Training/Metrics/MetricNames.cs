@@ -146,7 +146,7 @@ public static class MetricNames
     public static string ScoreOf(FeatureType output) =>
         output switch
         {
-            FeatureType.Number => R2,
+            FeatureType.Number or FeatureType.Vector => R2,
             FeatureType.Representation => Matched,
             FeatureType.Loss or FeatureType.CausalLm => Loss,
             _ => Accuracy,

@@ -39,7 +39,8 @@ public sealed class ModelMetrics
                         FeatureType.Binary => new BinaryMetrics(),
                         FeatureType.Number => new NumberMetrics(
                             _baselines.ElementAtOrDefault(i),
-                            h.Share
+                            h.Share,
+                            h.TargetWidth()
                         ),
                         FeatureType.Representation => new MatchMetrics(),
                         _ when h.Objective is { } objective => new ObjectiveMetrics(objective),
@@ -186,7 +187,7 @@ public sealed class ModelMetrics
         };
     }
 
-    /// <summary>Adds 95% confidence intervals to an evaluation of these rows. Single tags get none.</summary>
+    /// <summary>Adds 95% confidence intervals to an evaluation of these rows. Single tags and vectors get none.</summary>
     /// <param name="evaluation">The reported metrics.</param>
     /// <param name="dependence">How the rows depend on each other, in the order in which they were added.</param>
     public Evaluation WithIntervals(Evaluation evaluation, RowDependence dependence)
@@ -195,7 +196,7 @@ public sealed class ModelMetrics
         var estimator = new MetricIntervals(dependence);
         var intervals = Enumerable
             .Range(0, _heads.Count)
-            .Where(i => _heads[i].Tag is null && _metrics[i] is OutputMetrics)
+            .Where(i => _heads[i] is { Tag: null, Shape.Count: 0 } && _metrics[i] is OutputMetrics)
             .SelectMany(i =>
                 ((OutputMetrics)_metrics[i]).ComputeIntervals(
                     estimator,
@@ -242,6 +243,7 @@ public sealed class ModelMetrics
             {
                 BaselineValue = _baselines[head].Mean + offset,
                 Quantile = _heads[head].Share,
+                BaselineValues = _baselines[head].Means is [_, ..] means ? means : null,
                 PredictedMean = predictions.Mean + offset,
                 PredictedQuantiles =
                 [

@@ -5,8 +5,12 @@ namespace OrleansMl.Core.Training.Metrics;
 /// <summary>Scores a number output, a batch at a time. Not thread-safe.</summary>
 /// <param name="baseline">The optional baseline to compare with.</param>
 /// <param name="share">The target quantile, for quantile regression.</param>
-public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share = null)
-    : OutputMetrics
+/// <param name="width">The values per row, which are added one after another. Metrics are computed over all values.</param>
+public sealed class NumberMetrics(
+    OutputBaseline? baseline = null,
+    float? share = null,
+    int width = 1
+) : OutputMetrics
 {
     private double _pinballLoss;
     private double _constantPinballLoss;
@@ -21,7 +25,11 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     private double _gain;
     private double _gainSpread;
 
-    public long Total { get; private set; }
+    private double _rowGain;
+    private long _values;
+
+    /// <summary>The number of rows.</summary>
+    public long Total => _values / width;
 
     internal NumberPredictions Predictions { get; } = new(share);
 
@@ -39,7 +47,7 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
             Add(predictions[row], targets[row]);
     }
 
-    /// <summary>Adds one row.</summary>
+    /// <summary>Adds one value.</summary>
     public void Add(double predicted, double target)
     {
         var error = predicted - target;
@@ -52,13 +60,14 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
             _covered += error >= 0 ? 1 : 0;
         }
         // Welford's update: the spread around the mean without the cancellation of Σy² − n·mean².
-        Total++;
+        var position = (int)(_values++ % width);
         var before = target - _mean;
-        _mean += before / Total;
+        _mean += before / _values;
         _spread += before * (target - _mean);
         if (baseline is null)
             return;
-        var constant = baseline.Mean - target;
+        var constant =
+            (baseline.Means.Count == width ? baseline.Means[position] : baseline.Mean) - target;
         _constantAbsolute += Math.Abs(constant);
         _constantSquared += constant * constant;
         var gain = (constant * constant) - (error * error);
@@ -68,6 +77,12 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
             _constantPinballLoss += PinballLoss(constant, below);
             _constantCovered += constant >= 0 ? 1 : 0;
         }
+
+        // The values of one row are not independent, so rows are the unit of the significance test.
+        _rowGain += gain;
+        if (position < width - 1)
+            return;
+        (gain, _rowGain) = (_rowGain / width, 0);
         var beforeGain = gain - _gain;
         _gain += beforeGain / Total;
         _gainSpread += beforeGain * (gain - _gain);
@@ -112,13 +127,13 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
             return [];
         var metrics = new Dictionary<string, double>
         {
-            [MetricNames.MeanAbsoluteError] = absolute / Total,
-            [MetricNames.RootMeanSquaredError] = Math.Sqrt(squared / Total),
+            [MetricNames.MeanAbsoluteError] = absolute / _values,
+            [MetricNames.RootMeanSquaredError] = Math.Sqrt(squared / _values),
         };
         if (share is not null)
         {
-            metrics[MetricNames.Pinball] = missed / Total;
-            metrics[MetricNames.Covered] = (double)covered / Total;
+            metrics[MetricNames.Pinball] = missed / _values;
+            metrics[MetricNames.Covered] = (double)covered / _values;
         }
         if (_spread > 0)
             metrics[MetricNames.R2] = 1 - (squared / _spread);

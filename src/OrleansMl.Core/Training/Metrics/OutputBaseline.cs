@@ -16,6 +16,9 @@ public sealed record OutputBaseline
     /// <summary>Number: the training rows' mean, or the quantile that is predicted, in the target's own unit.</summary>
     public double Mean { get; private init; }
 
+    /// <summary>For a target with several values per row, <see cref="Mean"/> for each position; otherwise empty.</summary>
+    public IReadOnlyList<double> Means { get; private init; } = [];
+
     /// <summary>The majority class (the first on ties).</summary>
     public int MostFrequent { get; private init; }
 
@@ -36,10 +39,15 @@ public sealed record OutputBaseline
     /// <summary>Creates the baseline of a numeric output.</summary>
     public static OutputBaseline OfMean(double mean) => new() { Mean = mean };
 
+    /// <summary>Creates the baseline of a numeric output from its constant for each position.</summary>
+    public static OutputBaseline OfMeans(IReadOnlyList<double> means) =>
+        means is [var only] ? OfMean(only) : new() { Mean = means.Average(), Means = means };
+
     /// <summary>The baseline that was stored with a version; null when the summary has none.</summary>
     public static OutputBaseline? Of(OutputSummary? summary) =>
         summary switch
         {
+            { BaselineValues: { } values } => OfMeans(values),
             { BaselineValue: { } value } => OfMean(value),
             { TrainingCounts.Count: > 0 } => OfClasses(summary.TrainingCounts),
             _ => null,

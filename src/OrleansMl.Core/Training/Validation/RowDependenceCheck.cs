@@ -61,7 +61,7 @@ public sealed partial class RowDependenceCheck
         _heads =
         [
             .. model
-                .Heads.Where(head => head.HasTarget())
+                .Heads.Where(head => head.HasTarget() && head.Shape.Count == 0)
                 .DistinctBy(head => head.Column)
                 .Take(MaxColumns),
         ];

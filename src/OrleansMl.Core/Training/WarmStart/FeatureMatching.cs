@@ -128,7 +128,12 @@ internal static class FeatureMatching
         new(
             output.Name,
             output.Column,
-            output.Type is FeatureType.Ordinal ? FeatureType.Category : output.Type,
+            output.Type switch
+            {
+                FeatureType.Ordinal => FeatureType.Category,
+                FeatureType.Vector => FeatureType.Number,
+                var type => type,
+            },
             output.Loss.Kind is LossKind.Quantile ? (float)output.Loss.Share : null
         );
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Files;
@@ -33,7 +34,16 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             for (var i = 0; i < inputs.Truths.Count; i++)
             {
                 writer.WritePropertyName(inputs.Truths[i].Output.Name);
-                WriteGroundTruth(writer, answers.Batch.Columns[inputs.True + i], row);
+                var (column, values) = (
+                    inputs.Truths[i].Column,
+                    answers.Batch.Columns[inputs.True + i]
+                );
+                if (column.Shape.Count > 0)
+                    writer.WriteRawValue(
+                        TensorColumns.CellOf(column, values, row)?.ToString() ?? "null"
+                    );
+                else
+                    WriteGroundTruth(writer, values, row);
             }
             writer.WriteEndObject();
             if (predictions is not null && answer >= 0)

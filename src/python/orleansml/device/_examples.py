@@ -99,7 +99,7 @@ class ExampleEncoder:
         datatype = column.get("datatype") or "FP32"
         dtype = np.dtype(_DTYPES.get(datatype, datatype.lower()))
         if "type" not in column:
-            return {column["tensor"]: _tensor(value, dtype, [], is_optional=False)}
+            return {column["tensor"]: _tensor(value, dtype, column.get("shape") or [], is_optional=False)}
         if column.get("date") and not _is_missing(value):
             value = _microseconds(value)
         if column["type"] == "text":

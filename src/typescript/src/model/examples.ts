@@ -47,7 +47,9 @@ export function countExamples(examples: Examples): number {
     return examples.length;
 }
 
-export function readTensor(input: TensorInput, value: Value, reject: Reject): Tensor {
+type TensorType = Pick<TensorInput, "datatype" | "shape"> & Partial<TensorInput>;
+
+export function readTensor(input: TensorType, value: Value, reject: Reject): Tensor {
     const { datatype, shape, optional } = input;
     // An absent column is more likely a misspelling than a missing value.
     if (value === undefined && optional) reject("a value, or null if it is missing", describe(value));
@@ -76,7 +78,8 @@ export function readTensor(input: TensorInput, value: Value, reject: Reject): Te
     return createTensor(datatype, dims, elements);
 }
 
-export function readTarget({ classes, datatype }: Target, value: Value, reject: Reject): Tensor {
+export function readTarget({ classes, datatype, shape }: Target, value: Value, reject: Reject): Tensor {
+    if (shape) return readTensor({ datatype: datatype ?? "FP32", shape }, value, reject);
     if (!classes) return createTensor(datatype ?? "FP32", [], [elementReader(datatype ?? "FP32", reject)(value)]);
 
     let index = isScalar(value) ? classes.indexOf(String(value)) : -1;

@@ -136,6 +136,7 @@ export interface Target {
     tensor: string;
     datatype?: string;
     classes?: string[];
+    shape?: number[];
 }
 
 export interface Manifest {

@@ -18,6 +18,7 @@ public sealed record OutputFeatureConfig
         "tags",
         "binary",
         "number",
+        "vector",
         "representation",
         "loss",
         "causal_lm"
@@ -64,12 +65,12 @@ public sealed record OutputFeatureConfig
     [Key(Minimized, For = "ordinal", As = typeof(CategoryLoss))]
     [Key(Minimized, For = "tags", As = typeof(BinaryLoss))]
     [Key(Minimized, For = "binary", As = typeof(BinaryLoss))]
-    [Key(Minimized, For = "number", As = typeof(NumberLoss))]
+    [Key(Minimized, For = "number vector", As = typeof(NumberLoss))]
     [Key(Minimized, For = "representation", As = typeof(RepresentationLoss))]
     public LossConfig Loss { get; init; } = new NumberLoss();
 
     /// <summary>Number: the target scaling. Tags: the tag vocabulary settings.</summary>
-    [Key("How the target is scaled.", For = "number", As = typeof(TargetPreprocessing))]
+    [Key("How the target is scaled.", For = "number vector", As = typeof(TargetPreprocessing))]
     [Key("Which tags are predicted.", For = "tags", As = typeof(TagPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } = new();
 
