@@ -5,6 +5,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;

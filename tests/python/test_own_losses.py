@@ -109,9 +109,7 @@ def labels(client):
     random, names = np.random.default_rng(0), ["input_ids", "labels"]
     ids = [random.integers(0, len(WORDS), length) for length in random.integers(4, 8, ROWS)]
     rows = pd.DataFrame({"input_ids": ids, "labels": [np.where(row < 2, -100, row) for row in ids]})
-    task = own_loss(client, "loss-labels", language_model(), rows, *names)
-    task.job_keys = {"input_features": [{"name": name, "type": "tensor"} for name in names]}
-    return task
+    return own_loss(client, "loss-labels", language_model(), rows, *names)
 
 
 @pytest.fixture(scope="module")

@@ -3,16 +3,23 @@
 import copy
 import io
 import json
+import os
+import subprocess
 
+import javascript_devices
 import numpy as np
 import pandas as pd
 import pyarrow.parquet as pq
 import pytest
 import torch
+from federated_jobs import enrolment_token, snapshot, submit
+from silos import ROOT
+from test_devices import run_together
 from torch import nn
 from torch.nn.utils.rnn import pad_sequence
 
 import orleansml
+from orleansml.device import Device
 
 pytestmark = pytest.mark.filterwarnings("ignore::orleansml.TrainingWarning")
 
@@ -38,6 +45,21 @@ class Hashed(nn.Module):
         mask = (ids != -1).unsqueeze(2)
         hidden = torch.tanh(self.table(ids % 101) + self.frame(frames)) * mask
         return self.head(hidden.sum(1) / mask.sum(1))
+
+
+class Tagger(nn.Module):
+    """Returns the mean loss over a batch's positions, so that a batch cannot be split by length."""
+
+    def __init__(self):
+        super().__init__()
+        self.head = nn.Linear(3, 2)
+
+    def forward(self, frames, tags):
+        logits = self.head(frames)
+        return {
+            "loss": nn.functional.cross_entropy(logits.flatten(0, 1), tags.flatten(), ignore_index=-1),
+            "logits": logits,
+        }
 
 
 class Forecaster(nn.Module):
@@ -87,6 +109,15 @@ def descend(module, loss):
         loss(trained).backward()
         optimizer.step()
     return trained
+
+
+def simulate(silo, folder, name, data, model, **sections):
+    """Trains one round on one .NET device, and returns the version."""
+    job = {"name": name, "cohort": {"size": 1, "quorum": 1, "overprovision": 1}, "stop": {"rounds": 1}}
+    (folder / "job.yaml").write_text(json.dumps(job | sections | {"model": model | {"register_as": name}}))
+    (folder / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 1, "data": data}))
+    silo.oml("fl", "simulate", folder / "simulation.yaml")
+    return f"{name}@1"
 
 
 def assert_same_weights(client, version, module, expected):
@@ -228,12 +259,46 @@ def test_devices_train_a_vector_target_from_ragged_examples(client, silo, foreca
     _, expected, _ = forecast
     work = {"steps": STEPS, "batch": 0, "learning_rate": LEARNING_RATE, "max_examples": 100}
     model = {"start": "forecaster", "output_features": [{"name": "future", "type": "vector"}]}
-    sections = {"cohort": {"size": 1, "quorum": 1, "overprovision": 1}, "stop": {"rounds": 1}, "work": work}
-    job = {"name": "simulated", "model": model | {"register_as": "simulated"}} | sections
     data = {"type": "dataset", "name": "series", "split": "train", "inputs": ["frames"], "target": "future"}
-    (tmp_path / "job.yaml").write_text(json.dumps(job | {"evaluation": {"dataset": "series", "split": "train"}}))
-    (tmp_path / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 1, "data": data}))
+    evaluation = {"dataset": "series", "split": "train"}
 
-    silo.oml("fl", "simulate", tmp_path / "simulation.yaml")
+    version = simulate(silo, tmp_path, "simulated", data, model=model, work=work, evaluation=evaluation)
 
-    assert_same_weights(client, "simulated@1", Forecaster(), expected)
+    assert_same_weights(client, version, Forecaster(), expected)
+
+
+def test_all_device_sdks_pad_for_a_batch_loss_only_with_a_value_that_it_ignores(client, silo, tmp_path):
+    torch.manual_seed(0)
+    module, rows = Tagger(), sequences(12)[["frames"]]
+    rows["tags"] = [(frames[:, 0] > 0).astype(np.int64) for frames in rows.frames]
+    inputs = {"frames": padded(rows.frames), "tags": padded(rows.tags, -1)}
+    client.deploy(module, "tagger", inputs, dynamic_length=True)
+    client.import_dataset("tagged", rows, validation=0, test=0)
+    expected = descend(module, lambda model: model(**inputs)["loss"])
+    work = {"steps": STEPS, "batch": 0, "learning_rate": LEARNING_RATE, "max_examples": 100}
+    model = {"start": "tagger", "output_features": [{"name": "loss", "type": "loss"}]}
+    ignored = model | {"input_features": [{"name": "tags", "type": "tensor", "pad_value": -1}]}
+
+    submit(silo, silo.key, "unpadded", 1, 1, model=model | {"register_as": "unpadded"}, work=work)
+    assert "so the examples of a batch must have equal shapes" in json.dumps(snapshot(silo, "unpadded"))
+
+    # Both devices have all rows, so their average equals either result.
+    submit(silo, silo.key, "tags", 2, 1, model=ignored | {"register_as": "tags"}, work=work)
+    token, examples = enrolment_token(silo, "default"), tmp_path / "examples.json"
+    rows.map(np.ndarray.tolist).to_json(examples, orient="records")
+    app = (ROOT / "examples/federated-node/device.mjs").read_text()
+    command = ["node", "--input-type=module", "--eval", app, "device", silo.url, "tags", examples, tmp_path / "node"]
+    environment = os.environ | {"OML_ENROLMENT_TOKEN": token}
+    with subprocess.Popen(command, cwd=javascript_devices.build(), env=environment, stdout=subprocess.DEVNULL) as node:
+        device = Device(silo.url, "tags", tmp_path / "python", enrolment_token=token, threads=1)
+        device.examples = rows
+        try:
+            run_together(device.run)
+        finally:
+            node.kill()
+    assert_same_weights(client, "tags@1", Tagger(), expected)
+
+    data = {"type": "dataset", "name": "tagged", "split": "train", "inputs": ["frames"], "target": "tags"}
+    assert_same_weights(
+        client, simulate(silo, tmp_path, "tags-simulated", data, model=ignored, work=work), Tagger(), expected
+    )

@@ -82,6 +82,10 @@ internal sealed class BoundGraph : IDisposable
     public EncodedRow Encode(IReadOnlyDictionary<string, object?> example, int index) =>
         new(index, Array.ConvertAll(_columns, column => column.Encode(example, index)));
 
+    /// <summary>Returns the rows with their tensors padded as the manifest says.</summary>
+    public List<EncodedRow> Pad(IReadOnlyList<EncodedRow> rows) =>
+        TensorPadding.Pad(_columns, rows);
+
     /// <summary>Groups rows that can run together. With <paramref name="byLength"/>, short texts run separately where that saves padding.</summary>
     public IEnumerable<EncodedRow[]> Split(IReadOnlyList<EncodedRow> rows, bool byLength = true)
     {

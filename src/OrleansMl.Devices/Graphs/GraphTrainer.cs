@@ -86,11 +86,11 @@ internal sealed class GraphTrainer(
     }
 
     private static EncodedRow[] Whole(BoundGraph graph, List<EncodedRow> rows) =>
-        graph.Split(rows, byLength: false).ToList() switch
+        graph.Split(graph.Pad(rows), byLength: false).ToList() switch
         {
             [var whole] => whole,
             var groups => throw new InvalidInputException(
-                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them, or declare the inputs with type: tensor in the job."
+                $"The model's loss is computed for a whole batch, but the examples {groups[0][0].Index} and {groups[1][0].Index} have different shapes. Pad them, or set the inputs' pad_value in the job."
             ),
         };
 

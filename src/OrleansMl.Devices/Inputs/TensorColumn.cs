@@ -10,6 +10,8 @@ internal sealed class TensorColumn(DeviceInput input)
 {
     private readonly long[] _shape = [.. input.Shape ?? []];
 
+    public DeviceInput Input => input;
+
     /// <summary>The number of elements if each variable dimension is 1.</summary>
     private long Size => _shape.Aggregate(1L, (size, length) => size * Math.Abs(length));
 

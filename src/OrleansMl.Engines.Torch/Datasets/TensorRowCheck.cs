@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 

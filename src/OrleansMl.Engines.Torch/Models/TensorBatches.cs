@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;
 
@@ -48,6 +49,31 @@ internal static class TensorBatches
         foreach (var (input, rows) in plan.Graph.Inputs.Zip(GraphFeed.Split(plan, copy)))
         foreach (var (axis, length) in (input.Layout?.MaxShape ?? []).Index())
             rows.select(1, axis).fill_(length);
+        return copy;
+    }
+
+    /// <summary>Returns a copy of a one-row batch in which each variable dimension has half its length.</summary>
+    public static Batch Halve(ModelPlan plan, Batch row)
+    {
+        var copy = row with { Features = [.. row.Features.Select(feature => feature.clone())] };
+        foreach (var (input, values) in plan.Graph!.Inputs.Zip(GraphFeed.Split(plan, copy)))
+        {
+            if (input.Layout is not { IsRagged: true, HasLargeIntegers: false } layout)
+                continue;
+
+            var elements = values[0]
+                .narrow(0, layout.MaxShape.Count, layout.Width - layout.MaxShape.Count)
+                .view([.. input.RowShape]);
+            foreach (
+                var (axis, length) in layout
+                    .MaxShape.Index()
+                    .Where(axis => input.Tensor.Shape[axis.Index + 1] < 0)
+            )
+            {
+                values.select(1, axis).fill_(length - (length / 2));
+                elements.narrow(axis, length - (length / 2), length / 2).fill_(layout.PadValue);
+            }
+        }
         return copy;
     }
 }

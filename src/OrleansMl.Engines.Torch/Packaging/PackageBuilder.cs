@@ -160,12 +160,18 @@ internal sealed class PackageBuilder
                 rows
             );
 
-        return Complete(
+        var (manifest, notes) = DevicePadding.Apply(
             Describe(training, evaluation, inference, features),
+            _plan.Model,
+            () => _reference.IgnoresPadding(batch)
+        );
+        var package = Complete(
+            manifest,
             [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()],
             start,
             bytesPerExample
         );
+        return package with { Notes = [.. package.Notes, .. notes] };
     }
 
     private DeviceManifest Describe(
@@ -191,12 +197,7 @@ internal sealed class PackageBuilder
             Frozen = _frozen.Files,
             Parameters = _plan.Parameters,
             Statistics = _plan.Statistics,
-            Inputs =
-            [
-                .. _forward
-                    .Columns.Select(column => hasBatchLoss ? WithPadding(column) : column)
-                    .Select(WithTokenizer),
-            ],
+            Inputs = [.. _forward.Columns.Select(WithTokenizer)],
             Targets =
             [
                 .. _plan
@@ -278,15 +279,6 @@ internal sealed class PackageBuilder
                     .ToDictionary(output => inputs[output.Key], output => output.Value),
             };
     }
-
-    /// <summary>Devices run examples of different shapes separately, which a batch loss does not allow.</summary>
-    private static ExampleColumn WithPadding(ExampleColumn column) =>
-        column is { Fills.Layout: { IsRagged: true } layout, Input.Shape: [-1] }
-            ? column with
-            {
-                Input = column.Input with { PadValue = layout.PadValue },
-            }
-            : column;
 
     private DeviceInput WithTokenizer(ExampleColumn column) =>
         column.Tokenizer is { Json: var json }

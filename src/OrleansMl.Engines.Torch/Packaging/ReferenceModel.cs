@@ -107,6 +107,21 @@ internal sealed class ReferenceModel : IDisposable
         return outputs;
     }
 
+    /// <summary>Returns whether a short example has the same result alone and padded.</summary>
+    public bool IgnoresPadding(SampleBatch examples)
+    {
+        using var scope = torch.NewDisposeScope();
+        using var noGradient = torch.no_grad();
+        var row = TensorBatches.Halve(_plan.Model, examples.ToTorch(_plan.Model).Slice(0, 1));
+        return _model
+            .Combine(row, training: false)
+            .allclose(
+                _model.Combine(TensorBatches.PadToLongest(_plan.Model, row), training: false),
+                rtol: 1e-3,
+                atol: 1e-5
+            );
+    }
+
     public void Dispose() => _model.Dispose();
 
     // Pretrained encoders keep their statistics, so their training mode would only add dropout.

@@ -63,7 +63,7 @@ internal static class ImportedTable
                 output.Shape is [_, var width] && width == signature.ClassLabels.Count
             )
             ?? throw new InvalidInputException(
-                $"target: none of the model's outputs can be compared with the column '{target}'. Expected an output with one value per row. If the model returns one score per class, pass the class names with --labels."
+                $"target: none of the model's outputs can be compared with the column '{target}'. Expected an output with one value per row. If the model returns one score per class, pass the class names with --labels. For a vector target, omit the target, and name its column when you train."
             );
         return signature with
         {

@@ -33,6 +33,12 @@ public sealed record DeviceInput
     /// <summary>For tensors: whether the value is a date, which the graph takes as INT64 microseconds since 1970-01-01 UTC.</summary>
     public bool Date { get; init; }
 
+    /// <summary>For tensors: the value that pads each dimension to the batch's longest example in training and evaluation, or null. Requires format 3.</summary>
+    public double? PadValue { get; init; }
+
+    /// <summary>With <see cref="PadValue"/>: a name for each dimension, or an empty string. Dimensions of one name must be equal in an example.</summary>
+    public IReadOnlyList<string>? Dimensions { get; init; }
+
     /// <summary>For text: a Hugging Face <c>tokenizer.json</c>.</summary>
     public DeviceFile? Tokenizer { get; init; }
 
@@ -68,7 +74,4 @@ public sealed record DeviceInput
 
     /// <summary>True if only the loss reads the column, so that predictions do not need it. Requires format 3.</summary>
     public bool? LossOnly { get; init; }
-
-    /// <summary>For tensors of the shape [-1] in a job with a batch loss: the value that pads them to the batch's longest in training and evaluation.</summary>
-    public double? PadValue { get; init; }
 }

@@ -15,6 +15,6 @@ public sealed record DeviceTarget
     /// <summary>For a target without classes: <c>FP64</c>, <c>BYTES</c> (a string that lists tags), or null for <c>FP32</c>.</summary>
     public string? Datatype { get; init; }
 
-    /// <summary>The shape of one example's numeric target, or null for a single value. The graph's input is then [N, …].</summary>
+    /// <summary>The shape of one example's numeric target, or null for a single value. The graph's input is then [N, …]. Requires format 3.</summary>
     public IReadOnlyList<long>? Shape { get; init; }
 }

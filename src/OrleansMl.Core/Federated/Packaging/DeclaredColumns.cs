@@ -27,12 +27,14 @@ internal sealed class DeclaredColumns
     > _columns = [];
     private readonly Dictionary<string, IReadOnlyList<int>> _sampleShapes = [];
     private readonly PlanReading _reading;
+    private readonly bool _hasOwnLoss;
     private readonly IReadOnlyList<string> _labels;
 
     /// <summary>Reads a job's declarations, and reports those that do not fit the version.</summary>
     public DeclaredColumns(ModelStart start, ModelTuning tuning, PlanReading reading)
     {
         _reading = reading;
+        _hasOwnLoss = tuning.Outputs.Any(output => output.Type is FeatureType.Loss);
         (Signature, _labels) = (start.Graph!.Signature, start.Graph.Labels);
         if (start.Plan.Graph is null)
             AddImportedInputs(tuning.Inputs);
@@ -46,7 +48,13 @@ internal sealed class DeclaredColumns
                         (length, longest) => length < 0 ? Math.Min(longest, SampleLength) : length
                     ),
                 ];
-            AddInput(input.Name, input.Source!);
+            AddInput(
+                input.Name,
+                input.Source!,
+                input.Transform is TensorTransform { IsPadValueSet: true } padded
+                    ? padded.PadValue
+                    : null
+            );
         }
 
         foreach (var (i, output) in tuning.Outputs.Index())
@@ -122,7 +130,8 @@ internal sealed class DeclaredColumns
         {
             if (tensor.Columns is null || declared.Contains(tensor.Name))
             {
-                AddInput(tensor.Name, ColumnOf(tensor, declared[tensor.Name].FirstOrDefault()));
+                var declaration = declared[tensor.Name].FirstOrDefault();
+                AddInput(tensor.Name, ColumnOf(tensor, declaration), declaration?.PadValue);
                 continue;
             }
 
@@ -166,7 +175,11 @@ internal sealed class DeclaredColumns
             return Reject(
                 $"has the shape {GraphText.Shape(row)}; give its images' shape as [height, width, channels]."
             );
-        if (declared?.Type is FeatureType.Tensor && row.Count > 0)
+        if (
+            declared is null
+                ? _hasOwnLoss && row.Contains(-1)
+                : declared.Type is FeatureType.Tensor && row.Count > 0
+        )
             return TensorOf(column, row, shape);
         if (!isImage && row.Count(side => side < 0) > 1)
         {
@@ -241,7 +254,7 @@ internal sealed class DeclaredColumns
             _ => [],
         };
 
-    private void AddInput(string name, DatasetColumn column)
+    private void AddInput(string name, DatasetColumn column, double? padValue = null)
     {
         _columns.TryAdd(column.Name, (column, []));
         Inputs.Add(
@@ -250,6 +263,11 @@ internal sealed class DeclaredColumns
                 Name = name,
                 Column = column.Name,
                 Type = GraphColumns.TypeOf(column)!.Value,
+                Preprocessing = new TensorPreprocessing
+                {
+                    Missing = MissingValueKind.Mean,
+                    PadValue = padValue,
+                },
             }
         );
     }

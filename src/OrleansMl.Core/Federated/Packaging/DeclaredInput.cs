@@ -32,4 +32,13 @@ public sealed record DeclaredInput
     [Count(1, 8)]
     [Range(1, 1_000_000)]
     public IReadOnlyList<int> Shape { get; init; } = [];
+
+    /// <summary>The value that pads an example; null: the default for the input's name.</summary>
+    [Key(
+        "The value that pads examples to the longest of their batch, if the model's loss needs whole batches.",
+        For = "tensor",
+        Unset = "-100 for an integer input whose name ends in 'labels', and otherwise 0"
+    )]
+    [Range(-16_777_215, 16_777_215)]
+    public double? PadValue { get; init; }
 }

@@ -22,6 +22,9 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
 
     public long ValidationRows => RowsOf(ValidationSplit);
 
+    /// <summary>Whether the dataset has rows. A federated job only declares its columns.</summary>
+    public bool HasRows => dataset.Rows > 0;
+
     /// <summary>A column that was found before, or null.</summary>
     public PlannedColumn? Peek(string column) => _found.GetValueOrDefault(column);
 
@@ -121,7 +124,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             ColumnKind.Image or ColumnKind.ImageFile => "use type: image",
             ColumnKind.Date => "use type: date",
             ColumnKind.Tensor =>
-                "use it as an input of type: tensor of an imported model (start_from). To train on it as a target, deploy a model that returns its own loss, and use type: loss",
+                "use it as an input of type: tensor of an imported model (start_from). A target of one shape takes type: vector; for other targets, deploy a model that returns its own loss, and use type: loss",
             _ =>
                 "as an input, use type: vector. For a label per token, deploy a model that returns its own loss, and use type: loss",
         };

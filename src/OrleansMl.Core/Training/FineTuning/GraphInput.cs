@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

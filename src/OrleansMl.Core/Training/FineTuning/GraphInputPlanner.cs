@@ -167,7 +167,7 @@ internal sealed class GraphInputPlanner(
         List<long> row = [.. tensor.Shape.Skip(1)];
         var values = planned.Sum(feature => (long)feature.Width);
         var layout = planned[0].Transform as TensorTransform;
-        if (layout is { IsRagged: true })
+        if (layout is { IsRagged: true } && columns.HasRows)
             notes.Add(TensorInputPlanner.Describe(planned[0], layout));
 
         var (shape, isChannelsFirst) =

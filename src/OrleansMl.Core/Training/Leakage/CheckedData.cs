@@ -55,7 +55,9 @@ internal sealed class CheckedData
         ];
         Targets =
         [
-            .. plan.Model.Heads.Where(head => head.HasTarget() && head.Shape.Count == 0).DistinctBy(head => head.Column),
+            .. plan
+                .Model.Heads.Where(head => head.HasTarget() && head.Shape.Count == 0)
+                .DistinctBy(head => head.Column),
         ];
 
         Group = Find(plan.CrossValidation?.Group ?? job.Dataset.Splits.Group);

@@ -47,7 +47,6 @@ class ExampleEncoder:
             for key in ("ids", "mask", "typeIds")
             if text.get("mask") and text.get(key)
         }
-        self._loss_padding = {c["tensor"]: c["padValue"] for c in self._inputs if c.get("padValue") is not None}
 
     def encode(self, examples: Examples, index: int, with_targets: bool) -> Tensors:
         example = examples[index]
@@ -72,22 +71,39 @@ class ExampleEncoder:
                 raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
         return tensors
 
-    def batch(self, rows: Sequence[Tensors], names: Sequence[str], for_loss: bool) -> list[tuple[list[int], Tensors]]:
+    def pad(self, rows: Sequence[Tensors], indices: Sequence[int]) -> None:
+        """Extends the tensors that have a pad value to the batch's longest example."""
+        lengths: dict[tuple[int, str], tuple[str, int]] = {}
+        for column in (column for column in self._inputs if column.get("padValue") is not None):
+            name, tensor = column["name"], column["tensor"]
+            longest = np.max([row[tensor].shape for row in rows], axis=0)
+            for index, row in zip(indices, rows, strict=True):
+                shape = row[tensor].shape
+                for dimension, length in zip(column.get("dimensions") or [], shape, strict=False):
+                    other, expected = lengths.setdefault((index, dimension), (name, length))
+                    if dimension and length != expected:
+                        raise InvalidInputError(
+                            f"Example {index}, column {name!r}: expected the length {expected} of {other!r}, "
+                            f"got {length}."
+                        )
+                widths = [(0, int(longest[axis]) - length) for axis, length in enumerate(shape)]
+                row[tensor] = np.pad(row[tensor], widths, constant_values=column["padValue"])
+
+    def batch(self, rows: Sequence[Tensors], names: Sequence[str]) -> list[tuple[list[int], Tensors]]:
         """Stacks the named tensors. Returns one part for each set of rows whose shapes fit together."""
-        padding = self._padding | (self._loss_padding if for_loss else {})
         groups: dict[object, list[int]] = {}
         for index, row in enumerate(rows):
-            groups.setdefault(tuple(row[name].shape for name in names if name not in padding), []).append(index)
+            groups.setdefault(tuple(row[name].shape for name in names if name not in self._padding), []).append(index)
         return [
-            (group, {name: self._stack([rows[index][name] for index in group], padding.get(name)) for name in names})
+            (group, {name: self._stack(name, [rows[index][name] for index in group]) for name in names})
             for group in groups.values()
         ]
 
-    def _stack(self, values: list[Array], padding: float | None) -> Array:
-        if padding is None:
+    def _stack(self, name: str, values: list[Array]) -> Array:
+        if name not in self._padding:
             return np.stack(values)
 
-        padded = np.full((len(values), max(1, *map(len, values))), padding, values[0].dtype)
+        padded = np.full((len(values), max(1, *map(len, values))), self._padding[name], values[0].dtype)
         for row, value in zip(padded, values, strict=True):
             row[: len(value)] = value
         return padded

@@ -63,7 +63,7 @@ class GraphTraining:
                 if is_whole and len(part) < len(rows):
                     raise InvalidInputError(
                         "The model's loss is computed for a whole batch, but the examples have different shapes. "
-                        "Pad them, or declare the inputs with type: tensor in the job."
+                        "Pad them, or set the inputs' pad_value in the job."
                     )
                 if len(part) == len(indices):
                     return outputs

@@ -27,7 +27,10 @@ class Graphs:
         self, graph: str, weights: Tensors, examples: Examples, indices: Iterable[int], interruption: Interruption
     ) -> Iterator[tuple[list[int], Tensors]]:
         """Yields the outputs for each part of a batch, with the part's positions in the batch."""
-        rows = [self.encoder.encode(examples, int(index), with_targets=graph != "inference") for index in indices]
+        positions = [int(index) for index in indices]
+        rows = [self.encoder.encode(examples, index, with_targets=graph != "inference") for index in positions]
+        if graph != "inference":
+            self.encoder.pad(rows, positions)
         if self.manifest.get("features"):
             self._add_features(rows, interruption)
         return self._run(graph, weights, rows, interruption)
@@ -51,8 +54,7 @@ class Graphs:
         self, graph: str, weights: Tensors, rows: Sequence[Tensors], interruption: Interruption
     ) -> Iterator[tuple[list[int], Tensors]]:
         inputs = self.sessions.inputs_of(graph)
-        columns = [name for name in inputs if name not in weights]
-        for part, feed in self.encoder.batch(rows, columns, for_loss=graph in ("training", "evaluation")):
+        for part, feed in self.encoder.batch(rows, [name for name in inputs if name not in weights]):
             feed |= {name: weights[name] for name in inputs if name in weights}
             yield part, self.sessions.run(graph, feed, interruption)
 

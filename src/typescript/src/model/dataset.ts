@@ -2,6 +2,7 @@ import type { FileInfo } from "../protocol/messages.js";
 import type { Checkpoint } from "../scheduling.js";
 import { countExamples, type Examples } from "./examples.js";
 import type { Model } from "./model.js";
+import { padRows } from "./padding.js";
 import { RowCache } from "./row-cache.js";
 import { type Batch, stack, type Tensors } from "./tensors.js";
 
@@ -61,11 +62,12 @@ export class Dataset {
     ): Promise<void> {
         let start = 0;
         for (const part of this.split(indices, size)) {
-            const batches = stack(await this.load(part));
+            const rows = await this.load(part);
+            const batches = stack(this.withTargets ? padRows(this.model.manifest, rows, part) : rows);
             if (batches.length > 1 && this.withTargets && this.model.manifest.batchLoss) {
                 const [first, other] = batches.map(({ positions }) => part[positions[0]]);
                 throw new TypeError(
-                    `The model's loss is computed for a whole batch, but the examples ${first} and ${other} have different shapes. Pad them, or declare the inputs with type: tensor in the job.`,
+                    `The model's loss is computed for a whole batch, but the examples ${first} and ${other} have different shapes. Pad them, or set the inputs' pad_value in the job.`,
                 );
             }
 

@@ -47,10 +47,6 @@ export class Model {
         const columns = (example ?? {}) as Record<string, Value>;
         const readers = this.readers.filter((_, i) => withTargets || !this.manifest.inputs[i].lossOnly);
         const row = new Map(readers.flatMap(([name, read]) => [...read(columns[name], rejecter(name))]));
-        for (const input of withTargets ? this.manifest.inputs : []) {
-            if (input.type !== "tensor" || input.padValue == null) continue;
-            tensorOf(row, input.tensor).padding = createTensor(input.datatype, [], [], input.padValue).padding;
-        }
         for (const target of withTargets ? this.manifest.targets : []) {
             row.set(target.tensor, readTarget(target, columns[target.name], rejecter(target.name)));
         }

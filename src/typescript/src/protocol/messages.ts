@@ -94,8 +94,10 @@ export interface TensorInput {
     optional?: boolean;
     /** Whether the values are microseconds since 1970. */
     date?: boolean;
-    /** The value that pads a sequence to the batch's longest, except in predictions. */
-    padValue?: number;
+    /** The value that pads each dimension to the batch's longest example in training and evaluation. */
+    padValue?: number | null;
+    /** With `padValue`: a name for each dimension, or "". Dimensions of one name must be equal in an example. */
+    dimensions?: string[] | null;
 }
 
 export interface TextInput {

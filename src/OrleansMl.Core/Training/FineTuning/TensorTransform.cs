@@ -1,7 +1,8 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Training.Architectures;
 
-namespace OrleansMl.Core.Training.Architectures;
+namespace OrleansMl.Core.Training.FineTuning;
 
 /// <summary>
 /// Stores a tensor in a row of floats of fixed width, so that it is shuffled, spilled and sliced like any other input. The row holds the
