@@ -7,6 +7,13 @@ namespace OrleansMl.Core.Federated.Packaging;
 /// <summary>What a federated job declares about an input of an imported model.</summary>
 public sealed record DeclaredInput
 {
+    /// <summary>What the column holds.</summary>
+    [Key(
+        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; a vector with the input's own shape; or a tensor, whose variable dimensions may all differ between examples."
+    )]
+    [Words("image", "text", "vector", "tensor")]
+    public required FeatureType Type { get; init; }
+
     /// <summary>The model's input.</summary>
     [Key("The name of the model's input.")]
     [Text("an input name", 1_000)]
@@ -16,13 +23,6 @@ public sealed record DeclaredInput
     [Key("The column of the devices' examples that the input reads.", Unset = "the input's name")]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Column { get; init; }
-
-    /// <summary>What the column holds.</summary>
-    [Key(
-        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; a vector with the input's own shape; or a tensor, whose variable dimensions may all differ between examples."
-    )]
-    [Words("image", "text", "vector", "tensor")]
-    public required FeatureType Type { get; init; }
 
     /// <summary>The dimensions of one example; none: those that the model declares.</summary>
     [Key(
