@@ -47,6 +47,16 @@ def install(app: Path) -> Path:
     return app
 
 
+def link(app: Path) -> Path:
+    """Like `install`, but faster: only for Node.js, and with the checkout's package instead of the tarball."""
+    package = build()
+    (app / "node_modules/@orleansml").mkdir(parents=True)
+    (app / "node_modules/@orleansml/device").symlink_to(package)
+    (app / "node_modules/onnxruntime-node").symlink_to(package / "node_modules/onnxruntime-node")
+    shutil.copy(ROOT / "examples/federated-node/device.mjs", app)
+    return app
+
+
 def start_node(app, url, job, examples, folder, token, **options) -> subprocess.Popen:
     """Starts the Node.js app. `options` go to Popen; by default, stdout is a text pipe."""
     return _start(app, ["device.mjs", url, job, examples, folder], token, options)

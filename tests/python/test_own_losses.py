@@ -5,6 +5,7 @@ import math
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
@@ -14,6 +15,7 @@ import torch
 import transformers
 from federated_jobs import enrolment_token, submit
 from task_parity import ROWS, TOLERANCE, Task
+from test_devices import run_together
 from torch import nn
 from torch.nn import functional
 
@@ -202,6 +204,33 @@ def test_python_devices_keep_the_batches_of_a_scalar_loss_whole_and_predict_with
     anchor = scalar.rows.anchor[0]
     [prediction] = devices[0].predict([{"anchor": anchor}])
     np.testing.assert_allclose(prediction["embedding"], expected.encoder(torch.tensor(anchor)).detach(), atol=1e-3)
+
+
+def test_python_and_node_devices_encode_prompts_and_completions_as_pytorch_does(
+    silo, client, causal_lm, tokenizer, tmp_path, request
+):
+    job, token = "loss-sdks", enrolment_token(silo, "default")
+    first, second = (rows for _, rows in causal_lm.rows.groupby(parity.SITES))
+    second.to_json(tmp_path / "rows.json", orient="records")
+    app = javascript_devices.link(tmp_path / "app")
+    submit(silo, silo.key, job, 2, 1, **parity.job_of(causal_lm, job))
+    node = javascript_devices.start_node(app, silo.url, job, tmp_path / "rows.json", tmp_path / "node", token)
+    request.addfinalizer(node.kill)
+
+    device = Device(silo.url, job, tmp_path / "python", enrolment_token=token, threads=1)
+    device.examples = first.assign(completion=None)
+    with pytest.raises(orleansml.InvalidInputError, match="column 'completion': expected a text, got None"):
+        run_together(device.run)
+    device.examples = first
+    with pytest.warns(orleansml.DataWarning, match=f"limit of {MAX_TOKENS} tokens"):
+        run_together(device.run)
+
+    expected = parity.federated_average(causal_lm)
+    assert parity.update_error(client, f"{job}@1", causal_lm, expected) < TOLERANCE
+    predictions = [device.predict(first[["prompt"]][:1])[0], json.loads(node.communicate(timeout=240)[0])]
+    for rows, prediction in zip((first, second), predictions, strict=True):
+        logits = expected(torch.tensor([tokenizer.encode(rows.prompt.iloc[0])])).logits[0, -1].detach()
+        np.testing.assert_allclose(prediction["next_token_logits"], logits, atol=1e-3)
 
 
 def test_dp_sgd_trains_a_loss_per_row_and_rejects_a_scalar(client, per_row, scalar):

@@ -12,9 +12,10 @@ import pandas as pd
 
 from .._bodies import plain_time
 from .._transport import Json
-from .._warnings import warn
-from ..errors import DataWarning, InvalidInputError
+from ..errors import InvalidInputError
 from ._images import resize_image
+from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError
+from ._text import TextTokenizer
 from ._training import Array, Tensors
 
 Examples = Sequence[Mapping[str, Any]]
@@ -38,15 +39,16 @@ class ExampleEncoder:
         self._classes = {target["tensor"]: _class_indices(target.get("classes") or []) for target in self._targets}
 
         texts = [column for column in self._inputs if column["type"] == "text"]
-        self._tokenizers = {text["ids"]: _tokenizer(path_of(text["tokenizer"]), text["maxTokens"]) for text in texts}
-        self._truncated: set[str] = set()
-        # Without a mask, padding would change the results.
-        self._padding = {
-            text[key]: text.get("padId", 0) if key == "ids" else 0
-            for text in texts
-            for key in ("ids", "mask", "typeIds")
-            if text.get("mask") and text.get(key)
-        }
+        self._tokenizers = {text["ids"]: TextTokenizer(text, path_of(text["tokenizer"])) for text in texts}
+        self._padding: dict[str, int] = {}
+        self._loss_padding: dict[str, int] = {}
+        for text in texts:
+            padding = _named(text, ids=text.get("padId", 0), mask=0, typeIds=0, labels=IGNORED_LABEL)
+            # Without a mask, padding would change the results, except for the loss of a causal model.
+            if text.get("mask"):
+                self._padding |= padding
+            elif text.get("encoding"):
+                self._loss_padding |= padding
 
     def encode(self, examples: Examples, index: int, with_targets: bool) -> Tensors:
         example = examples[index]
@@ -57,22 +59,30 @@ class ExampleEncoder:
         for column in self._inputs + (self._targets if with_targets else []):
             if column.get("lossOnly") and not with_targets:
                 continue
-            name = column["name"]
-            if name not in example:
-                raise InvalidInputError(
-                    f"Example {index} lacks the column {name!r}; it has {reprlib.repr(list(example))}. "
-                    "Pass None for a missing value."
-                )
+            encoding = column.get("encoding") if with_targets else None
+            for name in encoding["columns"] if encoding else [column["name"]]:
+                if name not in example:
+                    raise InvalidInputError(
+                        f"Example {index} lacks the column {name!r}; it has {reprlib.repr(list(example))}. "
+                        "Pass None for a missing value."
+                    )
 
             try:
-                tensors |= self._encode(column, example[name])
+                tensors |= (
+                    self._encode_task(column, example) if encoding else self._encode(column, example[column["name"]])
+                )
             except InvalidInputError as error:
+                name = error.column if isinstance(error, InvalidColumnError) else column["name"]
                 received = _describe(example[name])
                 raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
         return tensors
 
     def pad(self, rows: Sequence[Tensors], indices: Sequence[int]) -> None:
         """Extends the tensors that have a pad value to the batch's longest example."""
+        for tensor, value in self._loss_padding.items():
+            for row, padded in zip(rows, _stack([row[tensor] for row in rows], value), strict=True):
+                row[tensor] = padded
+
         lengths: dict[tuple[int, str], tuple[str, int]] = {}
         for column in (column for column in self._inputs if column.get("padValue") is not None):
             name, tensor = column["name"], column["tensor"]
@@ -95,18 +105,9 @@ class ExampleEncoder:
         for index, row in enumerate(rows):
             groups.setdefault(tuple(row[name].shape for name in names if name not in self._padding), []).append(index)
         return [
-            (group, {name: self._stack(name, [rows[index][name] for index in group]) for name in names})
+            (group, {name: _stack([rows[index][name] for index in group], self._padding.get(name)) for name in names})
             for group in groups.values()
         ]
-
-    def _stack(self, name: str, values: list[Array]) -> Array:
-        if name not in self._padding:
-            return np.stack(values)
-
-        padded = np.full((len(values), max(1, *map(len, values))), self._padding[name], values[0].dtype)
-        for row, value in zip(padded, values, strict=True):
-            row[: len(value)] = value
-        return padded
 
     def _encode(self, column: Json, value: Any) -> Tensors:
         if column.get("classes"):
@@ -125,28 +126,34 @@ class ExampleEncoder:
         return {column["tensor"]: _tensor(value, dtype, column["shape"], column.get("optional", False))}
 
     def _tokenize(self, column: Json, value: Any, dtype: np.dtype[Any]) -> Tensors:
-        text, name = "" if column.get("optional") and _is_missing(value) else value, column["name"]
+        text = "" if column.get("optional") and _is_missing(value) else value
         if not isinstance(text, str):
             raise InvalidInputError("expected a text")
 
-        text = (column.get("prompt") or "") + text
-        encoded = self._tokenizers[column["ids"]].encode(text.strip() if column.get("strip") else text)
-        if encoded.overflowing and name not in self._truncated:
-            self._truncated.add(name)
-            warn(f"Texts in {name!r} are truncated to the model's limit of {column['maxTokens']} tokens.", DataWarning)
+        ids = np.array(self._tokenizers[column["ids"]].encode(text).ids, dtype)
+        return _named(column, ids=ids, mask=np.ones_like(ids), typeIds=np.zeros_like(ids))
 
-        ids = np.array(encoded.ids, dtype)
-        tensors = {"ids": ids, "mask": np.ones_like(ids), "typeIds": np.zeros_like(ids)}
-        return {column[key]: tensor for key, tensor in tensors.items() if column.get(key)}
+    def _encode_task(self, column: Json, example: Mapping[str, Any]) -> Tensors:
+        encoding = column["encoding"]
+        values = [None if _is_missing(example[name]) else example[name] for name in encoding["columns"]]
+        encoded = TASK_ENCODERS[encoding["type"]](encoding, self._tokenizers[column["ids"]], values)
+        ids, labels, types = (np.array(tokens, column["datatype"].lower()) for tokens in encoded)
+        return _named(column, ids=ids, mask=np.ones_like(ids), typeIds=types, labels=labels)
 
 
-def _tokenizer(file: Path, max_tokens: int) -> Any:
-    from tokenizers import Tokenizer
+def _stack(values: list[Array], padding: int | None) -> Array:
+    if padding is None:
+        return np.stack(values)
 
-    tokenizer = Tokenizer.from_file(str(file))
-    tokenizer.no_padding()
-    tokenizer.enable_truncation(max_tokens, direction=(tokenizer.truncation or {}).get("direction", "right"))
-    return tokenizer
+    padded = np.full((len(values), max(1, *map(len, values))), padding, values[0].dtype)
+    for row, value in zip(padded, values, strict=True):
+        row[: len(value)] = value
+    return padded
+
+
+def _named(text: Json, **roles: Any) -> dict[str, Any]:
+    """Returns the values under the names of a text's graph inputs, without those that the graph does not have."""
+    return {text[role]: value for role, value in roles.items() if text.get(role)}
 
 
 def _class_indices(classes: list[str]) -> dict[str, int]:

@@ -15,10 +15,11 @@ from ._graphs import Graphs
 from ._interruption import Declined, Interruption
 from ._provider import Provider
 from ._store import Store
+from ._tasks import TASK_ENCODERS
 from ._training import Tensors
 from ._update import local_weights
 
-_MANIFEST_FORMATS = (1, 2, 3)
+_MANIFEST_FORMATS = (1, 2, 3, 4)
 _PREDICTION_BATCH = 16
 
 
@@ -101,7 +102,11 @@ class LocalModel:
 
 def _files_of(manifest: Json) -> list[Json]:
     if manifest["format"] not in _MANIFEST_FORMATS:
-        raise Declined(f"The model has format {manifest['format']}, expected 1 to 3. Upgrade orleansml.")
+        raise Declined(f"The model has format {manifest['format']}, expected 1 to 4. Upgrade orleansml.")
+    for column in manifest["inputs"]:
+        if (encoding := column.get("encoding")) and encoding["type"] not in TASK_ENCODERS:
+            known = ", ".join(TASK_ENCODERS)
+            raise Declined(f"The model's task is {encoding['type']}, expected one of: {known}. Upgrade orleansml.")
 
     graphs = [manifest.get(name) for name in ("training", "evaluation", "inference", "features")]
     tokenizers = [column.get("tokenizer") for column in manifest["inputs"]]

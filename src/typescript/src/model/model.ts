@@ -1,17 +1,17 @@
 import { bytesOf, concat, fromJson, hashOf, toJson } from "../encoding/bytes.js";
-import { describe, ExampleError } from "../errors.js";
+import { ExampleError } from "../errors.js";
 import type { Manifest, TextInput } from "../protocol/messages.js";
 import type { FileCache } from "../storage/file-cache.js";
-import { strip } from "../text/config.js";
 import { Tokenizer } from "../text/tokenizer.js";
-import { type Example, type Reject, readTarget, readTensor, type Value } from "./examples.js";
+import { type Example, readTarget, readTensor, type Value } from "./examples.js";
 import { readImage, resizeImage } from "./images.js";
 import type { Provider } from "./provider.js";
 import { RowCache } from "./row-cache.js";
 import { type SessionOptions, Sessions } from "./sessions.js";
+import { type Cell, IGNORED_LABEL, readText, TASK_ENCODERS } from "./tasks.js";
 import { createTensor, rowOf, stack, type Tensors, tensorOf } from "./tensors.js";
 
-type ColumnReader = (value: Value, reject: Reject) => Tensors;
+type ColumnReader = (cellOf: (column: string) => Cell, withTargets: boolean) => Tensors;
 
 /** A job's graphs and preprocessing, which stay the same in every round. */
 export class Model {
@@ -22,7 +22,7 @@ export class Model {
     private constructor(
         readonly manifest: Manifest,
         readonly sessions: Sessions,
-        private readonly readers: [string, ColumnReader][],
+        private readonly readers: ColumnReader[],
     ) {}
 
     static async open(
@@ -31,24 +31,25 @@ export class Model {
         options: SessionOptions,
         provider: Provider,
     ): Promise<Model> {
-        const readers: [string, ColumnReader][] = [];
-        for (const input of manifest.inputs) readers.push([input.name, await createReader(input, files)]);
+        const readers: ColumnReader[] = [];
+        for (const input of manifest.inputs) readers.push(await createReader(input, files));
         return new Model(manifest, new Sessions(manifest, files, options, provider), readers);
     }
 
     /** Converts an example to tensors without a batch axis. */
     read(example: Example | undefined, index: number, withTargets: boolean): Tensors {
-        const rejecter =
-            (column: string): Reject =>
-            (expected, received) => {
+        const cellOf = (column: string): Cell => ({
+            value: ((example ?? {}) as Record<string, Value>)[column],
+            reject: (expected, received) => {
                 throw new ExampleError(index, column, expected, received);
-            };
+            },
+        });
 
-        const columns = (example ?? {}) as Record<string, Value>;
         const readers = this.readers.filter((_, i) => withTargets || !this.manifest.inputs[i].lossOnly);
-        const row = new Map(readers.flatMap(([name, read]) => [...read(columns[name], rejecter(name))]));
+        const row = new Map(readers.flatMap((read) => [...read(cellOf, withTargets)]));
         for (const target of withTargets ? this.manifest.targets : []) {
-            row.set(target.tensor, readTarget(target, columns[target.name], rejecter(target.name)));
+            const { value, reject } = cellOf(target.name);
+            row.set(target.tensor, readTarget(target, value, reject));
         }
         return row;
     }
@@ -81,43 +82,41 @@ export class Model {
 
 async function createReader(input: Manifest["inputs"][number], files: FileCache): Promise<ColumnReader> {
     if (input.type === "text") return textReader(input, new Tokenizer(fromJson(await files.read(input.tokenizer))));
-    if (input.type === "tensor") return (value, reject) => new Map([[input.tensor, readTensor(input, value, reject)]]);
 
-    const { height, width, channels } = input.resize;
-    return (value, reject) => {
+    return (cellOf) => {
+        const { value, reject } = cellOf(input.name);
+        if (input.type === "tensor") return new Map([[input.tensor, readTensor(input, value, reject)]]);
+
+        const { height, width, channels } = input.resize;
         const pixels = resizeImage(readImage(value, reject), input.resize);
         return new Map([[input.tensor, createTensor(input.datatype, [height, width, channels], pixels)]]);
     };
 }
 
 function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
-    // Without a mask, padding would change the result.
-    const tensor = (values: number[], padding: number) =>
-        createTensor(input.datatype, [values.length], values, input.mask ? padding : undefined);
+    const { encoding } = input;
+    const encodeTask = encoding && TASK_ENCODERS.get(encoding.type);
 
-    return (value, reject) => {
-        const text = input.optional && value === null ? "" : value;
-        const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
-        const ids = tokenizer.encode(input.strip ? strip(prompted) : prompted, input.maxTokens);
-        const row = new Map([[input.ids, tensor(ids, input.padId)]]);
-        if (input.mask) {
-            row.set(
-                input.mask,
-                tensor(
-                    ids.map(() => 1),
-                    0,
-                ),
-            );
-        }
-        if (input.typeIds) {
-            row.set(
-                input.typeIds,
-                tensor(
-                    ids.map(() => 0),
-                    0,
-                ),
-            );
-        }
+    return (cellOf, withTargets) => {
+        const task =
+            withTargets && encodeTask
+                ? encodeTask(input, encoding, tokenizer, encoding.columns.map(cellOf))
+                : undefined;
+        const ids = task?.ids ?? tokenizer.encode(readText(input, cellOf(input.name), input.optional), input.maxTokens);
+        // Without a mask, padding would change the result, except for the loss of a causal model.
+        const isPadded = input.mask || task;
+
+        const row: Tensors = new Map();
+        const add = (name: string | undefined, values: number[], padding: number) => {
+            // A graph cannot run on a batch without tokens.
+            const tokens = isPadded && values.length === 0 ? [padding] : values;
+            if (name)
+                row.set(name, createTensor(input.datatype, [tokens.length], tokens, isPadded ? padding : undefined));
+        };
+        add(input.ids, ids, input.padId);
+        add(input.mask, new Array(ids.length).fill(1), 0);
+        add(input.typeIds, task?.typeIds ?? new Array(ids.length).fill(0), 0);
+        if (task) add(input.labels, task.labels, IGNORED_LABEL);
         return row;
     };
 }

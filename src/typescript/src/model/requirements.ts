@@ -1,6 +1,7 @@
 import { DeclinedError } from "../errors.js";
 import type { GraphInfo, Manifest, PlanModel } from "../protocol/messages.js";
 import { type OnnxRuntime, supportsSessionOptions, supportsStrings } from "./runtime.js";
+import { TASK_ENCODERS } from "./tasks.js";
 import { DATATYPES } from "./tensors.js";
 
 export function graphOf(model: PlanModel): GraphInfo {
@@ -29,9 +30,9 @@ export function findShortfall(
 }
 
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
-    if (![1, 2, 3].includes(manifest.format)) {
+    if (![1, 2, 3, 4].includes(manifest.format)) {
         throw new DeclinedError(
-            `The job's model has format ${manifest.format}, expected 1 to 3. Update @orleansml/device.`,
+            `The job's model has format ${manifest.format}, expected 1 to 4. Update @orleansml/device.`,
         );
     }
 
@@ -39,6 +40,14 @@ export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
         if (!["tensor", "text", "image"].includes(type) || !(datatype in DATATYPES)) {
             throw new DeclinedError(
                 `The input '${name}' is a ${type} of ${datatype}, which @orleansml/device does not support.`,
+            );
+        }
+    }
+
+    for (const input of manifest.inputs) {
+        if (input.type === "text" && input.encoding && !TASK_ENCODERS.has(input.encoding.type)) {
+            throw new DeclinedError(
+                `The model's task is ${input.encoding.type}, expected one of: ${[...TASK_ENCODERS.keys()].join(", ")}. Update @orleansml/device.`,
             );
         }
     }

@@ -113,6 +113,16 @@ export interface TextInput {
     mask?: string;
     typeIds?: string;
     optional?: boolean;
+    /** How a task encodes examples for the graphs that take `labels`. */
+    encoding?: TokenEncoding;
+    labels?: string;
+}
+
+export interface TokenEncoding {
+    type: string;
+    columns: string[];
+    /** For `causal_lm`: the token that ends every example. */
+    endId?: number;
 }
 
 export interface ImageInput {

@@ -19,8 +19,9 @@ export class Tokenizer {
     private readonly splitNormalized: AddedTokenSplitter;
     private readonly splitWords: Splitter;
     private readonly encodeWord: (word: string) => number[];
-    private readonly prefix: number[] = [];
-    private readonly suffix: number[] = [];
+    /** The special tokens before and after every text. */
+    readonly prefix: number[] = [];
+    readonly suffix: number[] = [];
 
     constructor(file: Config) {
         const added: Config[] = file.added_tokens ?? [];
@@ -44,12 +45,20 @@ export class Tokenizer {
 
     /** Returns at most `maxTokens` IDs, including the special tokens. The end of a longer text is dropped. */
     encode(text: string, maxTokens: number): number[] {
-        const ids = [...this.prefix];
+        return this.prefix.concat(
+            this.encodePlain(text, maxTokens - this.prefix.length - this.suffix.length),
+            this.suffix,
+        );
+    }
+
+    /** Like `encode`, but adds no special tokens. */
+    encodePlain(text: string, maxTokens: number): number[] {
+        const ids: number[] = [];
         for (const id of this.tokens(text.slice(0, MAX_CHARACTERS).replace(/\p{Cs}/gu, "\uFFFD"))) {
-            if (ids.length + this.suffix.length >= maxTokens) break;
+            if (ids.length >= maxTokens) break;
             ids.push(id);
         }
-        return ids.concat(this.suffix);
+        return ids;
     }
 
     private *tokens(text: string): Generator<number> {

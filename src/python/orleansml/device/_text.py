@@ -1,0 +1,48 @@
+"""Tokenizes a text input as the cluster does."""
+
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from .._transport import Json
+from .._warnings import warn
+from ..errors import DataWarning
+
+_NOT_A_TOKEN = 2**32 - 1
+
+
+class TextTokenizer:
+    def __init__(self, column: Json, file: Path) -> None:
+        from tokenizers import Tokenizer
+
+        self.max_tokens: int = column["maxTokens"]
+        self._column = column
+        self._has_warned = False
+        self._tokenizer = Tokenizer.from_file(str(file))
+        self._tokenizer.no_padding()
+        direction = (self._tokenizer.truncation or {}).get("direction", "right")
+        self._tokenizer.enable_truncation(self.max_tokens, direction=direction)
+
+    @cached_property
+    def template(self) -> tuple[list[int], list[int]]:
+        """The special tokens before and after every text."""
+        placeholder = self._tokenizer.encode("", add_special_tokens=False)
+        placeholder.pad(1, pad_id=_NOT_A_TOKEN)
+        ids = self._tokenizer.post_process(placeholder).ids
+        position = ids.index(_NOT_A_TOKEN)
+        return ids[:position], ids[position + 1 :]
+
+    def encode(self, text: str, *, special_tokens: bool = True) -> Any:
+        """Returns a `tokenizers.Encoding` of at most `max_tokens` tokens."""
+        text = (self._column.get("prompt") or "") + text
+        text = text.strip() if self._column.get("strip") else text
+        encoded = self._tokenizer.encode(text, add_special_tokens=special_tokens)
+        if encoded.overflowing:
+            self.warn_of_truncation()
+        return encoded
+
+    def warn_of_truncation(self) -> None:
+        if not self._has_warned:
+            self._has_warned = True
+            name = self._column["name"]
+            warn(f"Texts in {name!r} are truncated to the model's limit of {self.max_tokens} tokens.", DataWarning)

@@ -1,0 +1,47 @@
+import { describe } from "../errors.js";
+import type { TextInput, TokenEncoding } from "../protocol/messages.js";
+import { strip } from "../text/config.js";
+import type { Tokenizer } from "../text/tokenizer.js";
+import type { Reject, Value } from "./examples.js";
+
+export const IGNORED_LABEL = -100;
+
+/** One example, without padding. All arrays have the same length. */
+export interface EncodedTokens {
+    ids: number[];
+    labels: number[];
+    typeIds: number[];
+}
+
+/** An example's value in one column, which is null if it is missing. */
+export interface Cell {
+    value: Value;
+    reject: Reject;
+}
+
+/** Converts the cells of `encoding.columns` to a task's tokens and labels. */
+type TaskEncoder = (input: TextInput, encoding: TokenEncoding, tokenizer: Tokenizer, cells: Cell[]) => EncodedTokens;
+
+export const TASK_ENCODERS = new Map<string, TaskEncoder>([["causal_lm", encodeCausalLm]]);
+
+/** Returns the text that the tokenizer reads. */
+export function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
+    const text = isOptional && value === null ? "" : value;
+    const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
+    return input.strip ? strip(prompted) : prompted;
+}
+
+function encodeCausalLm(
+    input: TextInput,
+    { endId }: TokenEncoding,
+    tokenizer: Tokenizer,
+    cells: Cell[],
+): EncodedTokens {
+    const tokenize = (cell: Cell, isOptional: boolean) =>
+        tokenizer.encodePlain(readText(input, cell, isOptional), input.maxTokens);
+
+    // The prompt is tokenized on its own, because that is how the model sees it when it generates.
+    const given = tokenizer.prefix.concat(cells.length > 1 ? tokenize(cells[0], true) : []);
+    const ids = given.concat(tokenize(cells[cells.length - 1], false), endId ?? []).slice(0, input.maxTokens);
+    return { ids, labels: ids.map((id, i) => (i < given.length ? IGNORED_LABEL : id)), typeIds: ids.map(() => 0) };
+}
