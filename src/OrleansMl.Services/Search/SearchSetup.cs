@@ -152,6 +152,10 @@ public sealed class SearchSetup(
         var source = await FindDataAsync(SearchSubject.DatasetOf(document), cancellationToken);
         var pinned = await encoders.PinAsync(document.ListEncoders(), cancellationToken);
         var config = SearchSubject.ConfigOf(document.WithEncoders(pinned), source);
+        await starts.RequireSupportAsync(
+            config.Outputs.Select(output => output.Type),
+            cancellationToken
+        );
         List<string> sources =
         [
             .. await resolver.FindTrainingSourcesAsync(config, cancellationToken),

@@ -5,10 +5,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
@@ -20,13 +23,34 @@ namespace OrleansMl.Services.Training;
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Stores the rewritten file of a version that has no embedded plan.</param>
 /// <param name="resolver">Knows the source dataset of a version.</param>
+/// <param name="upgrade">Reports whether a silo of the previous release might get the work.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
     IArtifactStore store,
-    DataResolver resolver
+    DataResolver resolver,
+    IClusterUpgrade? upgrade = null
 )
 {
+    /// <summary>Rejects output types that a silo of the previous release could not train or evaluate, while such a silo may run.</summary>
+    /// <exception cref="ConflictException">An output needs a finished upgrade.</exception>
+    public async Task RequireSupportAsync(
+        IEnumerable<FeatureType> outputs,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            upgrade is null
+            || !outputs.Any(type => type is FeatureType.Vector || Objective.Covers(type))
+        )
+            return;
+
+        if (await upgrade.IsOpenAsync(cancellationToken))
+            throw new ConflictException(
+                "Silos of the previous release cannot train own losses, named tasks or vector targets. Finish the rolling upgrade first: oml upgrade finish"
+            );
+    }
+
     /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
     /// <param name="name">The reference.</param>
     /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>

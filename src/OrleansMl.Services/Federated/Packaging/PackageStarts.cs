@@ -28,7 +28,7 @@ internal sealed class PackageStarts(
             );
 
         var pinned = await encoders.PinContainedAsync(version, cancellationToken);
-        var (start, _) = await encoders.UseAsync(
+        var (start, plan) = await encoders.UseAsync(
             pinned,
             files =>
                 starts.FindAsync(
@@ -42,6 +42,10 @@ internal sealed class PackageStarts(
                         ),
                     cancellationToken
                 ),
+            cancellationToken
+        );
+        await starts.RequireSupportAsync(
+            plan.Model.Heads.Select(head => head.Type),
             cancellationToken
         );
         return (start, pinned);
