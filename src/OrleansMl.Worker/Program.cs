@@ -10,6 +10,9 @@ using OrleansMl.Platform;
 using OrleansMl.Worker;
 using OrleansMl.Worker.Training;
 
+if (LibTorchInstallation.SelectedFolder is { } libTorch && !LibTorchContext.IsCurrent)
+    return new LibTorchContext(libTorch).Run(args);
+
 if (args is ["--probe", { Length: > 0 } device])
 {
     var probe = DeviceProbe.Run(device);

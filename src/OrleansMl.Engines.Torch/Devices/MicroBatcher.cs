@@ -28,6 +28,9 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
     /// <summary>Whether the model's loss depends on the whole batch, so that a batch which does not fit is an error.</summary>
     public bool NeverSplits { get; init; }
 
+    /// <summary>Whether <see cref="Backward"/> may use TF32.</summary>
+    public bool AllowsTf32 { get; init; } = Tf32Scope.IsAllowed;
+
     /// <summary>Whether batches always run whole and on the CPU, so that a training step need not go through this class.</summary>
     public bool IsPlainCpu => device.type == DeviceType.CPU && afterForward is null;
 
@@ -91,6 +94,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
     )
     {
         using var generator = SharedGenerator.Lock.EnterScope();
+        using var precision = new Tf32Scope(AllowsTf32);
         using var statistics = new RunningStatistics(network.Parameters);
         var minimum = statistics.InTrunk ? MinimumWithBatchNorm : 1;
         while (true)

@@ -17,7 +17,10 @@ internal static class TorchOpenMp
     public static void Load() => _ = Handles.Value;
 
     private static nint TryLoad(string pattern) =>
-        NativeLibraries.Find(pattern) is { } file && NativeLibrary.TryLoad(file, out var handle)
-            ? handle
-            : 0;
+        Find(pattern) is { } file && NativeLibrary.TryLoad(file, out var handle) ? handle : 0;
+
+    private static string? Find(string pattern) =>
+        LibTorchInstallation.SelectedFolder is { } folder
+            ? Directory.EnumerateFiles(folder, pattern).FirstOrDefault()
+            : NativeLibraries.Find(pattern);
 }

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Training;
+using OrleansMl.Platform;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Devices;
@@ -21,7 +23,7 @@ internal static class TrainingDevice
                 $"The device '{name}' is unknown; expected cpu:0, cuda:0, cuda:1, …"
             );
 
-        DisableTf32();
+        Tf32Scope.TurnOff();
 
         // The CPU is one device to LibTorch, however many slots a silo divides it into.
         if (kind == "cpu")
@@ -29,7 +31,7 @@ internal static class TrainingDevice
 
         if (!torch.cuda.is_available())
             throw new DeviceFailureException(
-                $"The device '{name}' is not available: LibTorch found no CUDA device. CUDA requires an NVIDIA driver and the CUDA build of the worker (scripts/package --accelerator cuda, or -p:Accelerator=cuda)."
+                $"The device '{name}' is not available: {ExplainMissingCuda()}"
             );
         if (index >= torch.cuda.device_count())
             throw new DeviceFailureException(
@@ -39,11 +41,21 @@ internal static class TrainingDevice
         return torch.device(DeviceType.CUDA, index);
     }
 
-    // cuDNN rounds factors to 10 bits by default. Golden outputs and metrics computed that way differ from the
-    // served model's by more than registration tolerates.
-    private static void DisableTf32()
+    private static string ExplainMissingCuda()
     {
-        torch.backends.cuda.matmul.allow_tf32 = false;
-        torch.backends.cudnn.allow_tf32 = false;
+        if (LibTorchInstallation.SelectedFolder is { } folder)
+        {
+            if (!LibTorchInstallation.HasCudaIn(folder))
+                return $"the LibTorch in '{folder}' has no CUDA support. Set Workers:LibTorch to a CUDA build.";
+        }
+        else if (NativeLibraries.Find("*torch_cuda.*") is null)
+        {
+            return $"the worker's LibTorch has no CUDA support. Set Workers:LibTorch to a CUDA build of PyTorch {LibTorchInstallation.Release}, or install the package orleansml-training-cuda (in a source tree, build with -p:Accelerator=cuda).";
+        }
+
+        var driver = OperatingSystem.IsWindows() ? "nvcuda.dll" : "libcuda.so.1";
+        return NativeLibrary.TryLoad(driver, out _)
+            ? "LibTorch found no CUDA device. Check that nvidia-smi lists one, that the driver supports LibTorch's CUDA version, and CUDA_VISIBLE_DEVICES."
+            : $"the NVIDIA driver ({driver}) was not found. Install it; in a container, pass --gpus.";
     }
 }

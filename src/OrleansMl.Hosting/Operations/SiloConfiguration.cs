@@ -108,6 +108,7 @@ internal sealed class SiloConfiguration
             .. DeclaredRanges.Problems(configuration.Audit, $"{AuditOptions.Section}:"),
             .. DeclaredRanges.Problems(configuration.Code, $"{CodeOptions.Section}:"),
             .. configuration.CheckCode(),
+            .. configuration.CheckLibTorch(),
             .. storage.Validate(),
             .. configuration.CheckTogether(),
         ];
@@ -149,6 +150,21 @@ internal sealed class SiloConfiguration
         storage.Artifacts.Path = Path.Combine(data, "artifacts");
         storage.Artifacts.CachePath = Path.Combine(data, "cache");
         return storage;
+    }
+
+    // Silos that do not train may share their settings with those that do.
+    private string[] CheckLibTorch()
+    {
+        try
+        {
+            if (Silo.Roles.Contains(SiloRoles.Train))
+                Workers.FindLibTorch();
+            return [];
+        }
+        catch (InvalidOperationException e)
+        {
+            return [e.Message];
+        }
     }
 
     private IEnumerable<string> CheckCode()

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -18,6 +19,22 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// program folder. In a source checkout, the silo also looks in the worker's build output.
     /// </summary>
     public string? Path { get; set; }
+
+    /// <summary>
+    /// A folder with PyTorch or LibTorch 2.10, which workers load instead of their own CPU build: a conda or virtual environment, a
+    /// <c>site-packages</c> folder, or an unpacked LibTorch archive. Linux only. Default: none.
+    /// </summary>
+    public string? LibTorch
+    {
+        get;
+        set => field = string.IsNullOrEmpty(value) ? null : value;
+    }
+
+    /// <summary>
+    /// Whether training steps may use TF32 on NVIDIA GPUs since Ampere, which rounds the factors of matrix products and convolutions to 10
+    /// bits. Evaluation, scoring and serving keep full precision. Default false.
+    /// </summary>
+    public bool AllowTf32 { get; set; }
 
     /// <summary>
     /// Threads for tensor operations in a worker. Default 1. On a busy machine, using more threads can make a training step 100 times
@@ -114,6 +131,20 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// </summary>
     [Range(0, 50)]
     public int LogTailLines { get; set; } = 50;
+
+    /// <summary>Returns the installation that <see cref="LibTorch"/> names, or null if it names none.</summary>
+    /// <exception cref="InvalidOperationException">Workers cannot use it.</exception>
+    public LibTorchInstallation? FindLibTorch()
+    {
+        try
+        {
+            return LibTorch is null ? null : LibTorchInstallation.Find(LibTorch);
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new InvalidOperationException($"{Section}:{nameof(LibTorch)}: {e.Message}", e);
+        }
+    }
 
     /// <inheritdoc/>
     public IEnumerable<string> Problems()

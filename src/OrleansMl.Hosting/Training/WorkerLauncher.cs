@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Options;
+using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Platform;
 
@@ -26,7 +27,7 @@ internal sealed partial class WorkerLauncher(
         );
 
     /// <summary>Returns the command line and environment of a worker.</summary>
-    /// <exception cref="InvalidOperationException">The worker program is missing.</exception>
+    /// <exception cref="InvalidOperationException">The worker program is missing, or cannot use the configured LibTorch.</exception>
     internal static ProcessStartInfo StartInfo(
         WorkerOptions options,
         int threads,
@@ -46,7 +47,8 @@ internal sealed partial class WorkerLauncher(
         }
         foreach (var argument in arguments)
             start.ArgumentList.Add(argument);
-        SetEnvironment(start.Environment, threads, options.MemoryLimitBytes);
+        SetEnvironment(start.Environment, threads, options.MemoryLimitBytes, options.AllowTf32);
+        options.FindLibTorch()?.Select(start.Environment);
         return start;
     }
 
@@ -54,7 +56,8 @@ internal sealed partial class WorkerLauncher(
     internal static void SetEnvironment(
         IDictionary<string, string?> environment,
         int threads,
-        long? memoryLimit
+        long? memoryLimit,
+        bool allowTf32 = false
     )
     {
         foreach (var name in environment.Keys.ToArray())
@@ -92,11 +95,20 @@ internal sealed partial class WorkerLauncher(
                 "x",
                 CultureInfo.InvariantCulture
             );
-        // The worker turns TF32 off, and these two variables could otherwise turn it on again.
-        environment["NVIDIA_TF32_OVERRIDE"] = "0";
-        environment.Remove("TORCH_ALLOW_TF32_CUBLAS_OVERRIDE");
+        SetPrecision(environment, allowTf32);
         environment["ORT_DISABLE_TELEMETRY"] = "1";
         environment["DOTNET_NOLOGO"] = "1";
+    }
+
+    // The worker switches TF32 itself, and the two overrides would take precedence.
+    private static void SetPrecision(IDictionary<string, string?> environment, bool allowTf32)
+    {
+        environment.Remove("TORCH_ALLOW_TF32_CUBLAS_OVERRIDE");
+        environment.Remove("NVIDIA_TF32_OVERRIDE");
+        if (allowTf32)
+            environment[WorkerProtocol.Tf32Variable] = "1";
+        else
+            environment["NVIDIA_TF32_OVERRIDE"] = "0";
     }
 
     [LoggerMessage(LogLevel.Debug, "Worker: {Line}")]

@@ -145,7 +145,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var trees = GuardAsync("LightGBM", trainings.CheckTreesAsync, timeout, cancellationToken);
 
         var library = await cpu is { Passed: true }
-            ? new DoctorCheck("LibTorch", true, "trained a network in the worker")
+            ? new DoctorCheck(
+                "LibTorch",
+                true,
+                $"trained a network in the worker{DescribeLibTorch()}"
+            )
             : await cpu;
         return [library, await trees, .. await Task.WhenAll(slots)];
 
@@ -162,6 +166,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             return check with { Name = $"slot {device}" };
         }
     }
+
+    private string DescribeLibTorch() =>
+        configuration.Workers.FindLibTorch() is { } found
+            ? $", with version {found.Version} for {(found.HasCuda ? "CUDA" : "CPUs")} from {found.Folder}"
+            : "";
 
     /// <summary>Turns every error and a timeout into a failed check.</summary>
     private async Task<DoctorCheck> GuardAsync(

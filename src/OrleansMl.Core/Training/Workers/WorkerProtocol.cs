@@ -33,4 +33,7 @@ public static class WorkerProtocol
 
     /// <summary>The exit code of <c>--probe DEVICE</c> when the device is missing or failing. The last line of output is the reason.</summary>
     public const int ExitDeviceUnavailable = 6;
+
+    /// <summary>The environment variable that lets a worker's training steps use TF32, if it is 1.</summary>
+    public const string Tf32Variable = "OML_WORKER_TF32";
 }

@@ -10,7 +10,7 @@ namespace OrleansMl.Hosting.Training.Devices;
 
 /// <summary>
 /// Tracks which of this silo's GPUs are available. Each is probed at startup, after an attempt failed on it, and periodically while it
-/// is unavailable. CPU slots are never probed.
+/// is unavailable. CPU slots are probed only at startup and only with the node's own LibTorch, which may fail to load.
 /// </summary>
 internal sealed partial class DeviceMonitor(
     string silo,
@@ -24,7 +24,8 @@ internal sealed partial class DeviceMonitor(
     private const string Starting = "the silo is probing its GPUs";
 
     private readonly ConcurrentDictionary<string, string> _problems = new();
-    private volatile bool _isStarting = devices.Any(IsGpu);
+    private volatile bool _isStarting =
+        devices.Any(IsGpu) || (devices.Count > 0 && options.Value.LibTorch is not null);
 
     /// <summary>Raised when a slot may have become available or unavailable. Handlers must return at once.</summary>
     public event EventHandler? Changed;
@@ -86,7 +87,10 @@ internal sealed partial class DeviceMonitor(
         if (!_isStarting)
             return;
 
-        await ProbeAllAsync(devices.Where(IsGpu), stoppingToken);
+        await ProbeAllAsync(
+            devices.Where(device => IsGpu(device) || options.Value.LibTorch is not null),
+            stoppingToken
+        );
         _isStarting = false;
         Changed?.Invoke(this, EventArgs.Empty);
 
