@@ -19,6 +19,9 @@ public sealed class TrainableGraph
     /// <summary>The oldest operator set that the interpreter runs.</summary>
     public const int MinOpset = 7;
 
+    /// <summary>One ONNX file holds 2 GiB, of which the plan and the nodes of a task need a part.</summary>
+    private const long MaxFileBytes = (2L << 30) - (16 << 20);
+
     /// <summary>From this version on, initializers need not be listed as inputs.</summary>
     private const int MinIrVersion = 4;
 
@@ -122,6 +125,24 @@ public sealed class TrainableGraph
         return ParametersOf(tensors).Any(parameter => parameter.StatisticOf is null)
             ? null
             : "it has no weights";
+    }
+
+    /// <summary>Returns why a fine-tuned version would not fit into one ONNX file, as a clause; null if it fits.</summary>
+    public string? FindSizeObstacle()
+    {
+        var bytes =
+            Model.Proto.CalculateSize()
+            + Model
+                .Graph.Initializer.Where(tensor => StoredData.Of(tensor) is not null)
+                .Sum(tensor =>
+                    tensor.Dims.Aggregate(
+                        (double)tensor.Type().Size(),
+                        (product, size) => product * size
+                    )
+                );
+        return bytes > MaxFileBytes
+            ? $"it takes {bytes:N0} bytes in FP32, but a fine-tuned version's ONNX file holds at most {MaxFileBytes:N0}"
+            : null;
     }
 
     /// <summary>Returns the value for <see cref="ParametersKey"/>: the file's own list if it has one, and otherwise the weights that were found.</summary>

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Services.Training;
@@ -75,7 +74,7 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
 
             // Parsing a large graph is CPU work: never on the pool (invariant 4).
             return _graphs[id] = await Task.Factory.StartNew(
-                () => Trainabilities.OfGraph(() => File.OpenRead(path), new TrainingConfigLimits()),
+                () => Trainabilities.OfGraph(() => File.OpenRead(path)),
                 cancellationToken,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default

@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Protobuf;
+using OrleansMl.Core.Training.WarmStart;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Engines.Torch.Tests.Graphs;
@@ -113,6 +115,55 @@ public sealed class GraphFileTests : IDisposable
             values.Select(value => (float)value),
             read.ReadFloats(read.Graph.Initializer[0])
         );
+    }
+
+    [Theory]
+    [InlineData(494_000, DataType.Float, true)]
+    [InlineData(494_000, DataType.Float16, true)]
+    [InlineData(540_000, DataType.Float16, false)]
+    public void A_graph_is_trainable_if_its_weights_fit_into_one_file_in_FP32(
+        long rows,
+        DataType type,
+        bool isTrainable
+    )
+    {
+        var length = rows * 1_000 * type.Size();
+        var header = new TensorProto
+        {
+            Name = "w",
+            DataType = (int)type,
+            Dims = { rows, 1_000 },
+        }.ToByteArray();
+        byte[] tensor = [.. header, .. ProtobufWriter.Head(TensorProto.RawDataFieldNumber, length)];
+        byte[] graph =
+        [
+            .. new TestGraph().Node("MatMul", "x w", "y").Graph.ToByteArray(),
+            .. ProtobufWriter.Head(GraphProto.InitializerFieldNumber, tensor.Length + length),
+            .. tensor,
+        ];
+        var model = new TestGraph().Proto;
+        model.Graph = null;
+        model.MetadataProps.Add(
+            new StringStringEntryProto
+            {
+                Key = TrainableGraph.ParametersKey,
+                Value = """{"w":true}""",
+            }
+        );
+        var path = Save([
+            .. model.ToByteArray(),
+            .. ProtobufWriter.Head(ModelProto.GraphFieldNumber, graph.Length + length),
+            .. graph,
+        ]);
+
+        // The weights are a hole in a sparse file.
+        using (var file = File.OpenWrite(path))
+            file.SetLength(file.Length + length);
+        var found = Trainabilities.OfGraph(Opener(path));
+
+        Assert.Equal(isTrainable, found.IsTrainable);
+        if (!isTrainable)
+            Assert.Contains("bytes in FP32", found.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed record TrainingConfigLimits : DocumentLimits
     public static TrainingConfigLimits Default { get; } = new();
 
     /// <summary>
-    /// The maximum parameter count, chosen so that the model can always be exported as one ONNX file under 2 GiB at 4 bytes each. Training with
+    /// The maximum number of trained parameters, chosen so that a network can always be exported as one ONNX file under 2 GiB at 4 bytes each. Training with
     /// Adam needs about 16 bytes each. Default 450,000,000.
     /// </summary>
     public long MaxParameters { get; init; } = 450_000_000;

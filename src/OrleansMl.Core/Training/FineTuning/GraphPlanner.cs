@@ -108,6 +108,11 @@ internal static class GraphPlanner
         };
         model = model with { Graph = GraphOutputs.Plan(model, start, reading, notes) };
         notes.InsertRange(0, Describe(model, start, weights.Total));
+        if (ParameterCount.Of(model) is var trained && trained > reading.Network.MaxParameters)
+            reading.ReportKey(
+                "start_from",
+                $"{trained:N0} parameters of {start.Version} would be trained, but at most {reading.Network.MaxParameters:N0} can be. Use 'lora', or freeze parts with rates."
+            );
 
         return reading.Failed
             ? null
@@ -124,7 +129,9 @@ internal static class GraphPlanner
     private static void CheckSettings(TrainingConfig config, ModelStart start, PlanReading reading)
     {
         var source = start.Graph!.Source;
-        if (
+        if (source.FindSizeObstacle() is { } size)
+            reading.ReportKey("start_from", $"{start.Version} cannot be trained, because {size}.");
+        else if (
             config.StartFrom!.Cut is null
             && source.FindObstacle() is { } obstacle
             && (source.FloatOutputs.Count == 0 || start.Plan.Graph is null)
@@ -139,14 +146,6 @@ internal static class GraphPlanner
                 $"{start.Version} cannot be trained, because it has no floating-point output."
             );
 
-        if (
-            source.Parameters.Sum(parameter => parameter.Elements()) is var count
-            && count > reading.Network.MaxParameters
-        )
-            reading.ReportKey(
-                "start_from",
-                $"{start.Version} has {count:N0} parameters, but at most {reading.Network.MaxParameters:N0} can be trained."
-            );
         if (config.HasKey("combiner"))
             reading.ReportKey(
                 "combiner",

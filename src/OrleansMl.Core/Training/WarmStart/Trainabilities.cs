@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -42,22 +41,16 @@ public static class Trainabilities
     }
 
     /// <summary>Describes the graph in an ONNX file. This reads the file, but not its large tensors.</summary>
-    public static Trainability OfGraph(Func<Stream> open, TrainingConfigLimits limits)
+    public static Trainability OfGraph(Func<Stream> open)
     {
-        ArgumentNullException.ThrowIfNull(limits);
         try
         {
             var graph = TrainableGraph.Read(open);
-            if (graph.FindObstacle() is { } obstacle)
+            if ((graph.FindSizeObstacle() ?? graph.FindObstacle()) is { } obstacle)
                 return None(obstacle);
 
             var weights = WeightsInOrderOfUse(graph);
             var count = weights.Sum(weight => weight.Elements());
-            if (count > limits.MaxParameters)
-                return None(
-                    $"it has {count:N0} parameters, but at most {limits.MaxParameters:N0} can be trained"
-                );
-
             var always = FixedGroups.Select(name => new ParameterGroup { Name = name });
             return Of("graph", count, always.Concat(Group(weights)));
         }
