@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.ModelImport;
 using OrleansMl.Core.Preprocessing;
 
@@ -157,13 +158,16 @@ internal static class ModelFileCommands
     {
         var command = new Command(
             "export",
-            "Download a version's ONNX file, weights or bundle, and verify the download's SHA-256."
+            "Download a version's ONNX file, weights, LoRA adapter or bundle, and verify the download's SHA-256."
         );
         var model = command.Argument<string>(
             "MODEL",
             "The model, as name or name@reference. A name alone selects the newest version."
         );
-        var file = command.Argument<string>("FILE", "The output file.");
+        var file = command.Argument<string>(
+            "FILE",
+            "The output file, or the folder of an adapter."
+        );
         var weights = command.Option<bool>(
             "--weights",
             "Download the weights (safetensors) instead of the ONNX file."
@@ -176,42 +180,104 @@ internal static class ModelFileCommands
             "--bundle",
             "Download a bundle, with which another cluster serves, monitors and fine-tunes the version like this one. The default if FILE ends in .omlbundle."
         );
+        var adapter = command.Option<bool>(
+            "--adapter",
+            "Download the LoRA adapter in PEFT's format, for peft, transformers or vLLM."
+        );
+        var ancestor = command.Option<string?>(
+            "--base VERSION",
+            "The ancestor that the adapter applies to, as name@version. Default: the imported model."
+        );
         command.Validates(result =>
         {
             if (result.GetValue(weights) && result.GetValue(original))
                 result.AddError("specify either --weights or --original.");
+            if (
+                result.GetValue(adapter)
+                && new[] { weights, original, bundle }.Any(option => result.GetValue(option))
+            )
+                result.AddError("--adapter excludes --weights, --original and --bundle.");
+            if (result.GetValue(ancestor) is not null && !result.GetValue(adapter))
+                result.AddError("--base requires --adapter.");
         });
         command.Examples(
             "oml model export fashion@champion fashion.onnx",
             "oml model export fashion@champion fashion.omlbundle",
-            "oml model export fashion@3 fashion.safetensors --weights"
+            "oml model export fashion@3 fashion.safetensors --weights",
+            "oml model export assistant@2 assistant-adapter --adapter"
         );
         return command.Runs(async session =>
         {
-            var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
-            var path = session.Get(file);
-            if (session.Get(bundle) || BundleCommands.HasExtension(path))
-            {
-                if (session.Get(weights) || session.Get(original))
-                    throw new InvalidInputException(
-                        "A bundle contains all of a version's files. Remove --weights and --original."
-                    );
-                await BundleCommands.ExportAsync(session, name, reference ?? "latest", path);
-                return;
-            }
-
+            var (name, given) = await ModelReference.ParseAsync(session, session.Get(model));
+            var (reference, path) = (given ?? "latest", session.Get(file));
             var onnx = session.Get(original) ? ModelFile.Original : ModelFile.Onnx;
-            var bytes = await session.Client.Models.DownloadAsync(
-                name,
-                reference ?? "latest",
-                session.Get(weights) ? ModelFile.Weights : onnx,
-                path,
-                session.Stopping
-            );
-            session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
-            if (!session.Get(weights))
-                await NoteLimitsAsync(session, name, reference ?? "latest", path);
+            var kind = session.Get(weights) ? ModelFile.Weights : onnx;
+            if (session.Get(adapter))
+                await ExportAdapterAsync(session, name, reference, path, session.Get(ancestor));
+            else if (session.Get(bundle) || BundleCommands.HasExtension(path))
+                await ExportBundleAsync(session, name, reference, path, kind);
+            else
+                await ExportFileAsync(session, name, reference, path, kind);
         });
+    }
+
+    private static Task ExportBundleAsync(
+        CliSession session,
+        string model,
+        string reference,
+        string path,
+        ModelFile file
+    ) =>
+        file is ModelFile.Onnx
+            ? BundleCommands.ExportAsync(session, model, reference, path)
+            : throw new InvalidInputException(
+                "A bundle contains all of a version's files. Remove --weights and --original."
+            );
+
+    private static async Task ExportFileAsync(
+        CliSession session,
+        string model,
+        string reference,
+        string path,
+        ModelFile file
+    )
+    {
+        var bytes = await session.Client.Models.DownloadAsync(
+            model,
+            reference,
+            file,
+            path,
+            session.Stopping
+        );
+        session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+        if (file is not ModelFile.Weights)
+            await NoteLimitsAsync(session, model, reference, path);
+    }
+
+    private static async Task ExportAdapterAsync(
+        CliSession session,
+        string model,
+        string reference,
+        string folder,
+        string? ancestor
+    )
+    {
+        ModelVersionId? baseVersion = null;
+        if (ancestor is not null)
+            baseVersion = ModelVersionId.TryParse(ancestor, provider: null, out var id)
+                ? id
+                : throw new InvalidInputException(
+                    $"--base: expected name@version, got '{ancestor}'."
+                );
+
+        var bytes = await session.Client.Models.DownloadAdapterAsync(
+            model,
+            reference,
+            folder,
+            baseVersion,
+            session.Stopping
+        );
+        session.Result(new { folder, bytes }, $"{folder}: {TextFormat.Bytes(bytes)}");
     }
 
     private static async Task NoteLimitsAsync(

@@ -119,6 +119,15 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelsClient.DownloadAdapterAsync"/>
+    Task<long> DownloadAdapterAsync(
+        string model,
+        string reference,
+        string folder,
+        ModelVersionId? baseVersion = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not support adapters.");
+
     /// <inheritdoc cref="ModelsClient.GetServingAsync"/>
     Task<ServingPolicySnapshot> GetServingAsync(
         string model,

@@ -281,6 +281,41 @@ public sealed class ModelsClient : IModelsClient
         return new FileDownload(_transport, call, path).RunAsync(cancellationToken);
     }
 
+    /// <summary>Downloads a version's LoRA adapter in PEFT's format, as <c>adapter_config.json</c> and <c>adapter_model.safetensors</c>.</summary>
+    /// <param name="model">The model.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
+    /// <param name="folder">The folder to write to, which is created if it is missing.</param>
+    /// <param name="baseVersion">The ancestor that the adapter applies to; null for the imported model.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
+    /// <returns>The size of both files in bytes.</returns>
+    /// <exception cref="OrleansMlException">The version does not exist, the format cannot express its changes, or the cluster did not respond.</exception>
+    /// <exception cref="IOException">The files can't be written.</exception>
+    public async Task<long> DownloadAdapterAsync(
+        string model,
+        string reference,
+        string folder,
+        ModelVersionId? baseVersion = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        // An alias may move between the two downloads.
+        var version = await GetVersionAsync(model, reference, cancellationToken)
+            .ConfigureAwait(false);
+        var number = version.Id.Version.ToString(CultureInfo.InvariantCulture);
+        Directory.CreateDirectory(folder);
+
+        var bytes = 0L;
+        foreach (var file in (string[])["adapter_model.safetensors", "adapter_config.json"])
+        {
+            var call = Version(model, number).Add("adapter", file).With("base", baseVersion).Get();
+            bytes += await new FileDownload(_transport, call, System.IO.Path.Combine(folder, file))
+                .RunAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        return bytes;
+    }
+
     /// <summary>Gets a model's serving policy.</summary>
     /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ServingPolicySnapshot> GetServingAsync(

@@ -127,6 +127,7 @@ internal static class ModelEndpoints
             .Accepts<Stream>("multipart/form-data", "*/*")
             .Produces<PredictionResponse>();
         TrainingStepEndpoint.Map(models);
+        AdapterEndpoint.Map(models);
         models
             .MapMethods("/{model}/versions/{reference}/onnx", ["GET", "HEAD"], DownloadOnnxAsync)
             .WithSummary("Download a version's ONNX file")
@@ -419,7 +420,7 @@ internal static class ModelEndpoints
             ?? throw new NotFoundException($"Model '{model}' was not found.");
     }
 
-    private static async Task<ModelVersionSnapshot> FindVersionAsync(
+    internal static async Task<ModelVersionSnapshot> FindVersionAsync(
         string model,
         string reference,
         HttpContext context

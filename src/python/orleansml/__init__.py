@@ -79,6 +79,7 @@ model_report = _default.model_report
 get_run = _default.get_run
 compare_runs = _default.compare_runs
 load_weights = _default.load_weights
+export_adapter = _default.export_adapter
 deploy = _default.deploy
 import_model = _default.import_model
 export_bundle = _default.export_bundle
@@ -163,6 +164,7 @@ __all__ = [
     "deploy",
     "erase",
     "evaluate",
+    "export_adapter",
     "export_bundle",
     "export_dataset",
     "get_aliases",

@@ -96,7 +96,7 @@ class Transport:
     def send(self, method: str, path: str, body: Body | None = None, /, **query: object) -> Any:
         return self.call(method, path, read_json, query=query, body=body, timeout=TRANSFER_TIMEOUT)
 
-    def download(self, path: str, target: Path) -> Path:
+    def download(self, path: str, target: Path, **query: object) -> Path:
         """Saves a response as a file, which appears only once it is complete."""
         partial = target.with_name(f"{target.name}.{new_id()}.partial")
 
@@ -107,7 +107,7 @@ class Transport:
                 raise http.client.IncompleteRead(b"", response.length)
 
         try:
-            self.call("GET", path, save, timeout=TRANSFER_TIMEOUT)
+            self.call("GET", path, save, query=query, timeout=TRANSFER_TIMEOUT)
             partial.replace(target)
         finally:
             partial.unlink(missing_ok=True)

@@ -1,5 +1,6 @@
 import os
 from collections.abc import Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from .. import _instances, _model_files, weights
@@ -164,6 +165,23 @@ class DeploymentCalls(ModelCalls):
             raise ConversionError(
                 f"load_weights needs the package {error.name}. Install orleansml with the extra [torch]."
             ) from error
+
+    def export_adapter(self, model: Model, folder: str | os.PathLike[str], *, base: Model | None = None) -> Path:
+        """Saves a version's LoRA adapter in PEFT's format, for `peft.PeftModel.from_pretrained` or vLLM.
+
+        The adapter applies to the imported model that training started from, or to the ancestor `base`. Consecutive
+        LoRA runs become one adapter. InvalidInputError says why the format cannot express a version's changes.
+        """
+        version, target = self.get_model(model), Path(folder)
+        # A numbered base need not exist in this cluster.
+        if base is not None and not (isinstance(base, str) and base.partition("@")[2].isdigit()):
+            base = self.get_model(base).id
+
+        target.mkdir(parents=True, exist_ok=True)
+        for file in ("adapter_model.safetensors", "adapter_config.json"):
+            route = api("models", version.name, "versions", version.version, "adapter", file)
+            self._transport.download(route, target / file, **given(base=base))
+        return target
 
 
 def _convert(

@@ -35,6 +35,7 @@ internal static class AccessTable
         GET /api/v1/models/{model}/versions/{reference}
         GET /api/v1/models/{model}/versions/{reference}/onnx
         GET /api/v1/models/{model}/versions/{reference}/weights
+        GET /api/v1/models/{model}/versions/{reference}/adapter/{file}
         GET /api/v1/models/{model}/versions/{reference}/trainability
         GET /api/v1/models/{model}/versions/{reference}/report
         GET /api/v1/models/{model}/versions/{reference}/report/comparison/{against}
