@@ -74,6 +74,7 @@ public static class GatewayEndpoints
         DeviceGrpcService.MapProto(app);
         FederatedJobEndpoints.Map(app);
         FederatedDeviceEndpoints.Map(app);
+        SimulationEndpoint.Map(app);
         WatchEndpoints.Map(app);
         PredictEndpoints.Map(app);
         ShapEndpoints.Map(app);

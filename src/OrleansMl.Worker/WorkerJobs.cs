@@ -2,8 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Jobs;
+using OrleansMl.Worker.Simulation;
 using OrleansMl.Worker.Training;
 
 namespace OrleansMl.Worker;
@@ -29,6 +31,7 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
             PackageJob package => Create<PackageRunner>().Run(package, silo.Observer),
             BatchScoringJob scoring => Create<BatchScoringRunner>()
                 .Run(scoring, silo.Observer, new WorkerBatches(silo)),
+            SimulationJob simulation => SimulationRunner.Run(simulation, silo),
             _ => throw new NotSupportedException(
                 $"This worker has no runner for a {job.GetType().Name}."
             ),

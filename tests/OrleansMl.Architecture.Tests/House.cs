@@ -89,8 +89,11 @@ internal static class House
             ["OrleansMl.Worker"] =
             [
                 "OrleansMl.Contracts",
+                "OrleansMl.Updates",
                 "OrleansMl.Core",
+                "OrleansMl.Client",
                 "OrleansMl.Data",
+                "OrleansMl.Devices",
                 "OrleansMl.Engines.Onnx",
                 "OrleansMl.Engines.Torch",
             ],

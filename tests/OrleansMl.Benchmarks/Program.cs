@@ -55,6 +55,7 @@ return await BenchCommand.RunAsync(
         ["devices"] = DevicesBench.RunAsync,
         ["secure"] = SecureBench.RunAsync,
         ["rounds"] = RoundsBench.RunAsync,
+        ["simulation"] = SimulationBench.RunAsync,
     },
     new Dictionary<string, Func<string[], int>>
     {

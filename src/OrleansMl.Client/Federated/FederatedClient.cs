@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Federated;
 
@@ -62,6 +63,24 @@ public sealed class FederatedClient : IFederatedClient
         return _transport
             .At(Root)
             .PostAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
+    }
+
+    /// <summary>
+    /// Submits a job together with a task that simulates its devices on the cluster's compute slots. Follow or cancel the task with
+    /// <see cref="OrleansMlClient.Work"/>. Repeating the request returns the same task, and resumes it if it failed or was cancelled.
+    /// </summary>
+    /// <param name="request">The simulation and its job.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the simulation may already have begun.</param>
+    /// <exception cref="OrleansMlException">A document is invalid, the caller may not register devices, or the cluster did not respond.</exception>
+    public Task<WorkSnapshot> SimulateAsync(
+        SimulationRequest request,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return _transport
+            .At("api/v1/federated/simulations")
+            .PostAsync<WorkSnapshot>(GatewayContent.Json(request), cancellationToken);
     }
 
     /// <summary>Lists jobs, newest first.</summary>

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Federated;
 
@@ -21,6 +22,12 @@ public interface IFederatedClient
     /// <inheritdoc cref="FederatedClient.SubmitAsync"/>
     Task<FederatedJobSnapshot> SubmitAsync(
         string document,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.SimulateAsync"/>
+    Task<WorkSnapshot> SimulateAsync(
+        SimulationRequest request,
         CancellationToken cancellationToken = default
     );
 

@@ -169,6 +169,12 @@ public static class GraphSupport
     public static string? FindObstacle(NodeProto node) =>
         node.WithNested().Select(FindOwnObstacle).FirstOrDefault(found => found is not null);
 
+    /// <summary>Returns why the interpreter cannot run a whole graph, as a clause; null if it can.</summary>
+    public static string? FindObstacle(GraphProto graph) =>
+        graph.Input.FirstOrDefault(input => !IsSupported(input.Type())) is { } input
+            ? $"its input '{input.Name}' has the type {input.Type()}"
+            : graph.Node.Select(FindObstacle).FirstOrDefault(found => found is not null);
+
     /// <summary>Returns whether the interpreter has tensors of an element type.</summary>
     public static bool IsSupported(DataType type) =>
         type.Size() > 0 && type is not (DataType.Uint16 or DataType.Uint32 or DataType.Uint64);

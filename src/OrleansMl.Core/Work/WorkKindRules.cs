@@ -29,6 +29,9 @@ public sealed class WorkKindRules
     /// </summary>
     public bool WaitsForComputeSlots { get; set; }
 
+    /// <summary>Whether a task replaces its files so often that the earlier ones must be deleted at once, not with the task.</summary>
+    public bool ReplacesFiles { get; set; }
+
     /// <summary>Whether tasks of this kind run users' code, themselves or through child tasks. They require <see cref="Contracts.Trust.Permission.RunCode"/>.</summary>
     public bool RunsCode { get; set; }
 

@@ -41,7 +41,7 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
             var take = rows - read.Count;
             read.AddRange(
                 await Task.Factory.StartNew(
-                    () => Read(path, manifest.Schema, skip, take),
+                    () => Read(path, manifest.Schema, skip, take).ToList(),
                     cancellationToken,
                     TaskCreationOptions.LongRunning,
                     TaskScheduler.Default
@@ -56,26 +56,22 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
         };
     }
 
-    private static List<DatasetPreviewRow> Read(
+    internal static IEnumerable<DatasetPreviewRow> Read(
         string path,
         IReadOnlyList<DatasetColumn> schema,
         long skip,
         long take
     )
     {
-        var rows = new List<DatasetPreviewRow>();
         foreach (var batch in ShardReader.Read(path, schema, skip, take))
             for (var row = 0; row < batch.Rows; row++)
-                rows.Add(
-                    new DatasetPreviewRow
-                    {
-                        Split = DatasetSplits.Names[batch.Splits[row]],
-                        Values = schema
-                            .Select((c, i) => (c.Name, Value: ValueOf(batch.Columns[i], c, row)))
-                            .ToDictionary(v => v.Name, v => v.Value),
-                    }
-                );
-        return rows;
+                yield return new DatasetPreviewRow
+                {
+                    Split = DatasetSplits.Names[batch.Splits[row]],
+                    Values = schema
+                        .Select((c, i) => (c.Name, Value: ValueOf(batch.Columns[i], c, row)))
+                        .ToDictionary(v => v.Name, v => v.Value),
+                };
     }
 
     private static JsonElement ValueOf(ColumnBatch values, DatasetColumn column, int row)

@@ -14,23 +14,11 @@ internal sealed class DeviceTasks(
     FederatedMetrics metrics
 )
 {
-    // How long after a round ends a repeated upload still gets its original response. The previous cluster key is kept as long.
-    private static readonly TimeSpan RetryGracePeriod = TimeSpan.FromHours(1);
-
     // The time that a newly started or lagging silo may need to learn of a round.
     private static readonly TimeSpan PropagationDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Issues the token for a device's task in a round.</summary>
-    public string Issue(RoundPlan round, long device) =>
-        tokens.IssueTask(
-            new TaskClaims(
-                round.Job,
-                round.Round,
-                round.Plan.Revision,
-                device,
-                round.Deadline + RetryGracePeriod
-            )
-        );
+    public string Issue(RoundPlan round, long device) => tokens.IssueTask(round, device);
 
     /// <summary>Verifies that a task belongs to the calling device.</summary>
     /// <exception cref="DeviceRejection">It is none, another's, or long over.</exception>

@@ -43,5 +43,6 @@ internal static class FederatedEndpoints
         services.AddSingleton<DeviceOperations>();
         services.TryAddSingleton<FederatedSubmission>();
         services.AddSingleton<FederatedEvents>();
+        services.AddSingleton<SimulationEndpoint>();
     }
 }

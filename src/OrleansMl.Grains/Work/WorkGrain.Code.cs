@@ -58,7 +58,10 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
         await base.CommitAsync(next, stateMachine);
 
         // Checkpoints and logs are replaced many times, and would otherwise fill the store.
-        if (next.CodeOwner is not null && !ReferenceEquals(previous, next.Files))
+        if (
+            !ReferenceEquals(previous, next.Files)
+            && (next.CodeOwner is not null || (next.Spec is { } spec && Kind(spec).ReplacesFiles))
+        )
             await Services.TryAsync(
                 DeleteAsync([
                     .. previous

@@ -91,6 +91,7 @@ internal static class SupervisionServiceCollectionExtensions
         );
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<ISlotModelLoader, SlotModelLoader>();
+        services.AddSimulations(configuration.Silo.Roles.Contains(SiloRoles.Gateway));
         services.AddSingleton<PackageStarts>();
         services.AddSingleton<IDevicePackages, DevicePackages>();
         services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);

@@ -11,6 +11,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Simulation;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Testing.Training;
 using static OrleansMl.Engines.Torch.Tests.Packaging.TestPackage;
@@ -174,6 +175,19 @@ public sealed class NetworkPackageTests : IDisposable
             )
         );
     }
+
+    [Theory]
+    [InlineData(Convolutions, "")]
+    [InlineData(Photo, "")]
+    [InlineData(Photo, "lora: 2")]
+    public void A_gpu_slot_gives_the_devices_gradients_without_a_cpu_tensor(
+        string input,
+        string keys
+    ) =>
+        StrictPackage.AssertAgrees(
+            new TestPackage(_bench.NewPath(), StartOf(Train(input, Color)), keys, _encoders),
+            Photos
+        );
 
     [Fact]
     public void Jobs_on_one_encoder_share_its_file()

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using OrleansMl.Cli.Federated.Simulation.Learning;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Simulation;
 
@@ -28,36 +29,63 @@ internal static class SimulateCommand
             "--enrolment TOKEN",
             "The enrolment token for new devices. Default: the OML_ENROLMENT environment variable. If that variable is not set, the command creates a token that is valid for one hour. Creating a token requires an API key with the Operate permission. On localhost, you need a token only if the cluster uses API keys."
         );
+        var cluster = command.Option<bool>(
+            "--cluster",
+            "Run the devices on the cluster's compute slots, as a task that continues if this command is interrupted. The key 'compute' in CONFIG implies this option."
+        );
+        var detach = command.Option<bool>(
+            "--detach",
+            "Like --cluster, but print the task's ID and return."
+        );
         command.Examples(
             "oml train examples/federated/federated-start.yaml --follow && oml fl simulate examples/federated/simulate-fashion.yaml",
             "oml fl simulate examples/federated/simulate-attack.yaml --devices phones.key"
         );
-        return command.Runs(session =>
-            RunAsync(
-                session,
-                session.Get(config),
-                session.Get(secret),
-                session.Get(enrolment) ?? session.Environment.Variable("OML_ENROLMENT")
-            )
-        );
+        return command.Runs(async session =>
+        {
+            var path = Path.GetFullPath(session.Get(config));
+            var text = await File.ReadAllTextAsync(session.Get(config), session.Stopping);
+            var spec = SimulationDocument.Parse(text);
+            var folder = Path.GetDirectoryName(path)!;
+            var devices = await SecretAsync(session.Get(secret), session.Stopping);
+            var token = session.Get(enrolment) ?? session.Environment.Variable("OML_ENROLMENT");
+            if (spec.Compute is null && !session.Get(cluster) && !session.Get(detach))
+                return await RunAsync(session, spec, folder, devices, token);
+
+            var request = new SimulationRequest
+            {
+                Simulation = text,
+                Job = await ReadJobAsync(spec, folder, session.Stopping),
+                EnrolmentToken = token,
+                Fleet = session.Get(secret) is null
+                    ? null
+                    : Convert.ToHexStringLower(SHA256.HashData(devices)),
+            };
+            return await new ClusterSimulation(session).RunAsync(request, session.Get(detach));
+        });
     }
+
+    private static async Task<string?> ReadJobAsync(
+        SimulationSpec spec,
+        string folder,
+        CancellationToken cancellationToken
+    ) =>
+        spec.Job is null
+            ? null
+            : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), cancellationToken);
 
     private static async Task<int> RunAsync(
         CliSession session,
-        string config,
-        string? secretFile,
+        SimulationSpec spec,
+        string folder,
+        byte[] secret,
         string? enrolment
     )
     {
-        var spec = SimulationDocument.Parse(await File.ReadAllTextAsync(config, session.Stopping));
-        var folder = Path.GetDirectoryName(Path.GetFullPath(config))!;
-        var secret = await SecretAsync(secretFile, session.Stopping);
         var source = spec.Data.Dataset is null
             ? await LocalSources.ReadFilesAsync(spec.Data, folder, session.Stopping)
             : await LocalSources.ReadDatasetAsync(session, spec.Data);
-        var definition = spec.Job is null
-            ? ""
-            : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), session.Stopping);
+        var definition = await ReadJobAsync(spec, folder, session.Stopping) ?? "";
 
         // Check the partition and get the token first, so that a failure creates no job.
         SimulationExamples.CheckPartition(spec, source);

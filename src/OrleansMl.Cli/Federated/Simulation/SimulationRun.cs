@@ -53,7 +53,7 @@ internal sealed class SimulationRun(
         if (job.Phase >= FederatedJobPhase.Succeeded)
             return await ShowEndedAsync(name);
 
-        WarnAboutJob(job);
+        WarnAboutJob(session, spec, job);
         var population = new SimulatedPopulation(spec);
         var sessions = await population.RegisterAsync(
             session.Client,
@@ -157,7 +157,11 @@ internal sealed class SimulationRun(
         return code;
     }
 
-    private void WarnAboutJob(FederatedJobSnapshot job)
+    public static void WarnAboutJob(
+        CliSession session,
+        SimulationSpec spec,
+        FederatedJobSnapshot job
+    )
     {
         if (spec.Running is null && job.LastRound is { } last)
             session.Note(

@@ -1,11 +1,31 @@
 using System.Globalization;
+using OrleansMl.Cli.Federated.Simulation;
+using OrleansMl.Cli.Work;
 using OrleansMl.Core.Federated.Simulation;
+
+[assembly: ResultText<SimulationText, SimulationResult>(
+    SimulationTask.Kind,
+    ShowsCheckpoint = true
+)]
 
 namespace OrleansMl.Cli.Federated.Simulation;
 
 /// <summary>Prints a simulation's results.</summary>
-internal sealed class SimulationText
+internal sealed class SimulationText : IResultText<SimulationResult>
 {
+    public static void Show(CliSession session, SimulationResult result)
+    {
+        if (result.Version is { } version)
+            session.Line($"job {result.Job} registered model {version}");
+        Show(session, result.Statistics);
+        if (!result.Slots.IsEmpty)
+            session.Line(
+                $"device tasks by slot: {string.Join(", ", result.Slots.Select(slot => $"{slot.Key} {TextFormat.Count(slot.Value)}"))}"
+            );
+        foreach (var note in result.Notes)
+            session.Line($"note: {note}");
+    }
+
     public static void Show(CliSession session, SimulationStatistics statistics)
     {
         var refused = statistics.Refused;

@@ -37,6 +37,21 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
     private const int MaxTaskBytes = TaskBytes + ResourceName.MaxLength + MacBytes;
     private const int MaxEnrolmentBytes = 8192;
 
+    // How long after a round ends a repeated upload still gets its original response. The previous cluster key is kept as long.
+    private static readonly TimeSpan RetryGracePeriod = TimeSpan.FromHours(1);
+
+    /// <summary>Issues the token for a device's task in a round.</summary>
+    public string IssueTask(RoundPlan round, long device) =>
+        IssueTask(
+            new TaskClaims(
+                round.Job,
+                round.Round,
+                round.Plan.Revision,
+                device,
+                round.Deadline + RetryGracePeriod
+            )
+        );
+
     /// <summary>Issues a device token.</summary>
     /// <exception cref="UnavailableException">The cluster's keys were not read yet.</exception>
     public string Issue(in DeviceClaims claims)

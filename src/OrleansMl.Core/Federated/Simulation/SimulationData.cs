@@ -1,3 +1,5 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
 
@@ -57,4 +59,17 @@ public sealed record SimulationData
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string Target { get; init; } = "label";
+
+    /// <summary>Returns the input columns, followed by the target.</summary>
+    /// <exception cref="InvalidInputException">A column is missing.</exception>
+    public IReadOnlyList<DatasetColumn> FindColumns(IReadOnlyList<DatasetColumn> schema) =>
+        [.. Inputs.Append(Target).Select(name => FindColumn(schema, name))];
+
+    /// <summary>Returns the column of a name.</summary>
+    /// <exception cref="InvalidInputException">There is none.</exception>
+    public static DatasetColumn FindColumn(IReadOnlyList<DatasetColumn> columns, string name) =>
+        columns.FirstOrDefault(column => column.Name == name)
+        ?? throw new InvalidInputException(
+            $"the dataset has no column '{name}'. Available columns: {string.Join(", ", columns.Select(column => column.Name))}."
+        );
 }

@@ -56,6 +56,13 @@ public sealed record SimulationSpec
     [Key("The attack that malicious devices perform.", As = typeof(AttackContent))]
     public SimulationAttack Attack { get; init; } = new();
 
+    /// <summary>The compute slots that run the devices; null unless the document asks for them.</summary>
+    [Key(
+        "Runs the devices on the cluster's compute slots, as a task.",
+        Unset = "the devices run in 'oml', unless it is given --cluster"
+    )]
+    public SimulationCompute? Compute { get; init; }
+
     /// <summary>The seed for all random choices.</summary>
     [Key("Seed for all random sampling.")]
     [Range(0, FederatedContent.MaxSeed)]

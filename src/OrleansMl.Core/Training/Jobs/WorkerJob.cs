@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Jobs;
@@ -11,6 +12,7 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(AnalysisJob), "analysis")]
 [JsonDerivedType(typeof(PackageJob), "package")]
 [JsonDerivedType(typeof(BatchScoringJob), "scoring")]
+[JsonDerivedType(typeof(SimulationJob), "simulation")]
 public abstract record WorkerJob
 {
     /// <summary>A folder for checkpoints and results; the worker owns what it puts there until it reports it.</summary>

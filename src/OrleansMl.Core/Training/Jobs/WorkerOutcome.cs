@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Training.Jobs.Simulation;
 
 namespace OrleansMl.Core.Training.Jobs;
 
@@ -10,4 +11,5 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(AnalysisOutcome), "analysis")]
 [JsonDerivedType(typeof(PackageOutcome), "package")]
 [JsonDerivedType(typeof(BatchScoringOutcome), "scoring")]
+[JsonDerivedType(typeof(SimulationOutcome), "simulation")]
 public abstract record WorkerOutcome;

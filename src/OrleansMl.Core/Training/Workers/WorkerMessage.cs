@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Training.Jobs.Simulation;
 
 namespace OrleansMl.Core.Training.Workers;
 
@@ -29,4 +30,7 @@ namespace OrleansMl.Core.Training.Workers;
 [JsonDerivedType(typeof(BatchRequested), "batchRequested")]
 [JsonDerivedType(typeof(BatchScored), "batchScored")]
 [JsonDerivedType(typeof(ScoringEnded), "scoringEnded")]
+[JsonDerivedType(typeof(DevicesReady), "devicesReady")]
+[JsonDerivedType(typeof(DeviceRequested), "deviceRequested")]
+[JsonDerivedType(typeof(DeviceFinished), "deviceFinished")]
 public abstract record WorkerMessage;

@@ -31,6 +31,8 @@ public sealed class DeviceSelector : IOfferSink
         TaskCreationOptions.RunContinuationsAsynchronously
     );
 
+    private TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Creates a selector with no known rounds.</summary>
     public DeviceSelector(TimeProvider time, ITrafficRandom random, IOptions<DeviceOptions> options)
     {
@@ -58,6 +60,9 @@ public sealed class DeviceSelector : IOfferSink
             if (book.Revision < Book.Revision)
                 return;
             Volatile.Write(ref _book, Book.With(book, _time.GetUtcNow()));
+            Interlocked
+                .Exchange(ref _applied, new(TaskCreationOptions.RunContinuationsAsynchronously))
+                .SetResult();
         }
         _waiting.Wake();
     }
@@ -153,6 +158,44 @@ public sealed class DeviceSelector : IOfferSink
         return response.IsAccepted || isDeclined || timeout <= TimeSpan.Zero
             ? new(response)
             : new(_waiting.WaitAsync(request, timeout, cancellationToken));
+    }
+
+    /// <summary>Waits until a job has an open round with at least this number.</summary>
+    public async Task<RoundPlan> WaitForRoundAsync(
+        string job,
+        int round,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var applied = Volatile.Read(ref _applied).Task;
+            if (SelectorSnapshot.Newest(Book.Open, job)?.Plan is { } open && open.Round >= round)
+                return open;
+            await applied.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Checks whether a device belongs to the cohort of an open or recently closed round.</summary>
+    public bool IsEligible(RoundPlan round, in DeviceRequest request) =>
+        Book.Find(round.Job, round.Round)?.IsEligible(request) is true;
+
+    /// <summary>Admits an eligible device to one round, waiting for quota if necessary. Returns false once the round has closed.</summary>
+    public async Task<bool> AdmitAsync(
+        RoundPlan round,
+        DeviceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var applied = Volatile.Read(ref _applied).Task;
+            if (SelectorSnapshot.Newest(Book.Open, round.Job)?.Plan.Round != round.Round)
+                return false;
+            if (CheckIn(request).Round is { } admitted)
+                return admitted.Round == round.Round;
+            await applied.WaitAsync(cancellationToken);
+        }
     }
 
     /// <summary>Finds an open or recently closed round; null if this silo does not know it.</summary>

@@ -29,15 +29,7 @@ internal sealed record SimulationSource(
         Action<string> note
     )
     {
-        List<DatasetColumn> columns =
-        [
-            .. data
-                .Inputs.Append(data.Target)
-                .Select(name =>
-                    dataset.Schema.FirstOrDefault(column => column.Name == name)
-                    ?? throw Missing(name, dataset.Schema)
-                ),
-        ];
+        List<DatasetColumn> columns = [.. data.FindColumns(dataset.Schema)];
         columns.AddRange([
             .. dataset.Schema.Where(column => column.Shape.Count == 0).Except(columns),
         ]);
@@ -66,10 +58,7 @@ internal sealed record SimulationSource(
             ? new DecodedImage(pixels, shape[1], shape[0])
             : Widen(pixels.Span);
 
-    public int IndexOf(string name) =>
-        Columns.FindIndex(column => column.Name == name) is >= 0 and var index
-            ? index
-            : throw Missing(name, Columns);
+    public int IndexOf(string name) => Columns.IndexOf(SimulationData.FindColumn(Columns, name));
 
     /// <summary>Returns a value as a category. Models know booleans by the words that the imported file used.</summary>
     public string TextOf(SimulationRow row, int column) =>
@@ -123,11 +112,6 @@ internal sealed record SimulationSource(
             );
         return rows;
     }
-
-    private static InvalidInputException Missing(string name, IEnumerable<DatasetColumn> columns) =>
-        new(
-            $"the dataset has no column '{name}'. Available columns: {string.Join(", ", columns.Select(column => column.Name))}."
-        );
 
     private static object? Read(JsonElement value, DatasetColumn column) =>
         column.Kind switch
