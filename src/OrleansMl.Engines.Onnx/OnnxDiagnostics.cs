@@ -20,6 +20,9 @@ public static class OnnxDiagnostics
     }
 
     /// <inheritdoc cref="IDeviceEngine.Describe"/>
+    public static string DescribeDevice(string device) => OnnxDevice.Of(device).Describe();
+
+    /// <inheritdoc cref="IDeviceEngine.Describe"/>
     public static string CheckDevice(string device) =>
-        $"{OnnxDevice.Of(device).Describe()}; its libraries load";
+        $"{DescribeDevice(device)}; its libraries load";
 }

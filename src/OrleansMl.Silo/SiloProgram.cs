@@ -38,7 +38,7 @@ internal static partial class SiloProgram
                 return Reject([missing]);
             NativeEnvironment.OrderCudaDevices();
             if (line.Doctor)
-                return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
+                return await NodeDoctor.RunAsync(configuration, line.DoctorGpu) ? Stopped : Failed;
             // Check before writing anything, so that a failed start leaves no files behind.
             var endpoints = SiloEndpoints.Resolve(configuration.Silo);
             endpoints.RequireFree();

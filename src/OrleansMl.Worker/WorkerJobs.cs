@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Engines.Torch;
@@ -32,6 +33,18 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
             BatchScoringJob scoring => Create<BatchScoringRunner>()
                 .Run(scoring, silo.Observer, new WorkerBatches(silo)),
             SimulationJob simulation => SimulationRunner.Run(simulation, silo),
+            ScoringCheckJob check => Create<DeviceCheckRunner>().Run(check),
+            GradientCheckJob check => Create<DeviceCheckRunner>().Run(check, silo.Observer),
+            LocalTrainingCheckJob check => Create<DeviceCheckRunner>()
+                .Run(
+                    check,
+                    gpu =>
+                        LocalTrainingCheck.Measure(
+                            check,
+                            gpu,
+                            services.GetRequiredService<TimeProvider>()
+                        )
+                ),
             _ => throw new NotSupportedException(
                 $"This worker has no runner for a {job.GetType().Name}."
             ),

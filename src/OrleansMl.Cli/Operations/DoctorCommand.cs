@@ -20,6 +20,14 @@ internal static class DoctorCommand
             "The silo's data folder. Default: 'oml-data' if it exists, or else the data folder of the installed service. If the silo is running, the checks use the arguments and environment variables that it was started with."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
+        var gpu = command.Option<bool>(
+            "--gpu",
+            "Also run each kind of GPU work on each GPU, compare its results and speed with the CPU's, and write a report. Without GPUs in the silo's settings, it checks those that it finds."
+        );
+        var report = command.Option<string?>(
+            "--report FILE",
+            $"The report of --gpu, in Markdown. Default: '{GpuReport.DefaultFile}'."
+        );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",
             "Extra arguments for the silo. Put the silo's arguments after a double dash, as in '-- --slots cuda:0'.",
@@ -28,7 +36,8 @@ internal static class DoctorCommand
         command.Examples(
             "oml doctor",
             "oml doctor --config cluster-config/three-silos/silo-1.json --json",
-            "oml doctor -- --slots cuda:0,cuda:1"
+            "oml doctor -- --slots cuda:0,cuda:1",
+            "oml doctor --gpu"
         );
         return command.Runs(session =>
             RunAsync(
@@ -38,17 +47,36 @@ internal static class DoctorCommand
                     session.Get(data),
                     session.Environment.Variable
                 ),
-                session.Get(rest) ?? []
+                session.Get(rest) ?? [],
+                ReportPath(session.Get(gpu), session.Get(report))
             )
         );
     }
 
-    private static async Task<int> RunAsync(CliSession session, SiloInvocation silo, string[] rest)
+    private static string? ReportPath(bool gpu, string? file)
+    {
+        if (gpu)
+            return Path.GetFullPath(file ?? GpuReport.DefaultFile);
+        return file is null ? null : throw new InvalidInputException("--report needs --gpu.");
+    }
+
+    /// <summary>Runs the checks. With the path of a report, they include those of the GPUs.</summary>
+    private static async Task<int> RunAsync(
+        CliSession session,
+        SiloInvocation silo,
+        string[] rest,
+        string? report
+    )
     {
         var program = SiloLocator.Find(AppContext.BaseDirectory, session.Environment.Variable);
         var start = new ProcessStartInfo(
             program[0],
-            [.. program.Skip(1), "--doctor", .. silo.Arguments, .. rest]
+            [
+                .. program.Skip(1),
+                report is null ? "--doctor" : "--doctor-gpu",
+                .. silo.Arguments,
+                .. rest,
+            ]
         )
         {
             WorkingDirectory = silo.WorkingDirectory,
@@ -79,8 +107,16 @@ internal static class DoctorCommand
             return process.ExitCode == ExitCodes.BadInput ? ExitCodes.BadInput : ExitCodes.Failed;
         }
 
-        var checks = JsonSerializer.Deserialize<Check[]>(output, ContractsJson.Options)!;
+        var checks = JsonSerializer.Deserialize<NodeCheck[]>(output, ContractsJson.Options)!;
+        Print(session, silo, checks);
+        var isSaved = report is null || await GpuReport.TryWriteAsync(session, report, checks);
+        return isSaved && checks.All(check => check.Passed) ? ExitCodes.Done : ExitCodes.Failed;
+    }
+
+    private static void Print(CliSession session, SiloInvocation silo, NodeCheck[] checks)
+    {
         var failed = checks.Count(check => !check.Passed);
+        var width = checks.Select(check => check.Name.Length).Append(15).Max();
         session.Result(
             new
             {
@@ -91,7 +127,9 @@ internal static class DoctorCommand
             () =>
             {
                 foreach (var check in checks)
-                    session.Line($"{StatusOf(check), -7} {check.Name, -15} {check.Detail}");
+                    session.Line(
+                        $"{check.Status(), -7} {check.Name.PadRight(width)} {check.Detail}"
+                    );
                 session.Line(
                     failed == 0
                         ? $"All {checks.Length} checks passed."
@@ -99,22 +137,5 @@ internal static class DoctorCommand
                 );
             }
         );
-        return failed == 0 ? ExitCodes.Done : ExitCodes.Failed;
     }
-
-    private static string StatusOf(Check check) =>
-        check switch
-        {
-            { Passed: false } => "FAILED",
-            { IsWarning: true } => "warning",
-            _ => "ok",
-        };
-
-    private sealed record Check(
-        string Name,
-        bool Passed,
-        string Detail,
-        double? ExamplesPerSecond = null,
-        bool? IsWarning = null
-    );
 }

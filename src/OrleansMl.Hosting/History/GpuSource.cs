@@ -10,6 +10,8 @@ namespace OrleansMl.Hosting.History;
 /// <remarks>A separate process is used because a failing driver can crash or hang its caller.</remarks>
 internal sealed class GpuSource(string silo, string? searchPath, TimeProvider time) : IHistorySource
 {
+    private const string Usage = "index,utilization.gpu,memory.used,memory.total";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 
@@ -33,7 +35,7 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
 
         // A process that is stuck in the driver cannot be killed, so a failure must not be repeated at every sample.
         _retryAt = now + RetryDelay;
-        var output = await QueryAsync(_program, cancellationToken);
+        var output = await QueryAsync(_program, Usage, cancellationToken);
         _retryAt = default;
         return [new HistorySample(HistoryScope.Silo, silo, start, now, Parse(output))];
     }
@@ -41,7 +43,7 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
     /// <summary>Returns each GPU's memory in bytes, by device name; empty without <c>nvidia-smi</c>.</summary>
     public async Task<Dictionary<string, long>> ReadMemoryAsync(CancellationToken cancellationToken)
     {
-        var output = _program is null ? "" : await QueryAsync(_program, cancellationToken);
+        var output = _program is null ? "" : await QueryAsync(_program, Usage, cancellationToken);
         return output
             .Split('\n')
             .Select(line => line.Split(',', StringSplitOptions.TrimEntries))
@@ -51,6 +53,30 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
                 cells => (long)(Number(cells[3]) ?? 0) << 20,
                 StringComparer.Ordinal
             );
+    }
+
+    /// <summary>Returns each GPU's device name, and its model, memory and driver; empty without <c>nvidia-smi</c>.</summary>
+    public async Task<List<(string Device, string Description)>> DescribeAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        var output = _program is null
+            ? ""
+            : await QueryAsync(
+                _program,
+                "index,memory.total,driver_version,name",
+                cancellationToken
+            );
+        return
+        [
+            .. output
+                .Split('\n')
+                .Select(line => line.Split(',', 4, StringSplitOptions.TrimEntries))
+                .Where(cells => cells.Length == 4)
+                .Select(cells =>
+                    ($"cuda:{cells[0]}", $"{cells[3]} ({cells[1]} MiB, driver {cells[2]})")
+                ),
+        ];
     }
 
     /// <summary>Reads one line per GPU. Values that a GPU does not report, such as <c>[N/A]</c>, are omitted.</summary>
@@ -76,13 +102,13 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
     private static double? Number(string text) =>
         double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private async Task<string> QueryAsync(string program, CancellationToken cancellationToken)
+    private async Task<string> QueryAsync(
+        string program,
+        string fields,
+        CancellationToken cancellationToken
+    )
     {
-        string[] arguments =
-        [
-            "--query-gpu=index,utilization.gpu,memory.used,memory.total",
-            "--format=csv,noheader,nounits",
-        ];
+        string[] arguments = [$"--query-gpu={fields}", "--format=csv,noheader,nounits"];
         using var process = Process.Start(
             new ProcessStartInfo(program, arguments)
             {

@@ -16,8 +16,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
 {
     private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>Whether to also run and measure each kind of work on each GPU.</summary>
+    public bool ChecksGpus { get; init; }
+
     /// <summary>Runs all checks, prints them as a JSON array, and returns whether all passed.</summary>
-    public static async Task<bool> RunAsync(SiloConfiguration configuration)
+    public static async Task<bool> RunAsync(SiloConfiguration configuration, bool checksGpus)
     {
         NativeEnvironment.KeepFilesPrivate();
         NativeEnvironment.DisableOnnxRuntimeTelemetry();
@@ -31,7 +34,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var scratch = Directory.CreateTempSubdirectory("oml-doctor-");
         try
         {
-            var doctor = new NodeDoctor(configuration, scratch.FullName, TimeProvider.System);
+            var doctor = new NodeDoctor(configuration, scratch.FullName, TimeProvider.System)
+            {
+                ChecksGpus = checksGpus,
+            };
             var checks = await doctor.CheckAsync(stop.Token);
             System.Console.WriteLine(JsonSerializer.Serialize(checks, ContractsJson.Options));
             return checks.All(check => check.Passed);
@@ -56,12 +62,13 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var basics = Task.WhenAll(
             Check("data folder", _ => Task.FromResult(CheckDataFolder())),
             Check("database", storage.CheckDatabaseAsync),
-            Check("artifact store", token => storage.CheckArtifactsAsync(staging, token)),
-            Check("ONNX Runtime", _ => Task.FromResult(CheckOnnxRuntime()))
+            Check("artifact store", token => storage.CheckArtifactsAsync(staging, token))
         );
+        var runtime = await Check("ONNX Runtime", _ => Task.FromResult(CheckOnnxRuntime()));
 
+        await using var trainings = new TestTrainings(configuration, scratch);
         var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
-            ? await CheckTrainingAsync(cancellationToken)
+            ? await CheckTrainingAsync(trainings, cancellationToken)
             : [];
         var serving = await Task.WhenAll(
             configuration
@@ -73,7 +80,19 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
                     )
                 )
         );
-        return [.. await basics, .. serving, .. training, .. CheckCodeNetwork(), .. CheckSandbox()];
+
+        DoctorCheck[] compute = [runtime, .. serving, .. training];
+        if (ChecksGpus)
+        {
+            var doctor = new GpuDoctor(
+                configuration,
+                new GpuWorkloads(trainings, scratch, time),
+                time
+            );
+            var gpus = await doctor.CheckAsync(compute, cancellationToken);
+            compute = [.. compute.Concat(gpus).Select(check => check with { IsInReport = true })];
+        }
+        return [.. await basics, .. compute, .. CheckCodeNetwork(), .. CheckSandbox()];
 
         Task<DoctorCheck> Check(string name, Func<CancellationToken, Task<string>> check) =>
             GuardAsync(
@@ -133,10 +152,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         );
 
     private async Task<IReadOnlyList<DoctorCheck>> CheckTrainingAsync(
+        TestTrainings trainings,
         CancellationToken cancellationToken
     )
     {
-        await using var trainings = new TestTrainings(configuration, scratch);
         var timeout = TimeSpan.FromSeconds(configuration.Workers.StartTimeoutSeconds);
 
         // All CPU slots are the same device, so they share the reference run.
@@ -172,42 +191,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             ? $", with version {found.Version} for {(found.HasCuda ? "CUDA" : "CPUs")} from {found.Folder}"
             : "";
 
-    /// <summary>Turns every error and a timeout into a failed check.</summary>
-    private async Task<DoctorCheck> GuardAsync(
+    private Task<DoctorCheck> GuardAsync(
         string name,
         Func<CancellationToken, Task<DoctorCheck>> check,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    )
-    {
-        using var deadline = new CancellationTokenSource(timeout, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
-            deadline.Token,
-            cancellationToken
-        );
-        try
-        {
-            return await check(stop.Token) with { Name = name };
-        }
-        catch (OperationCanceledException)
-        {
-            return new DoctorCheck(
-                name,
-                false,
-                deadline.IsCancellationRequested
-                    ? $"The check did not finish within {timeout.TotalSeconds:F0} s."
-                    : "The check was interrupted."
-            );
-        }
-        catch (InvalidDataException e) when (e.Message == NativeLibraries.MissingLightGbm)
-        {
-            // A limit of the platform, which the user cannot fix.
-            return new DoctorCheck(name, true, e.Message) { IsWarning = true };
-        }
-        catch (Exception e)
-        {
-            var cause = e is TypeInitializationException ? e.GetBaseException() : e;
-            return new DoctorCheck(name, false, cause.Message.ReplaceLineEndings(" ").Trim());
-        }
-    }
+    ) => DoctorCheck.GuardAsync(name, check, timeout, time, cancellationToken);
 }

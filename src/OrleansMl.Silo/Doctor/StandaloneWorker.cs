@@ -1,4 +1,4 @@
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training;
@@ -11,10 +11,10 @@ internal static class StandaloneWorker
     /// <summary>Returns the job's outcome.</summary>
     /// <exception cref="InvalidOperationException">The worker is missing or crashed.</exception>
     /// <exception cref="InvalidDataException">The worker reported a failure.</exception>
-    public static async Task<TrainingOutcome> TrainAsync(
+    public static async Task<WorkerOutcome> RunAsync(
         WorkerOptions options,
         string socket,
-        TrainingJob job,
+        WorkerJob job,
         CancellationToken cancellationToken
     )
     {
@@ -34,8 +34,8 @@ internal static class StandaloneWorker
 
             while (await link.Channel.ReceiveAsync(cancellationToken) is { } message)
             {
-                if (message is WorkerCompleted { Outcome: TrainingOutcome outcome })
-                    return outcome;
+                if (message is WorkerCompleted completed)
+                    return completed.Outcome;
                 if (message is WorkerFailed failed)
                     throw new InvalidDataException(failed.Message);
             }

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
 
 namespace OrleansMl.Silo.Doctor;
 
@@ -12,21 +14,25 @@ internal static class TestDatasets
     /// <summary>Writes textured images in IDX format. The label is the quadrant that is brighter.</summary>
     public static IReadOnlyList<DatasetSourceFile> WriteImages(string folder)
     {
-        var labels = new byte[Rows];
-        var pixels = new byte[Rows * Side * Side];
-        for (var i = 0; i < pixels.Length; i++)
-        {
-            var (row, y, x) = (i / (Side * Side), i / Side % Side, i % Side);
-            var quadrant = (y / (Side / 2) * 2) + (x / (Side / 2));
-            labels[row] = (byte)(row % 4);
-            pixels[i] = (byte)((Noise(i) % 128) + (quadrant == labels[row] ? 96 : 0));
-        }
-
+        var (pixels, labels) = DrawImages(Rows);
         return
         [
             Write(folder, "train-images-idx3-ubyte", [.. IdxHeader(Rows, Side, Side), .. pixels]),
             Write(folder, "train-labels-idx1-ubyte", [.. IdxHeader(Rows), .. labels]),
         ];
+    }
+
+    /// <summary>Returns the first rows of the imported images, as a report holds them.</summary>
+    public static ReportRows ReadImages(DatasetManifest dataset, int rows)
+    {
+        var (pixels, labels) = DrawImages(rows);
+        return new ReportRows
+        {
+            Schema = [dataset.Schema.Single(column => column.Name == "image")],
+            Columns = [new ColumnBatch { Pixels = pixels }],
+            Targets = Array.ConvertAll(labels, label => (double)label),
+            RowNumbers = [.. Enumerable.Range(0, rows).Select(row => (long)row)],
+        };
     }
 
     /// <summary>Writes a table whose label is a range of its one input.</summary>
@@ -44,6 +50,20 @@ internal static class TestDatasets
                 System.Text.Encoding.UTF8.GetBytes($"x,label\n{string.Concat(rows)}")
             ),
         ];
+    }
+
+    private static (byte[] Pixels, byte[] Labels) DrawImages(int rows)
+    {
+        var labels = new byte[rows];
+        var pixels = new byte[rows * Side * Side];
+        for (var i = 0; i < pixels.Length; i++)
+        {
+            var (row, y, x) = (i / (Side * Side), i / Side % Side, i % Side);
+            var quadrant = (y / (Side / 2) * 2) + (x / (Side / 2));
+            labels[row] = (byte)(row % 4);
+            pixels[i] = (byte)((Noise(i) % 128) + (quadrant == labels[row] ? 96 : 0));
+        }
+        return (pixels, labels);
     }
 
     private static long Noise(long index) => index * index % 1_000_003 * 7_919 % 1_000_003;

@@ -5,6 +5,8 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Hosting.Operations;
@@ -16,8 +18,8 @@ namespace OrleansMl.Silo.Doctor;
 /// <summary>Trains small models with the silo's worker and predicts with its serving engine, all in a temporary folder.</summary>
 internal sealed class TestTrainings : IAsyncDisposable
 {
-    /// <summary>Rounding accumulates over the steps, so two devices agree less closely than a model and its export.</summary>
-    private const double Tolerance = 1e-3;
+    /// <summary>The device of the reference results.</summary>
+    public const string Cpu = "cpu:0";
 
     private const double MinimumAccuracy = 0.9;
 
@@ -67,27 +69,32 @@ internal sealed class TestTrainings : IAsyncDisposable
             .BuildServiceProvider();
     }
 
+    /// <summary>The serving engine and the temporary store.</summary>
+    public IServiceProvider Services => _services;
+
+    /// <summary>Returns how far two trained models may differ. Rounding accumulates over the steps, and that of TF32 is much coarser.</summary>
+    public static double ToleranceOf(WorkerOptions workers) => workers.AllowTf32 ? 2e-2 : 1e-3;
+
     /// <summary>Trains the reference network on the CPU. Call this before <see cref="CheckGpuAsync"/>, which need not wait for it.</summary>
     public async Task<DoctorCheck> CheckCpuAsync(CancellationToken cancellationToken)
     {
         _network = ImportAsync(Network, TestDatasets.WriteImages, cancellationToken);
-        _reference = TrainAsync(_network, "cpu:0", cancellationToken);
+        _reference = TrainNetworkAsync(Cpu, cancellationToken);
         return Describe(await _reference, "");
     }
 
     /// <summary>Trains the same network on a GPU and compares its predictions with the reference's.</summary>
     public async Task<DoctorCheck> CheckGpuAsync(string device, CancellationToken cancellationToken)
     {
-        var model = await TrainAsync(_network!, device, cancellationToken);
+        var model = await TrainNetworkAsync(device, cancellationToken);
         var reference = await _reference!;
 
-        var difference = model
-            .Probabilities.Zip(reference.Probabilities, (a, b) => Math.Abs(a - b))
-            .Max();
-        return difference <= Tolerance
+        var difference = model.Measurement.DifferenceFrom(reference.Measurement);
+        var tolerance = ToleranceOf(_configuration.Workers);
+        return difference <= tolerance
             ? Describe(model, $", and match the CPU-trained model within {difference:0.0e0}")
             : throw new DeviceFailureException(
-                $"The model trained on '{device}' does not match the model trained on the CPU. Their predicted probabilities differ by up to {difference:0.0e0}, but the tolerance is {Tolerance}. Check the GPU and its driver."
+                $"The model trained on '{device}' does not match the model trained on the CPU. Their predicted probabilities differ by up to {difference:0.0e0}, but the tolerance is {tolerance}. Check the GPU and its driver."
             );
     }
 
@@ -95,9 +102,33 @@ internal sealed class TestTrainings : IAsyncDisposable
     public async Task<DoctorCheck> CheckTreesAsync(CancellationToken cancellationToken)
     {
         var job = ImportAsync(Trees, TestDatasets.WriteTable, cancellationToken);
-        await TrainAsync(job, "cpu:0", cancellationToken);
+        await TrainAsync(job, Cpu, cancellationToken);
         return new DoctorCheck("", true, "trained boosted trees in the worker");
     }
+
+    /// <summary>Trains the reference network. Call <see cref="CheckCpuAsync"/> first.</summary>
+    public Task<TestModel> TrainNetworkAsync(string device, CancellationToken cancellationToken) =>
+        TrainAsync(_network!, device, cancellationToken);
+
+    /// <summary>Runs a job in a new worker.</summary>
+    public async Task<TOutcome> RunAsync<TOutcome>(
+        WorkerJob job,
+        string device,
+        CancellationToken cancellationToken
+    )
+        where TOutcome : WorkerOutcome =>
+        (TOutcome)
+            await StandaloneWorker.RunAsync(
+                _configuration.Workers,
+                _directories.NextSocket(),
+                job with
+                {
+                    Device = device,
+                    Threads = _configuration.Workers.Threads,
+                    ScratchDirectory = _directories.CreateScratch("doctor", 1),
+                },
+                cancellationToken
+            );
 
     public async ValueTask DisposeAsync()
     {
@@ -109,10 +140,10 @@ internal sealed class TestTrainings : IAsyncDisposable
         new(
             "",
             true,
-            $"{model.ExamplesPerSecond:N0} examples per second; predictions match the trained model within {model.ExportDifference:0.0e0}{comparison}"
+            $"{model.Measurement.ExamplesPerSecond:N0} examples per second; predictions match the trained model within {model.ExportDifference:0.0e0}{comparison}"
         )
         {
-            ExamplesPerSecond = Math.Round(model.ExamplesPerSecond),
+            ExamplesPerSecond = Math.Round(model.Measurement.ExamplesPerSecond),
         };
 
     private async Task<TrainingJob> ImportAsync(
@@ -150,9 +181,6 @@ internal sealed class TestTrainings : IAsyncDisposable
                 Bytes = imported.Shards.Sum(shard => shard.Bytes),
             },
             ShardPaths = paths,
-            ScratchDirectory = _scratch,
-            Device = "cpu:0",
-            Threads = _configuration.Workers.Threads,
         };
     }
 
@@ -162,17 +190,8 @@ internal sealed class TestTrainings : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var job = await imported with
-        {
-            Device = device,
-            ScratchDirectory = _directories.CreateScratch("doctor", 1),
-        };
-        var outcome = await StandaloneWorker.TrainAsync(
-            _configuration.Workers,
-            _directories.NextSocket(),
-            job,
-            cancellationToken
-        );
+        var job = await imported;
+        var outcome = await RunAsync<TrainingOutcome>(job, device, cancellationToken);
 
         var accuracy = outcome.Evaluations[0].Metrics["accuracy"];
         if (accuracy < MinimumAccuracy)
@@ -189,16 +208,10 @@ internal sealed class TestTrainings : IAsyncDisposable
         var probabilities = session.Run(sample.Inputs, [ModelOutputs.ProbabilitiesName("label")])[
             0
         ];
-        return new TestModel(
+        var measurement = new Measurement(
             MemoryMarshal.Cast<byte, float>(probabilities.Data.Span).ToArray(),
-            GoldenCheck.Verify(session, sample),
             outcome.Evaluations[0].Examples * outcome.Progress!.Epochs / outcome.TrainingSeconds
         );
+        return new TestModel(job, outcome, measurement, GoldenCheck.Verify(session, sample));
     }
-
-    private sealed record TestModel(
-        float[] Probabilities,
-        double ExportDifference,
-        double ExamplesPerSecond
-    );
 }

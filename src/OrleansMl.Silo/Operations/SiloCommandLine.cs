@@ -19,6 +19,7 @@ internal sealed class SiloCommandLine
           --Section:Key VALUE    any other key, for example --Workers:Threads 2
           --check                validate the configuration and exit
           --doctor               check this machine, print the results as JSON and exit (see oml doctor)
+          --doctor-gpu           the same, and run each kind of work on each GPU
           --help, --version
 
         Set keys in the environment as OML_Section__Key, for example OML_Silo__Name=silo-2.
@@ -53,6 +54,9 @@ internal sealed class SiloCommandLine
     /// <summary>Check the machine instead of starting.</summary>
     public bool Doctor { get; private set; }
 
+    /// <summary>Whether the checks include those of <c>oml doctor --gpu</c>.</summary>
+    public bool DoctorGpu { get; private set; }
+
     public bool ShowHelp { get; private set; }
 
     public bool ShowVersion { get; private set; }
@@ -79,6 +83,9 @@ internal sealed class SiloCommandLine
                     break;
                 case "--doctor":
                     line.Doctor = true;
+                    break;
+                case "--doctor-gpu":
+                    line.Doctor = line.DoctorGpu = true;
                     break;
                 default:
                     var value = equals > 0 ? args[i][(equals + 1)..] : Next(args, ref i);

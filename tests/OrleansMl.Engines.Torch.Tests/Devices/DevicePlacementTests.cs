@@ -155,6 +155,33 @@ public sealed class DevicePlacementTests : IDisposable
         Assert.False(torch.backends.cuda.matmul.allow_tf32);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Tf32_is_on_only_during_a_training_step_that_allows_it(bool isAllowed)
+    {
+        var plan = TrainingPlanner
+            .Plan(Configurations.Everything, Examples.Corners(20, 8).Manifest)
+            .Model;
+        using var scope = torch.NewDisposeScope();
+        using var parameters = NetworkParameters.Initialize(plan, 1, TrainingDevice.Open("cpu:0"));
+        var network = new Network(plan, parameters);
+        var batch = new Batch(2, [torch.rand(2, Examples.Side, Examples.Side, 1)], []);
+        List<(bool, bool)> seen = [];
+        var batcher = new MicroBatcher(
+            torch.CPU,
+            _ => seen.Add((torch.backends.cudnn.allow_tf32, torch.backends.cuda.matmul.allow_tf32))
+        )
+        {
+            AllowsTf32 = isAllowed,
+        };
+
+        batcher.Backward(network, batch, seed: 0, outputs => (outputs[0].sum(), outputs[0].sum()));
+        batcher.Infer(batch, network.Predict);
+
+        Assert.Equal([(isAllowed, isAllowed), (false, false)], seen);
+    }
+
     [Fact]
     public void The_probe_passes_a_working_device_and_explains_a_missing_one()
     {

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Core.Work;
@@ -13,6 +14,9 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(PackageJob), "package")]
 [JsonDerivedType(typeof(BatchScoringJob), "scoring")]
 [JsonDerivedType(typeof(SimulationJob), "simulation")]
+[JsonDerivedType(typeof(ScoringCheckJob), "scoringCheck")]
+[JsonDerivedType(typeof(GradientCheckJob), "gradientCheck")]
+[JsonDerivedType(typeof(LocalTrainingCheckJob), "localTrainingCheck")]
 public abstract record WorkerJob
 {
     /// <summary>A folder for checkpoints and results; the worker owns what it puts there until it reports it.</summary>

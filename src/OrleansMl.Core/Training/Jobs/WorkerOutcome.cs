@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Core.Training.Jobs.Simulation;
 
@@ -12,4 +13,5 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonDerivedType(typeof(PackageOutcome), "package")]
 [JsonDerivedType(typeof(BatchScoringOutcome), "scoring")]
 [JsonDerivedType(typeof(SimulationOutcome), "simulation")]
+[JsonDerivedType(typeof(DeviceCheckOutcome), "check")]
 public abstract record WorkerOutcome;

@@ -10,7 +10,7 @@ namespace OrleansMl.Hosting.Training.Devices;
 
 /// <summary>
 /// Tracks which of this silo's GPUs are available. Each is probed at startup, after an attempt failed on it, and periodically while it
-/// is unavailable. CPU slots are probed only at startup and only with the node's own LibTorch, which may fail to load.
+/// is unavailable. CPU slots are probed only with the node's own LibTorch, which may fail to load.
 /// </summary>
 internal sealed partial class DeviceMonitor(
     string silo,
