@@ -78,4 +78,9 @@ public sealed record ColumnStatistics
     [Id(14)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Elements { get; init; }
+
+    /// <summary>The sorted labels in a text column that holds lists of spans; null for other columns.</summary>
+    [Id(15)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? SpanLabels { get; init; }
 }

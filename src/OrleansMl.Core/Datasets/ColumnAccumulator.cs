@@ -22,6 +22,7 @@ internal sealed class ColumnAccumulator(
     private readonly long[] _pixels = new long[column.Kind == ColumnKind.Image ? 256 : 0];
     private readonly TensorExtents? _extents =
         column.Kind is ColumnKind.Tensor ? new(column.Name) : null;
+    private IReadOnlyList<string>? _spanLabels;
     private long _false;
     private long _true;
     private bool _truncated;
@@ -79,6 +80,7 @@ internal sealed class ColumnAccumulator(
     public void AddText(string value)
     {
         Count++;
+        _spanLabels = SpanLabels.Add(_spanLabels, value);
         if (_texts.TryGetValue(value, out var count))
             _texts[value] = count + 1;
         else if (
@@ -156,6 +158,7 @@ internal sealed class ColumnAccumulator(
                 MinimumShape = _extents?.Minimum,
                 MaximumShape = _extents?.Maximum,
                 Elements = _extents?.Elements,
+                SpanLabels = _spanLabels,
             },
             limits
         );

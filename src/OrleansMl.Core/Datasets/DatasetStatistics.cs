@@ -153,6 +153,7 @@ public sealed class DatasetStatistics
                 MinimumShape = TensorExtents.Merge(a.MinimumShape, b.MinimumShape, Math.Min),
                 MaximumShape = TensorExtents.Merge(a.MaximumShape, b.MaximumShape, Math.Max),
                 Elements = a.Elements + b.Elements,
+                SpanLabels = SpanLabels.Merge([a.SpanLabels, b.SpanLabels]),
                 Values = counted ? ValueCounts.Combine(a.Values, b.Values) : [],
                 ValuesTruncated = counted && (a.ValuesTruncated || b.ValuesTruncated),
             },

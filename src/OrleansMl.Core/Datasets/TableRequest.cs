@@ -25,6 +25,9 @@ public sealed record TableRequest
     /// <summary>Whether strings keep their spelling. Otherwise they are normalized as in the import of a text file (<see cref="Normalization.PlainText"/>).</summary>
     public bool IsVerbatim { get; init; }
 
+    /// <summary>Whether JSON strings also keep their surrounding spaces, because predictions hold offsets into them.</summary>
+    public bool KeepsSpaces { get; init; }
+
     /// <summary>Candidate column names from a model's signature, used to detect the header row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
 

@@ -13,7 +13,7 @@ internal sealed class GraphWrapper
     private readonly OnnxModel _model;
     private readonly GraphWriter _writer;
     private readonly HashSet<string> _constants;
-    private readonly List<(string Name, string Tensor, long Width)> _outputs = [];
+    private readonly List<(string Name, string Tensor, long[] Row)> _outputs = [];
 
     public GraphWrapper(OnnxModel model)
     {
@@ -78,9 +78,9 @@ internal sealed class GraphWrapper
         _writer.Node("Cast", [tensor], [GraphWriter.Integer("to", (long)input.Type())], input.Name);
     }
 
-    /// <summary>Adds an FP32 output of shape [N, width].</summary>
-    public void AddOutput(string name, string tensor, long width) =>
-        _outputs.Add((name, tensor, width));
+    /// <summary>Adds an FP32 output with a batch dimension before the given ones, in which −1 is the number of tokens.</summary>
+    public void AddOutput(string name, string tensor, params long[] row) =>
+        _outputs.Add((name, tensor, row));
 
     /// <summary>Replaces the original outputs with the added ones, and removes the nodes that only they needed.</summary>
     public void Complete()
@@ -88,11 +88,11 @@ internal sealed class GraphWrapper
         StoredLoss.Discard(_model);
         var graph = _model.Graph;
         graph.Output.Clear();
-        foreach (var (name, tensor, width) in _outputs)
+        foreach (var (name, tensor, row) in _outputs)
         {
             FreeTensorName(name);
             graph.Rename(tensor, name);
-            graph.Output.Add(Declare(name, DataType.Float, [width]));
+            graph.Output.Add(Declare(name, DataType.Float, row));
         }
 
         // Fine-tuning does not take literals for weights.
@@ -132,7 +132,11 @@ internal sealed class GraphWrapper
             Dim =
             {
                 Inputs[0].Type.TensorType.Shape.Dim[0].Clone(),
-                sizes.Select(size => new TensorShapeProto.Types.Dimension { DimValue = size }),
+                sizes.Select(size =>
+                    size < 0
+                        ? new TensorShapeProto.Types.Dimension { DimParam = "tokens" }
+                        : new() { DimValue = size }
+                ),
             },
         };
         return new()

@@ -140,19 +140,19 @@ public sealed class PretrainedImport(
 
             var results = TestRun(session, input);
             IReadOnlyList<string> labels = [];
+            var steps = new ModelPreprocessing([input.Preprocessing]);
             if (
                 input.Preprocessing is TextInput prompt
                 && LanguageModelWrapping.FindLogits(files, results) is { } logits
             )
                 LanguageModelWrapping.Apply(onnx, graph, files, prompt, logits, notes);
+            else if (WrapTokenClassifier(graph, files, input, results, notes) is { } spans)
+                steps = steps with { Outputs = [spans] };
             else
                 labels = new OutputWrapping(graph, files, input, notes).Apply(results, task);
 
             graph.Complete();
-            onnx.SetMetadata(
-                ModelPreprocessing.MetadataKey,
-                new ModelPreprocessing([input.Preprocessing]).ToJson()
-            );
+            onnx.SetMetadata(ModelPreprocessing.MetadataKey, steps.ToJson());
 
             if ((Labels.Count > 0 ? Labels : labels) is [_, ..] names)
                 StoredLabels.Write(onnx, names);
@@ -168,6 +168,31 @@ public sealed class PretrainedImport(
                 error
             );
         }
+    }
+
+    private SpanOutput? WrapTokenClassifier(
+        GraphWrapper graph,
+        ModelConfiguration files,
+        WrappedInput input,
+        IReadOnlyList<InferenceTensor> results,
+        List<string> notes
+    )
+    {
+        if (
+            input.Preprocessing is not TextInput text
+            || TokenClassifierWrapping.FindLogits(files, results) is not { } logits
+        )
+            return null;
+        if (IsUpgradeOpen)
+            throw new InvalidInputException(
+                "Silos of the previous release cannot load a token classifier. Finish the cluster's upgrade first."
+            );
+        if (Labels.Count > 0)
+            throw new InvalidInputException(
+                "A token classifier's tags are those of id2label in config.json. Omit the labels."
+            );
+
+        return TokenClassifierWrapping.Apply(graph, files, text, logits, notes);
     }
 
     private static IReadOnlyList<InferenceTensor> TestRun(

@@ -2,11 +2,12 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Graphs;
 using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Preprocessing;
 
-/// <summary>The steps that ONNX cannot express: decoding images and tokenizing text. A model's file stores them as metadata.</summary>
+/// <summary>The steps that ONNX cannot express: decoding images, tokenizing text, and relating predictions to them. A model's file stores them as metadata.</summary>
 /// <param name="Inputs">The inputs that are preprocessed. Other inputs reach the graph unchanged.</param>
 public sealed record ModelPreprocessing(IReadOnlyList<InputPreprocessing> Inputs)
 {
@@ -31,6 +32,17 @@ public sealed record ModelPreprocessing(IReadOnlyList<InputPreprocessing> Inputs
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };
 
+    /// <summary>The steps after the graph; null if there are none. Other outputs reach the caller unchanged.</summary>
+    public IReadOnlyList<OutputPostprocessing>? Outputs { get; init; }
+
+    /// <summary>Returns the steps in a model's metadata, or null if it has none.</summary>
+    /// <exception cref="InvalidInputException">The value is malformed or out of range.</exception>
+    public static ModelPreprocessing? Find(OnnxModel model)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        return model.FindMetadata(MetadataKey) is { } json ? Parse(json) : null;
+    }
+
     /// <summary>Parses and validates the metadata's value.</summary>
     /// <exception cref="InvalidInputException">The value is malformed or out of range.</exception>
     public static ModelPreprocessing Parse(string json)
@@ -38,7 +50,11 @@ public sealed record ModelPreprocessing(IReadOnlyList<InputPreprocessing> Inputs
         try
         {
             var parsed = JsonSerializer.Deserialize<ModelPreprocessing>(json, Json);
-            if (parsed is null || parsed.Inputs.Any(input => input is null))
+            if (
+                parsed is null
+                || parsed.Inputs.Any(input => input is null)
+                || parsed.Outputs?.Any(output => output is null) == true
+            )
                 throw new JsonException("expected an object, but found null.");
 
             foreach (var input in parsed.Inputs)

@@ -119,7 +119,13 @@ internal sealed partial class OnnxInferenceSession(
     }
 
     private TensorSignature[] Describe(IReadOnlyList<string> outputs) =>
-        [.. outputs.Select(name => signature.Outputs.First(output => output.Name == name))];
+        [
+            .. outputs.Select(name =>
+                signature
+                    .Outputs.Concat(_preprocessor?.Scores ?? [])
+                    .First(output => output.Name == name)
+            ),
+        ];
 
     private InferenceTensor[] RunGraph(
         IReadOnlyList<InferenceTensor> inputs,
@@ -185,7 +191,10 @@ internal sealed partial class OnnxInferenceSession(
             return;
         foreach (var output in outputs)
         {
-            if (!_outputs.Contains(output))
+            if (
+                !_outputs.Contains(output)
+                && _preprocessor?.Scores.Any(scores => scores.Name == output) != true
+            )
                 throw new InvalidInputException(
                     $"unknown output '{output}'; the model's outputs are {string.Join(", ", _outputs.Select(o => $"'{o}'"))}."
                 );

@@ -221,8 +221,8 @@ internal static class GraphExporter
         graph.Output.Clear();
         graph.Output.AddRange(
             PlanSignature
-                .Of(plan)
-                .Outputs.Select(output =>
+                .GraphOutputsOf(plan)
+                .Select(output =>
                     isKept.Contains(output.Name)
                         ? kept[output.Name]
                         : OnnxExporter.ValueInfo(output, nameBatch: false)

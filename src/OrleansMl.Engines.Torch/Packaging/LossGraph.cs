@@ -73,7 +73,7 @@ internal sealed class LossGraph
 
     // An imported graph's auxiliary outputs need not have one row per example.
     private IEnumerable<TensorSignature> Predictions =>
-        PlanSignature.Of(_plan.Model).Outputs.Where(output => !output.Auxiliary);
+        PlanSignature.GraphOutputsOf(_plan.Model).Where(output => !output.Auxiliary);
 
     /// <summary>Returns a copy that computes some tensors as untyped outputs.</summary>
     public OnnxModel Select(IEnumerable<string> tensors) =>

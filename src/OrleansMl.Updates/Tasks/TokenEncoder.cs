@@ -24,6 +24,11 @@ public abstract class TokenEncoder
         return encoding.Type switch
         {
             TokenEncoding.CausalLmType => new CausalLmEncoder(encoding, tokenizer, maxTokens),
+            TokenEncoding.TokenClassificationType => new SpanEncoder(
+                encoding,
+                tokenizer,
+                maxTokens
+            ),
             _ => throw new NotSupportedException(
                 $"The task '{encoding.Type}' needs a later release of OrleansMl."
             ),

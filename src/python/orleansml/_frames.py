@@ -1,8 +1,11 @@
 """DataFrames to and from Parquet. A conversion that loses information is reported."""
 
 import io
+import json
 from collections import Counter
 from collections.abc import Mapping
+from itertools import takewhile
+from numbers import Integral
 from typing import Any
 
 import numpy as np
@@ -113,6 +116,9 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
     if isinstance(values.dtype, pd.SparseDtype):
         values = pd.Series(np.asarray(values))
     try:
+        if values.dtype == object and _holds_spans(values):
+            changes.append(f"Column {name!r} holds spans, which are stored as JSON strings.")
+            values = values.map(lambda spans: json.dumps(spans, default=_to_plain), na_action="ignore")
         if values.dtype == object and any(getattr(value, "ndim", 0) for value in values.dropna().head(1)):
             values = values.map(_to_nested)
         column = pa.array(values, from_pandas=True)
@@ -146,6 +152,22 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
     elif count := _count_infinite(column):
         changes.append(_infinite_text(name, count))
     return column
+
+
+def _holds_spans(values: "pd.Series[Any]") -> bool:
+    """Returns whether the first list that is not empty starts with a labeled span."""
+    lists = takewhile(lambda value: isinstance(value, list | tuple | np.ndarray), values.dropna())
+    match next((value[0] for value in lists if getattr(value, "ndim", 1) and len(value)), None):
+        case {"start": _, "end": _, "label": str()} | [Integral(), Integral(), str()]:
+            return True
+        case _:
+            return False
+
+
+def _to_plain(value: object) -> Any:
+    if not isinstance(value, np.ndarray | np.generic):
+        raise TypeError(f"{type(value).__name__} cannot be stored as JSON.")
+    return value.tolist()
 
 
 def _to_microseconds(name: str, column: Any, changes: list[str]) -> Any:

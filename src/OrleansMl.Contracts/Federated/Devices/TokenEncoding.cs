@@ -10,6 +10,17 @@ public sealed record TokenEncoding
     /// </summary>
     public const string CausalLmType = "causal_lm";
 
+    /// <summary>
+    /// The <see cref="Type"/> for token classification, whose columns are a text and its spans: a JSON list of objects with <c>start</c>,
+    /// <c>end</c> and <c>label</c>, or of such triples. Offsets count code points. The text is tokenized like any other. A token's range
+    /// excludes surrounding white space and includes the combining marks after it; a token whose range is then empty is in no word. A token
+    /// continues a word if it overlaps it, or if the characters on both sides of its start are letters, decimal digits or marks outside
+    /// U+0E00–0EFF, U+3000–9FFF, U+F900–FAFF and U+20000–3FFFF. A word belongs to the first span that overlaps it. Only its first token
+    /// has a label: the index in <see cref="Tags"/> of <c>O</c>, or of the span's label with the first prefix that exists of S, B, I, E (only
+    /// word), B, I, S, E (first), E, I, B, S (last) or I, B, S, E. U counts as S, L as E, and no prefix as I, or as S if there is no <c>O</c>.
+    /// </summary>
+    public const string TokenClassificationType = "token_classification";
+
     /// <summary>The label of a token that the loss ignores, such as padding.</summary>
     public const int IgnoredLabel = -100;
 
@@ -21,4 +32,7 @@ public sealed record TokenEncoding
 
     /// <summary>For <see cref="CausalLmType"/>: the token that ends every example, if the model has one.</summary>
     public int? EndId { get; init; }
+
+    /// <summary>For <see cref="TokenClassificationType"/>: the tags in the order of the model's scores, such as <c>O</c> and <c>B-person</c>.</summary>
+    public IReadOnlyList<string>? Tags { get; init; }
 }

@@ -363,6 +363,7 @@ internal sealed class DeclaredColumns
                 Name = output.Name,
                 Column = column,
                 Type = output.Type,
+                Classes = output.Classes,
             }
         );
     }
@@ -388,7 +389,9 @@ internal sealed class DeclaredColumns
     private static string? FindProblem(FeatureType type, IReadOnlyList<string> classes)
     {
         if (type is not (FeatureType.Number or FeatureType.Vector) && classes.Count < 2)
-            return "the model has no class labels, and the cluster cannot see the devices' examples; list the classes.";
+            return classes.Count == 0
+                ? "the model has no class labels, and the cluster cannot see the devices' examples; list the classes."
+                : "expected at least 2 classes, got 1.";
         if (
             classes.CountBy(label => label).FirstOrDefault(label => label.Value > 1).Key is
             { } repeated

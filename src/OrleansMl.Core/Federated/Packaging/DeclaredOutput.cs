@@ -9,9 +9,19 @@ public sealed record DeclaredOutput
 {
     /// <summary>The target's type.</summary>
     [Key(
-        "The type of the target. 'loss' minimizes the graph's output of this name, and 'causal_lm' trains a language model on a text column."
+        "The type of the target. 'loss' minimizes the graph's output of this name, 'causal_lm' trains a language model on a text column, and 'token_classification' learns a column of spans."
     )]
-    [Words("category", "ordinal", "tags", "binary", "number", "vector", "loss", "causal_lm")]
+    [Words(
+        "category",
+        "ordinal",
+        "tags",
+        "binary",
+        "number",
+        "vector",
+        "loss",
+        "causal_lm",
+        "token_classification"
+    )]
     public required FeatureType Type { get; init; }
 
     /// <summary>The name of the served model's output.</summary>
@@ -30,11 +40,11 @@ public sealed record DeclaredOutput
 
     /// <summary>The labels; none: those of the start version.</summary>
     [Key(
-        "The class labels or tags. List ordinal classes from lowest to highest.",
-        For = "category ordinal tags",
+        "The class labels, tags or entity types. List ordinal classes from lowest to highest.",
+        For = "category ordinal tags token_classification",
         Unset = "the labels that the model was imported with"
     )]
-    [Count(2, 10_000)]
+    [Count(1, 10_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Classes { get; init; } = [];
 

@@ -98,7 +98,8 @@ internal static class GraphTuning
         PlanReading reading
     )
     {
-        var (earlier, head) = (start.Plan.Graph!, start.Plan.Heads[0] with { Layers = [] });
+        var earlier = start.Plan.Graph!.AfterTraining();
+        var head = start.Plan.Heads[0] with { Layers = [], Objective = earlier.Objective };
         var planned = new PlannedHead(head, earlier.Heads[0], head)
         {
             Served = earlier.Served,

@@ -25,6 +25,7 @@ public static class PlanSignature
                 [
                     .. graph.Inputs.Where(input => !input.IsLossOnly).Select(input => input.Tensor),
                 ],
+                Outputs = graph.Objective?.Postprocessing?.Apply(served.Outputs) ?? served.Outputs,
                 RowByRow = graph.IsRowByRow,
             };
 
@@ -81,6 +82,13 @@ public static class PlanSignature
                 _ => "unknown",
             },
         };
+    }
+
+    /// <summary>Returns the outputs of the exported graph. They are those of the signature, unless a step after the graph converts one.</summary>
+    public static IReadOnlyList<TensorSignature> GraphOutputsOf(ModelPlan plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return (plan.Graph?.Served ?? Of(plan)).Outputs;
     }
 
     /// <summary>The output with a category's probabilities, N×C.</summary>

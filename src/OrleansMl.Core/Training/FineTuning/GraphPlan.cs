@@ -56,6 +56,23 @@ public sealed record GraphPlan(
     public IEnumerable<ParameterSpec> Parameters() =>
         AllWeights().Select(weight => weight.ToSpec());
 
+    /// <summary>Returns the plan of an objective as it applies to the fine-tuned file, whose graph contains the new head.</summary>
+    internal GraphPlan AfterTraining()
+    {
+        var objective = Objective!.AfterTraining();
+        return this with
+        {
+            Objective = objective,
+            Heads =
+            [
+                Heads[0] with
+                {
+                    Readout = Heads[0].Readout with { Tensor = objective.Tensor },
+                },
+            ],
+        };
+    }
+
     /// <summary>Returns where the fine-tuned file has a head's scores.</summary>
     /// <param name="head">One of the plan's heads.</param>
     internal GraphHead ScoresOf(HeadPlan head, GraphHead source) =>

@@ -13,9 +13,7 @@ internal static class PreprocessedInputs
 {
     /// <summary>Returns a model's preprocessed inputs.</summary>
     public static IReadOnlyList<InputPreprocessing> Of(OnnxModel model) =>
-        model.FindMetadata(ModelPreprocessing.MetadataKey) is { } json
-            ? ModelPreprocessing.Parse(json).Inputs
-            : [];
+        ModelPreprocessing.Find(model)?.Inputs ?? [];
 
     /// <summary>Plans the feature that reads a column, and the graph input that it fills.</summary>
     public static (InputPlan Feature, GraphInput Input) Plan(
@@ -91,16 +89,22 @@ internal static class PreprocessedInputs
             );
     }
 
-    /// <summary>Updates a model's metadata after a plan has removed some of its inputs.</summary>
+    /// <summary>Updates a model's metadata after a plan has removed some of its inputs and replaced its outputs.</summary>
     public static void UpdateMetadata(OnnxModel model, GraphPlan plan)
     {
         if (Of(model) is not [_, ..] inputs)
             return;
 
-        var kept = inputs.Where(input => plan.Inputs.Any(bound => bound.Tensor.Name == input.Name));
+        var kept = inputs
+            .Where(input => plan.Inputs.Any(bound => bound.Tensor.Name == input.Name))
+            .ToList();
         model.SetMetadata(
             ModelPreprocessing.MetadataKey,
-            new ModelPreprocessing([.. kept]).ToJson()
+            new ModelPreprocessing([.. kept])
+            {
+                Outputs =
+                    plan.Objective?.Postprocessing is { } step && kept.Count > 0 ? [step] : null,
+            }.ToJson()
         );
     }
 

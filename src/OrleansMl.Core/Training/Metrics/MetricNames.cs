@@ -75,6 +75,15 @@ public static class MetricNames
     /// <summary>Language models: the exponential of the mean cross-entropy per token, 1 or more. Lower is better.</summary>
     public const string Perplexity = "perplexity";
 
+    /// <summary>Token classification: the harmonic mean of <see cref="EntityPrecision"/> and <see cref="EntityRecall"/>, 0 to 1.</summary>
+    public const string EntityF1 = "entity_f1";
+
+    /// <summary>Token classification: the fraction of predicted entities whose type and both ends are right, 0 to 1.</summary>
+    public const string EntityPrecision = "entity_precision";
+
+    /// <summary>Token classification: the fraction of true entities that are predicted exactly, 0 to 1.</summary>
+    public const string EntityRecall = "entity_recall";
+
     /// <summary>Fine-tuning: the drop in accuracy (r2 for regression) on the old rows relative to the base version. Lower is better.</summary>
     public const string Forgetting = "forgetting";
 
@@ -136,6 +145,7 @@ public static class MetricNames
             FeatureType.Representation => Representation,
             FeatureType.Loss => [],
             FeatureType.CausalLm => [Perplexity],
+            FeatureType.TokenClassification => [EntityF1, EntityPrecision, EntityRecall],
             _ => Number,
         };
 
@@ -149,6 +159,7 @@ public static class MetricNames
             FeatureType.Number or FeatureType.Vector => R2,
             FeatureType.Representation => Matched,
             FeatureType.Loss or FeatureType.CausalLm => Loss,
+            FeatureType.TokenClassification => EntityF1,
             _ => Accuracy,
         };
 

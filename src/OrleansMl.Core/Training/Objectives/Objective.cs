@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Core.Graphs.Gradients;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Objectives;
@@ -12,6 +13,7 @@ namespace OrleansMl.Core.Training.Objectives;
 /// <param name="Tensor">The graph's tensor from which the loss is computed.</param>
 [JsonDerivedType(typeof(OwnLoss), "loss")]
 [JsonDerivedType(typeof(CausalLanguageModeling), "causal_lm")]
+[JsonDerivedType(typeof(TokenClassification), "token_classification")]
 public abstract record Objective(string Tensor)
 {
     /// <summary>Whether a row's statistics depend on the other rows of its batch, which must then run whole.</summary>
@@ -24,11 +26,18 @@ public abstract record Objective(string Tensor)
     /// <summary>Whether rows have different weights, such as their numbers of tokens.</summary>
     internal virtual bool WeightsRows => true;
 
+    /// <summary>The step that turns one of the graph's outputs into the served prediction; null if there is none.</summary>
+    internal virtual OutputPostprocessing? Postprocessing => null;
+
     /// <summary>Returns whether an output type is trained through an objective.</summary>
-    public static bool Covers(FeatureType type) => type is FeatureType.Loss or FeatureType.CausalLm;
+    public static bool Covers(FeatureType type) =>
+        type is FeatureType.Loss or FeatureType.CausalLm or FeatureType.TokenClassification;
 
     /// <summary>Returns whether a batch's loss is the mean of its parts' losses, weighted by their rows.</summary>
     public bool IsMeanOverRows() => !IsBatchLevel && !WeightsRows;
+
+    /// <summary>Returns the same objective for the trained graph, in which a new head is an ordinary layer.</summary>
+    internal virtual Objective AfterTraining() => this;
 
     /// <summary>Adds the nodes that compute the statistics, and returns their FP32 tensor of rows × <see cref="Width"/>.</summary>
     internal abstract Symbol WriteStatistics(ObjectiveGraph graph);

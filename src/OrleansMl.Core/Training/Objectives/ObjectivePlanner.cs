@@ -32,6 +32,7 @@ internal static class ObjectivePlanner
         var planned = request.Output.Type switch
         {
             FeatureType.CausalLm => CausalLanguageModeling.Plan(request),
+            FeatureType.TokenClassification => TokenClassificationPlanner.Plan(request),
             _ => OwnLoss.Plan(request),
         };
         if (planned is null)
@@ -120,7 +121,7 @@ internal static class ObjectivePlanner
         if (
             request
                 .Graph.Signature.Outputs.Select(output => output.Name)
-                .Except([objective.Tensor, .. tensors])
+                .Except([objective.Postprocessing?.Name ?? objective.Tensor, .. tensors])
                 .ToList()
             is [_, ..] dropped
         )

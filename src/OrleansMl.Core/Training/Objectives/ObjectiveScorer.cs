@@ -34,7 +34,8 @@ public sealed class ObjectiveScorer
         using var file = open();
         var plan = PlanFile.Find(file)!;
         var source = TrainableGraph.Of(StoredLoss.Restore(OnnxModel.Read(open)));
-        (_plan, _scoring) = (plan.Graph!, ObjectiveScoring.Of(source, plan.Graph!));
+        _plan = plan.Graph!.AfterTraining();
+        _scoring = ObjectiveScoring.Of(source, _plan);
 
         if (plan.Inputs is not [{ Transform: TokenTransform { Encoding: { } encoding } tokens }])
         {

@@ -17,6 +17,7 @@ public static class ModelHistories
         MetricNames.R2,
         MetricNames.Matched,
         MetricNames.Perplexity,
+        MetricNames.EntityF1,
     ];
 
     /// <param name="versions">Newest first.</param>

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables;
+using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Data.Datasets.Json;
 
@@ -16,6 +17,7 @@ internal sealed class JsonTable : IForeignTable
     private readonly Dictionary<string, string> _nested = [];
     private readonly Dictionary<string, int> _ranks = [];
     private readonly HashSet<string> _scalars = [];
+    private readonly HashSet<string> _spans = [];
     private readonly TensorBuilder _builder = new();
 
     private readonly Func<JsonRecords> _open;
@@ -46,6 +48,7 @@ internal sealed class JsonTable : IForeignTable
                             $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
                         );
                 }
+        KeepsSpaces = _spans.Except(_nested.Keys).Any();
         Names = [.. order.Where(n => !_nested.ContainsKey(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
@@ -55,13 +58,20 @@ internal sealed class JsonTable : IForeignTable
             _places[Names[i]] = i;
     }
 
-    /// <summary>The columns: all names but those that hold objects, or lists that are not tensors.</summary>
+    /// <summary>The columns: all names but those that hold objects, or lists that are neither tensors nor spans.</summary>
     public IReadOnlyList<string> Names { get; }
+
+    /// <summary>Whether strings keep their surrounding spaces.</summary>
+    public bool KeepsSpaces { get; private set; }
 
     /// <summary>Notes for the user about skipped properties.</summary>
     public IEnumerable<string> Notes => _nested.Select(n => $"'{n.Key}' was skipped: {n.Value}");
 
     public bool HoldsTensors(string column) => _ranks.ContainsKey(column);
+
+    public bool HoldsSpans(string column) => _spans.Contains(column);
+
+    public void KeepSpaces() => KeepsSpaces = true;
 
     public RecordText Read() => new JsonText(_open(), this);
 
@@ -77,10 +87,25 @@ internal sealed class JsonTable : IForeignTable
         if (kind is not (JsonValueKind.Array or JsonValueKind.Object))
         {
             _scalars.Add(name);
-            return _ranks.ContainsKey(name) ? Nested : null;
+            return _ranks.ContainsKey(name) || _spans.Contains(name) ? Nested : null;
         }
 
         var text = property.Value.GetRawText();
+        if (_spans.Contains(name))
+            return SpanText.Parse(text) is null
+                ? "a value that is not a list of spans with start, end and label"
+                : null;
+        if (
+            !_scalars.Contains(name)
+            && _ranks.GetValueOrDefault(name) == 0
+            && SpanText.Parse(text) is [_, ..]
+        )
+        {
+            _ranks.Remove(name);
+            _spans.Add(name);
+            return null;
+        }
+
         if (
             kind is JsonValueKind.Object
             || _scalars.Contains(name)

@@ -38,12 +38,16 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
         base.Dispose(disposing);
     }
 
-    private static void Append(StringBuilder record, JsonElement value)
+    private void Append(StringBuilder record, JsonElement value)
     {
         switch (value.ValueKind)
         {
             case JsonValueKind.String:
-                AppendText(record, value.GetString()!.Trim(), inQuotes: true);
+                AppendText(
+                    record,
+                    table.KeepsSpaces ? value.GetString()! : value.GetString()!.Trim(),
+                    inQuotes: true
+                );
                 break;
             case JsonValueKind.Number:
                 AppendNumber(record, value.GetRawText());

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Data.Datasets.Tables.Cells;
+using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -128,6 +129,9 @@ internal sealed class ColumnTypeEvidence
     /// <summary>Whether all values look like lists of numbers.</summary>
     public bool AreLists => _lists > 0 && _lists == Values;
 
+    /// <summary>Whether any value is a list of labeled spans.</summary>
+    public bool HasSpans { get; private set; }
+
     public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
     {
         cell = cell.Trim();
@@ -142,6 +146,7 @@ internal sealed class ColumnTypeEvidence
         }
         Values++;
         _lists += TensorText.LooksLikeList(cell) ? 1 : 0;
+        HasSpans = HasSpans || SpanText.Parse(cell) is [_, ..];
         AddWord(cell);
         if (NumberText.TryRead(cell, out var number))
             AddNumber(cell, number, file);

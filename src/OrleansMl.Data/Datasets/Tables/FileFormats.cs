@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Conll;
 using OrleansMl.Data.Datasets.Json;
 using OrleansMl.Data.Datasets.Parquet;
 using OrleansMl.Data.Datasets.Workbooks;
@@ -13,7 +14,7 @@ internal static class FileFormats
     /// <summary>The number of bytes needed for detection.</summary>
     private const int DetectionBytes = 512;
 
-    /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, else <c>csv</c>.</summary>
+    /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, <c>conll</c>, else <c>csv</c>.</summary>
     /// <exception cref="InvalidInputException">The file has a known but unsupported format; the message names it and a remedy.</exception>
     public static string Of(DatasetSourceFile file)
     {
@@ -24,6 +25,8 @@ internal static class FileFormats
             return "parquet";
         if (IsWorkbook(file, first))
             return "xlsx";
+        if (IsConll(file))
+            return "conll";
         if (OtherFormats.IsJson(first))
             return "json";
         var other = OfficeFiles.Find(file, first) ?? OtherFormats.Find(first);
@@ -50,16 +53,21 @@ internal static class FileFormats
             );
         if (first.AsSpan().StartsWith("PAR1"u8))
             return new ParquetTable(file, limits);
+        if (IsConll(file))
+            return new ConllTable(file, options, limits);
         return OtherFormats.IsJson(first) ? new JsonTable(file, options, limits) : null;
     }
 
     private static bool IsWorkbook(DatasetSourceFile file, ReadOnlySpan<byte> first) =>
         first.StartsWith("PK\u0003\u0004"u8) && OfficeFiles.IsWorkbook(file.Path);
 
-    private static byte[] Begin(DatasetSourceFile file)
+    private static bool IsConll(DatasetSourceFile file) =>
+        ConllLine.IsConll(file.Name, Begin(file, ConllLine.DetectionBytes));
+
+    private static byte[] Begin(DatasetSourceFile file, int bytes = DetectionBytes)
     {
         using var stream = new SourceStream(file);
-        var buffer = new byte[DetectionBytes];
+        var buffer = new byte[bytes];
         return buffer[..stream.Read(buffer)];
     }
 }

@@ -12,6 +12,12 @@ internal interface IForeignTable
     /// <summary>Returns whether the format itself says that a column holds lists of numbers.</summary>
     bool HoldsTensors(string column) => false;
 
+    /// <summary>Returns whether a column holds lists of spans, whose offsets refer to the exact characters of another column.</summary>
+    bool HoldsSpans(string column) => false;
+
+    /// <summary>Makes later reads keep the spaces around strings.</summary>
+    void KeepSpaces() { }
+
     /// <summary>Opens the text from the start. The caller disposes it.</summary>
     RecordText Read();
 }

@@ -111,13 +111,18 @@ internal sealed class OpenTable : ITable
     public void Dispose() { }
 
     // A workbook's empty rows are mostly formatted cells below the table.
-    private static TableLayout Adjust(TableLayout layout, TableRequest request) =>
-        layout with
+    private static TableLayout Adjust(TableLayout layout, TableRequest request)
+    {
+        if (request.KeepsSpaces)
+            layout.Foreign?.KeepSpaces();
+
+        return layout with
         {
             KeepsEmptyRows = request.KeepsAllRows && (layout.HasRecords || layout.Foreign is null),
             KeepsTotals = request.KeepsAllRows && layout.HasRecords,
             IsVerbatim = request.IsVerbatim && layout.HasRecords,
         };
+    }
 
     private string? FindUnitWarning(TableRequest request, string name, int column)
     {

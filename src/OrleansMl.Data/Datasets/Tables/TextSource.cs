@@ -52,7 +52,9 @@ internal sealed class TextSource : IRowSource
             };
         var readings = _table.Names.Select(Decide).ToArray();
         _kept = [.. Enumerable.Range(0, readings.Length).Where(c => !readings[c].IsLeftOut)];
-        var pool = new TextPool();
+
+        // Joining an accent with its letter would shift the offsets of spans.
+        var pool = new TextPool(isVerbatim: _table.Names.Any(_table.HoldsSpans));
         _cells =
         [
             .. readings.Select(r => new CellReader(
@@ -205,6 +207,9 @@ internal sealed class TextSource : IRowSource
             : _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == name)?.Kind;
         if (kind is ColumnKind.Vector or ColumnKind.Tensor)
             return new() { Kind = ColumnKind.Tensor };
+
+        if (kind is null && _table.HoldsSpans(name))
+            return new() { Kind = ColumnKind.Text, IsLeftOut = _request.AppendTo is not null };
 
         return kind is null && _table.Layout.Foreign?.HoldsTensors(name) is true
             ? new() { Kind = ColumnKind.Tensor, IsLeftOut = _request.AppendTo is not null }

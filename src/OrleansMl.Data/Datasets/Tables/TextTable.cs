@@ -67,6 +67,11 @@ internal sealed class TextTable
 
     public ColumnTypeEvidence GetEvidence(int column) => _evidence[column];
 
+    /// <summary>Returns whether a column holds lists of spans in any file.</summary>
+    public bool HoldsSpans(string name) =>
+        _evidence.Where((_, c) => Names[c] == name).Any(evidence => evidence.HasSpans)
+        || Array.Exists(_layouts, layout => layout.Foreign?.HoldsSpans(name) is true);
+
     /// <summary>Opens a file and returns the index of each of <see cref="Names"/> in it; -1 for an unnamed column that it lacks.</summary>
     public (TableFile File, int[] Places) Open(int file) =>
         (new TableFile(_files[file], _layouts[file], _limits), _places[file]);

@@ -20,7 +20,7 @@ internal static class PreprocessedSignature
             ? preprocessing
             : null;
 
-    /// <summary>Replaces the graph inputs that the preprocessing fills with the inputs that it takes.</summary>
+    /// <summary>Replaces the graph inputs that the preprocessing fills with the inputs that it takes, and the outputs that it converts with their predictions.</summary>
     /// <exception cref="InvalidInputException">The preprocessing does not fit the graph.</exception>
     public static ModelSignature Apply(ModelSignature graph, ModelPreprocessing preprocessing)
     {
@@ -46,6 +46,16 @@ internal static class PreprocessedSignature
                 $"the model's preprocessing gives two inputs the name '{repeated}'."
             );
 
+        foreach (var step in preprocessing.Outputs ?? [])
+            graph = graph with
+            {
+                Outputs = Postprocess(
+                    graph.Outputs,
+                    step,
+                    inputs.Count == 1 ? preprocessing.Inputs[0] : null
+                ),
+            };
+
         var signature = graph with { Inputs = inputs };
         if (
             Encoders.InputOf(signature) is { Kind: ColumnKind.Text } text
@@ -57,6 +67,21 @@ internal static class PreprocessedSignature
         }
         return MeasuredSignature.WithAnyRows(signature);
     }
+
+    private static IReadOnlyList<TensorSignature> Postprocess(
+        IReadOnlyList<TensorSignature> outputs,
+        OutputPostprocessing step,
+        InputPreprocessing? only
+    ) =>
+        only?.Name == step.Input
+        && outputs.All(output => output.Name != step.Name)
+        && outputs.Any(output =>
+            output.Name == step.Tensor && output.Datatype == "FP32" && step.Fits(only, output.Shape)
+        )
+            ? step.Apply(outputs)
+            : throw new InvalidInputException(
+                $"the postprocessing of '{step.Name}' needs '{step.Input}' as the model's only input and fitting FP32 scores in '{step.Tensor}', but the graph returns {string.Join(", ", outputs.Select(output => $"'{output.Name}' {output.Datatype}[{string.Join(", ", output.Shape)}]"))}."
+            );
 
     private static TensorSignature Column(string name, string datatype, TensorSignature rowsOf) =>
         new()

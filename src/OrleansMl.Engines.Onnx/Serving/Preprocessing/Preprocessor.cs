@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Engines.Onnx.Serving.Postprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
@@ -16,6 +17,10 @@ internal sealed class Preprocessor
 
     private readonly ImageFeed[] _images;
     private readonly TextFeed[] _texts;
+    private readonly Dictionary<
+        string,
+        (OutputPostprocessing Step, IOutputDecoder Decoder)
+    > _decoders;
     private readonly HashSet<string> _preprocessed;
     private readonly IReadOnlyList<string> _graphOutputs;
     private readonly bool _isRowByRow;
@@ -51,7 +56,29 @@ internal sealed class Preprocessor
             || _texts.Any(text => !text.AllowsPadding);
         _maxRows = Math.Max(1, MaxPixelValues / Math.Max(1, _images.Sum(image => image.Length)));
         _deviceRows = _isRowByRow ? 0 : deviceRows;
+
+        var steps = preprocessing.Outputs ?? [];
+        _decoders = steps.ToDictionary(
+            step => step.Name,
+            step => (step, CreateDecoder(step)),
+            StringComparer.Ordinal
+        );
+        Scores =
+        [
+            .. steps.Select(step => new TensorSignature
+            {
+                Name = step.Tensor,
+                Datatype = "FP32",
+                Shape =
+                [
+                    .. session.OutputMetadata[step.Tensor].Dimensions.Select(size => (long)size),
+                ],
+            }),
+        ];
     }
+
+    /// <summary>The graph's outputs that postprocessing replaces. They are not in the signature, but the check of an export asks for them.</summary>
+    public IReadOnlyList<TensorSignature> Scores { get; }
 
     /// <summary>Returns the outputs in the request's row order.</summary>
     /// <param name="inputs">The request's inputs.</param>
@@ -69,6 +96,66 @@ internal sealed class Preprocessor
         if (rows == 0)
             return [.. outputs.Select(RowByRowRun.Empty)];
 
+        var plain = outputs.Where(output => !_decoders.ContainsKey(output.Name)).ToList();
+        var results = plain.Count == 0 ? [] : RunGraph(inputs, plain, run, scale);
+        return
+        [
+            .. outputs.Select(output =>
+                Array.Find(results, result => result.Name == output.Name)
+                ?? Decode(output.Name, inputs[0], run, scale)
+            ),
+        ];
+    }
+
+    private IOutputDecoder CreateDecoder(OutputPostprocessing step) =>
+        step switch
+        {
+            SpanOutput spans => new SpanDecoder(spans, _texts[0], roundsUp: _deviceRows > 0),
+            _ => throw new NotSupportedException($"The output '{step.Name}' has no decoder."),
+        };
+
+    private InferenceTensor Decode(
+        string name,
+        InferenceTensor input,
+        Func<InferenceTensor[], string[], InferenceTensor[]> run,
+        int scale
+    )
+    {
+        var (step, decoder) = _decoders[name];
+        var data = TensorValues.OfBytes([
+            .. decoder.Decode(
+                input,
+                lengths => CreateBuckets(lengths, isPerToken: false, scale),
+                tensors => run(tensors, [step.Tensor])[0]
+            ),
+        ]);
+        CheckSize(data.Length);
+
+        return new InferenceTensor
+        {
+            Name = name,
+            Datatype = TensorDatatypes.Bytes,
+            Shape = [input.Shape[0]],
+            Data = data,
+        };
+    }
+
+    private void CheckSize(long bytes)
+    {
+        if (bytes > _maxOutputBytes)
+            throw new InvalidInputException(
+                $"the outputs exceed the limit of {_maxOutputBytes:N0} bytes; send fewer rows."
+            );
+    }
+
+    private InferenceTensor[] RunGraph(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<TensorSignature> outputs,
+        Func<InferenceTensor[], string[], InferenceTensor[]> run,
+        int scale
+    )
+    {
+        var rows = (int)inputs[0].Shape[0];
         var given = inputs.ToDictionary(input => input.Name, StringComparer.Ordinal);
         var tokens = Array.ConvertAll(_texts, text => text.Encode(given[text.Name]));
         var files = Array.ConvertAll(_images, image => TensorValues.Elements(given[image.Name]));
@@ -157,10 +244,7 @@ internal sealed class Preprocessor
                     );
                 bytes += output.Data.Length;
             }
-            if (bytes > _maxOutputBytes)
-                throw new InvalidInputException(
-                    $"the outputs exceed the limit of {_maxOutputBytes:N0} bytes; send fewer rows."
-                );
+            CheckSize(bytes);
         }
         return
         [

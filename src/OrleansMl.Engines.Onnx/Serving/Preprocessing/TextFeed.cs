@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Tasks;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
@@ -27,27 +28,18 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
     /// <summary>Whether a text's result stays the same when it is padded to the length of another text.</summary>
     public bool AllowsPadding => input.Mask is not null || _fixedLength > 0;
 
+    private int MaxTokens =>
+        _fixedLength > 0 ? Math.Min(_fixedLength, input.MaxTokens) : input.MaxTokens;
+
     /// <summary>Returns the number of positions that a text occupies on its own.</summary>
     public int LengthOf(int[] ids) => Math.Max(Math.Max(1, _fixedLength), ids.Length);
 
-    public int[][] Encode(InferenceTensor texts)
-    {
-        var maxTokens =
-            _fixedLength > 0 ? Math.Min(_fixedLength, input.MaxTokens) : input.MaxTokens;
-        return
-        [
-            .. TensorValues
-                .Elements(texts)
-                .Select(
-                    (text, row) =>
-                        Utf8.IsValid(text.Span)
-                            ? _tokenizer.Encode(Encoding.UTF8.GetString(text.Span), maxTokens)
-                            : throw new InvalidInputException(
-                                $"row {row + 1} of the input '{Name}' is not UTF-8 text."
-                            )
-                ),
-        ];
-    }
+    public int[][] Encode(InferenceTensor texts) =>
+        [.. Read(texts).Select(text => _tokenizer.Encode(text, MaxTokens))];
+
+    /// <summary>Divides each text into windows, instead of truncating it.</summary>
+    public TextWindows[] Split(InferenceTensor texts) =>
+        [.. Read(texts).Select(text => new TextWindows(text, _tokenizer, MaxTokens))];
 
     /// <summary>Pads the texts to the longest one, or with <paramref name="roundsUp"/> to one of the <see cref="PaddedSizes"/>.</summary>
     public IEnumerable<InferenceTensor> Pad(int[][] texts, bool roundsUp)
@@ -73,6 +65,18 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
         if (input.TypeIds is not null)
             yield return ToTensor(input.TypeIds, new int[ids.Length], length);
     }
+
+    private IEnumerable<string> Read(InferenceTensor texts) =>
+        TensorValues
+            .Elements(texts)
+            .Select(
+                (text, row) =>
+                    Utf8.IsValid(text.Span)
+                        ? Encoding.UTF8.GetString(text.Span)
+                        : throw new InvalidInputException(
+                            $"row {row + 1} of the input '{Name}' is not UTF-8 text."
+                        )
+            );
 
     private InferenceTensor ToTensor(string name, ReadOnlySpan<int> values, int length)
     {

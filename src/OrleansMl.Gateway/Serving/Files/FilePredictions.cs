@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
@@ -32,6 +33,7 @@ internal sealed class FilePredictions(
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
+        var returnsSpans = SpanOutput.IsReturnedBy(callers);
         var request = await TableUpload.ReceiveAsync(spool, folder, context) with
         {
             ExpectedNames = TableInputs.Names(callers),
@@ -46,7 +48,10 @@ internal sealed class FilePredictions(
             KeepsAllRows = true,
             // Strings must reach the model as they did in training, and only the import of a text file normalizes them.
             IsVerbatim =
-                training.IsVerbatim || callers.Inputs.Any(input => input.Dimensions is not null),
+                training.IsVerbatim
+                || callers.Inputs.Any(input => input.Dimensions is not null)
+                || returnsSpans,
+            KeepsSpaces = returnsSpans,
         };
         using var table = await ScoringCalls.OffPoolAsync(
             () => reader.Open(request),

@@ -40,4 +40,7 @@ public enum FeatureType
 
     /// <summary>The next tokens of a text. Outputs only.</summary>
     CausalLm,
+
+    /// <summary>The labeled spans of a text, such as named entities. Outputs only.</summary>
+    TokenClassification,
 }

@@ -10,7 +10,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, and 'causal_lm' trains a language model on a text column."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, and 'token_classification' learns a column of spans."
     )]
     [Words(
         "category",
@@ -21,7 +21,8 @@ public sealed record OutputFeatureConfig
         "vector",
         "representation",
         "loss",
-        "causal_lm"
+        "causal_lm",
+        "token_classification"
     )]
     public required FeatureType Type { get; init; }
 
@@ -54,6 +55,16 @@ public sealed record OutputFeatureConfig
     [Count(2, 1_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
+
+    /// <summary>Token classification: the entity types; empty for those in the dataset.</summary>
+    [Key(
+        "The entity types.",
+        For = "token_classification",
+        Unset = "the labels of the column's spans"
+    )]
+    [Count(1, 1_000)]
+    [Text("a label", 1_000)]
+    public IReadOnlyList<string> Classes { get; init; } = [];
 
     /// <summary>The output's positive weight in the total loss.</summary>
     [Key("Weight of this output's loss in the total loss.")]

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using OrleansMl.Benchmarks.Operations;
+
+namespace OrleansMl.Benchmarks.Pretrained;
+
+/// <summary>Fine-tunes MiniLM on the named entities of WNUT 17, beside a transformers loop with the same settings.</summary>
+internal static class EntitiesPart
+{
+    private const string Script = "entities_torch.py";
+
+    public static async Task<IReadOnlyList<BenchRow>> RunAsync(
+        BenchOptions options,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        string[] files =
+        [
+            Path.Combine(options.Data, "wnut17train.conll"),
+            Path.Combine(options.Data, "emerging.test.annotated"),
+        ];
+        if (!Directory.Exists(Path.Combine(options.Data, "minilm")) || !files.All(File.Exists))
+            return
+            [
+                BenchRow.Skipped(
+                    "WNUT 17",
+                    "name a folder with minilm/, wnut17train.conll and emerging.test.annotated with --data"
+                ),
+            ];
+
+        var epochs = options.Scaled(3, min: 1);
+        await using var silo = await BenchSilo.StartInAsync(
+            keptFolder: null,
+            BenchSilo.AllRoles,
+            [],
+            cancellationToken
+        );
+        await silo.OmlAsync(
+            ["dataset", "import", "wnut", .. files, "--split-by", "given"],
+            cancellationToken
+        );
+        var ours = await PythonPeer.RunAsync(
+            options,
+            Script,
+            ["cluster", options.Data, $"{epochs}", silo.Url.GetLeftPart(UriPartial.Authority)],
+            cancellationToken
+        );
+        var theirs = await PythonPeer.RunAsync(
+            options,
+            Script,
+            ["loop", options.Data, $"{epochs}"],
+            cancellationToken
+        );
+
+        return
+        [
+            BenchRow.Measured($"WNUT 17: entity F1 after {epochs} epoch(s)", "", Read(ours, "f1")),
+            BenchRow.AtMost(
+                "WNUT 17: F1 below transformers",
+                "",
+                Read(theirs, "f1") - Read(ours, "f1"),
+                0.02
+            ),
+            BenchRow.AtMost(
+                "WNUT 17: difference from seqeval on served spans",
+                "",
+                Math.Abs(Read(ours, "seqeval") - Read(ours, "f1")),
+                0.001
+            ),
+        ];
+
+        static double Read(JsonElement result, string key) => result.GetProperty(key).GetDouble();
+    }
+}
