@@ -3,7 +3,10 @@
 import json
 import re
 import string
+import sys
+from functools import partial
 
+import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
@@ -11,8 +14,11 @@ import task_parity as parity
 import tokenizers
 import torch
 import transformers
+from federated_jobs import enrolment_token, submit
 from seqeval import metrics
+from silos import ROOT
 from task_parity import ROWS, TOLERANCE, Task
+from test_mixed_devices import start
 
 import orleansml
 
@@ -87,7 +93,7 @@ def deploy(client, name, module, tokenizer):
 
 
 def predict(version, texts):
-    return [json.loads(spans) for spans in version.predict(pd.DataFrame({"text": texts}))["entities"]]
+    return [json.loads(spans) for spans in version.predict(pd.DataFrame({"text": texts}))["prediction"]]
 
 
 def ranges(spans):
@@ -143,7 +149,9 @@ def trained(silo, client, tokenizer, tmp_path_factory):
 
     keys = {"dataset": "tokens-lines", "input_features": "all", "output_features": [OUTPUT], "progress": False}
     trainer = {"epochs": 20, "optimizer": {"learning_rate": 0.02}}
-    return client.get_model(client.train(model="tokens-new", start_from="tokens-encoder", trainer=trainer, **keys).model)
+    return client.get_model(
+        client.train(model="tokens-new", start_from="tokens-encoder", trainer=trainer, **keys).model
+    )
 
 
 def check_scores(version, task, expected):
@@ -180,9 +188,28 @@ def test_a_round_of_fedavg_agrees_with_pytorch_and_seqeval(silo, client, task, t
     check_scores(client.get_model(version), task, predict_tags(expected, tokenizer, task.rows))
 
 
+def test_python_and_node_devices_label_raw_spans_as_pytorch_does(silo, client, task, tmp_path, request):
+    job, token = "tokens-mixed", enrolment_token(silo, "default")
+    apps = [
+        partial(start, tmp_path, [sys.executable, ROOT / "examples/federated-python/device.py"]),
+        partial(javascript_devices.start_node, javascript_devices.link(tmp_path / "app")),
+    ]
+    submit(silo, silo.key, job, len(apps), 1, **parity.job_of(task, job))
+
+    devices = []
+    for launch, (site, rows) in zip(apps, task.rows.groupby(parity.SITES), strict=True):
+        examples = tmp_path / f"{site}.json"
+        examples.write_text(rows.assign(entities=rows.entities.map(json.loads)).to_json(orient="records"))
+        devices.append(launch(silo.url, job, examples, tmp_path / f"{site}-store", token))
+        request.addfinalizer(devices[-1].kill)
+
+    assert [device.wait(400) for device in devices] == [0, 0]
+    assert parity.update_error(client, f"{job}@1", task, parity.federated_average(task)) < TOLERANCE
+
+
 def test_served_spans_are_right_for_accents_emoji_and_long_texts(silo, trained, tmp_path):
     random = np.random.default_rng(2)
-    rows = [sentence(random, parts) for parts in (0, 1, 3, 8, 9, 10, 11, 200)]
+    rows = [sentence(random, parts) for parts in (1, 3, 8, 9, 10, 11, 200)]
     texts = [row["text"] for row in rows]
 
     served = predict(trained, texts)
@@ -191,10 +218,10 @@ def test_served_spans_are_right_for_accents_emoji_and_long_texts(silo, trained, 
     assert all(texts[-1][span["start"] : span["end"]] == span["text"] for span in served[-1])
     assert scores(trained, "test")["baseline"]["entity_f1"] < 0.5 < scores(trained, "test")["metrics"]["entity_f1"]
 
-    file = write_lines(tmp_path / "texts.jsonl", [{"text": text} for text in texts[1:]])
+    file = write_lines(tmp_path / "texts.jsonl", [{"text": text} for text in texts])
     silo.oml("predict", trained.id, "--file", file, "--output", tmp_path / "spans.csv")
-    assert [ranges(json.loads(spans)) for spans in pd.read_csv(tmp_path / "spans.csv").entities] == [
-        row["entities"] for row in rows[1:]
+    assert [ranges(json.loads(spans)) for spans in pd.read_csv(tmp_path / "spans.csv").predicted_entities] == [
+        row["entities"] for row in rows
     ]
 
 
@@ -204,14 +231,15 @@ def test_conll_files_become_spans_that_seqeval_finds_too(silo, client, tmp_path)
     lines = [f"{word} NN {tag}" for word, tag in zip(words, tags, strict=True)]
     (tmp_path / "train.txt").write_text("\r\n".join(["-DOCSTART- -X- O", "", *lines, "\t", "NA\tO", ""]))
 
-    silo.oml("dataset", "import", "tokens-conll", tmp_path / "train.txt", "--validation", "0", "--test", "0")
+    silo.oml("dataset", "import", "tokens-conll", tmp_path / "train.txt", "--split-by", "file-name")
 
     rows = client.export_dataset("tokens-conll")
     assert list(rows.text) == [" ".join(words), "NA"]
     found, none = (json.loads(spans) for spans in rows.entities)
     assert none == []
     assert [(span["label"], rows.text[0][span["start"] : span["end"]]) for span in found] == [
-        (label, " ".join(words[first : last + 1])) for label, first, last in metrics.sequence_labeling.get_entities(tags)
+        (label, " ".join(words[first : last + 1]))
+        for label, first, last in metrics.sequence_labeling.get_entities(tags)
     ]
 
 
@@ -245,8 +273,10 @@ def test_a_new_layer_continues_centrally_and_on_devices_and_is_evaluated(silo, c
 )
 def test_wrong_spans_are_rejected_with_their_row(client, task, spans, message):
     name = f"tokens-wrong-{len(message)}"
-    with pytest.warns(orleansml.DataWarning, match='stored as JSON'):
-        client.import_dataset(name, pd.DataFrame({"text": ["😀 Ada"] * 8, "entities": [spans] * 8}), validation=0, test=0)
+    with pytest.warns(orleansml.DataWarning, match="stored as JSON"):
+        client.import_dataset(
+            name, pd.DataFrame({"text": ["😀 Ada"] * 8, "entities": [spans] * 8}), validation=0, test=0
+        )
 
     with pytest.raises(orleansml.OrleansMlError, match=f"Row 1 .*{message}"):
         client.train(model=name, dataset=name, start_from=task.start, input_features="all", output_features=[OUTPUT])

@@ -10,8 +10,8 @@ internal static class SplitOptions
     public static Func<CliSession, SplitPolicy?> AddTo(Command command)
     {
         var kind = command.Option<string?>(
-            "--split-by hash|random|COLUMN",
-            "How rows are assigned to splits. 'hash' (the default) assigns each row by a hash of its contents. 'random' assigns rows at random. Both use a seed. If you pass a column name, each row's split is read from that column."
+            "--split-by hash|random|file-name|COLUMN",
+            "How rows are assigned to splits. 'hash' (the default) assigns each row by a hash of its contents. 'random' assigns rows at random. Both use a seed. 'file-name' takes the split from the word train, validation, dev or test in each file's name. If you pass a column name, each row's split is read from that column."
         );
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(
@@ -50,7 +50,7 @@ internal static class SplitOptions
                     "random" => SplitKind.Random,
                     _ => SplitKind.Given,
                 },
-                Column = by is null or "hash" or "random" ? null : by,
+                Column = by is null or "hash" or "random" or "file-name" ? null : by,
                 Seed = session.Get(seed) ?? policy.Seed,
                 Validation = session.Get(validation) ?? policy.Validation,
                 Test = session.Get(test) ?? policy.Test,

@@ -15,7 +15,7 @@ internal static class RawSpans
         {
             TextSpan span => span,
             ValueTuple<int, int, string>(var start, var end, var label) => new(start, end, label),
-            IList and [var start, var end, var label] => Create(start, end, label, text: null),
+            IList { Count: 3 } triple => Create(triple[0], triple[1], triple[2], text: null),
             IReadOnlyDictionary<string, object?> span => Create(
                 span.GetValueOrDefault("start"),
                 span.GetValueOrDefault("end"),

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.InteropServices;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
@@ -66,6 +67,9 @@ internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
                         {
                             null => null,
                             string text => text,
+                            IEnumerable spans
+                                when input.Encoding!.Tags is not null && name == Names[1] =>
+                                RawSpans.ToJson(spans),
                             var other => throw RawValue.Mismatch($"a string in '{name}'", other),
                         }
                         : throw new InvalidInputException(

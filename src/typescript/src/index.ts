@@ -2,7 +2,7 @@ import { disableTelemetry } from "./model/telemetry.js";
 
 export { Device } from "./device.js";
 export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./errors.js";
-export type { Example, Examples, Prediction, Value } from "./model/examples.js";
+export type { Example, Examples, Prediction, Span, Value } from "./model/examples.js";
 export type { DecodedImage } from "./model/images.js";
 export type { ProviderStatus } from "./model/provider.js";
 export type { OnnxRuntime } from "./model/runtime.js";

@@ -35,8 +35,11 @@ internal static class EntitiesPart
             [],
             cancellationToken
         );
+        // The split is read from a word of the file's name.
+        var train = Path.Combine(folder, "train.conll");
+        File.Copy(files[0], train);
         await silo.OmlAsync(
-            ["dataset", "import", "wnut", .. files, "--split-by", "given"],
+            ["dataset", "import", "wnut", train, files[1], "--split-by", "file-name"],
             cancellationToken
         );
         var ours = await PythonPeer.RunAsync(

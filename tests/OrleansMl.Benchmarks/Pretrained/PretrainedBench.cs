@@ -32,6 +32,7 @@ internal static class PretrainedBench
             ["frozen"] = PhotoParts.FrozenAsync,
             ["memory"] = PhotoParts.MemoryAsync,
             ["embeddings"] = TextParts.EmbeddingsAsync,
+            ["entities"] = EntitiesPart.RunAsync,
             ["int8"] = TextParts.QuantizeAsync,
         };
         return await ReportsBench.RunPartsAsync(parts, options, cancellationToken);

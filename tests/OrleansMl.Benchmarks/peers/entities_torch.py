@@ -129,7 +129,7 @@ def cluster(data, epochs, url):
 
     version, test = client.get_model(run.model), read(data / TEST)
     reported = next(each for each in version.raw["evaluations"] if each["split"] == "test")["metrics"]
-    served = version.predict(pd.DataFrame({"text": [" ".join(words) for words, _ in test]}))["entities"]
+    served = version.predict(pd.DataFrame({"text": [" ".join(words) for words, _ in test]}))["prediction"]
     predicted = [tags_of(words, json.loads(spans)) for (words, _), spans in zip(test, served, strict=True)]
     actual = [tags + ["O"] * (len(row) - len(tags)) for (_, tags), row in zip(test, predicted, strict=True)]
     return {"f1": reported["entity_f1"], "seqeval": f1_score(actual, predicted)}

@@ -44,6 +44,17 @@ public sealed class VersionWarmUp(
         {
             using var file = await artifacts.AcquireAsync(golden, cancellationToken);
             sample = GoldenSample.Parse(await File.ReadAllBytesAsync(file.Path, cancellationToken));
+
+            // Requests cannot ask for the scores that postprocessing replaces. They were compared at registration.
+            sample = sample with
+            {
+                Outputs =
+                [
+                    .. sample.Outputs.Where(output =>
+                        record.Signature.Outputs.Any(served => served.Name == output.Name)
+                    ),
+                ],
+            };
         }
 
         var attempts = silos
@@ -165,6 +176,7 @@ public sealed class VersionWarmUp(
             },
             cancellationToken
         );
-        GoldenCheck.Verify(response.Outputs, sample);
+        if (sample.Outputs.Count > 0)
+            GoldenCheck.Verify(response.Outputs, sample);
     }
 }

@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from .._transport import Json
 from ..errors import InvalidInputError
+from ._spans import label_tokens
 from ._text import TextTokenizer
 
 IGNORED_LABEL = -100
@@ -47,4 +48,17 @@ def _causal_lm(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) 
     return EncodedTokens(ids, ([IGNORED_LABEL] * len(given) + learned)[: len(ids)], [0] * len(ids))
 
 
-TASK_ENCODERS: dict[str, TaskEncoder] = {"causal_lm": _causal_lm}
+def _token_classification(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
+    text = "" if values[0] is None else values[0]
+    if not isinstance(text, str):
+        raise InvalidColumnError(encoding["columns"][0], "a text")
+
+    ids, ranges = tokenizer.encode_with_ranges(text)
+    try:
+        labels = label_tokens(text, ranges, values[1], encoding["tags"])
+    except InvalidInputError as expected:
+        raise InvalidColumnError(encoding["columns"][1], str(expected)) from None
+    return EncodedTokens(ids, [labels.get(token, IGNORED_LABEL) for token in range(len(ids))], [0] * len(ids))
+
+
+TASK_ENCODERS: dict[str, TaskEncoder] = {"causal_lm": _causal_lm, "token_classification": _token_classification}

@@ -41,6 +41,16 @@ class TextTokenizer:
             self.warn_of_truncation()
         return encoded
 
+    def encode_with_ranges(self, text: str) -> tuple[list[int], list[tuple[int, int]]]:
+        """Returns the token IDs, and their ranges in the text. Those of special tokens and of the prompt are empty."""
+        prompted = (self._column.get("prompt") or "") + text
+        shift = len(text) - len(prompted.lstrip() if self._column.get("strip") else prompted)
+        encoded = self.encode(text)
+        return encoded.ids, [
+            (0, 0) if sequence is None else (max(0, start + shift), max(0, end + shift))
+            for sequence, (start, end) in zip(encoded.sequence_ids, encoded.offsets, strict=True)
+        ]
+
     def warn_of_truncation(self) -> None:
         if not self._has_warned:
             self._has_warned = True

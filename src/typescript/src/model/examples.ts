@@ -4,8 +4,18 @@ import type { Target, TensorInput } from "../protocol/messages.js";
 import type { DecodedImage } from "./images.js";
 import { createTensor, type Element, type Tensor } from "./tensors.js";
 
+/** A labeled range of a text. Offsets count code points, unlike the indices of a string, and the end is exclusive. */
+export interface Span {
+    start: number;
+    end: number;
+    label: string;
+    /** If it is given, the offsets are checked against it. */
+    text?: string;
+}
+
 /** A tensor is a nested array, a flat array or a typed array. */
-export type Value = number | bigint | boolean | string | Date | DecodedImage | null | undefined | ArrayLike<Value>;
+export type Value =
+    number | bigint | boolean | string | Date | DecodedImage | Span | null | undefined | ArrayLike<Value>;
 
 /**
  * Has a {@link Value} for each of the model's input columns, and for training also for its target columns.

@@ -3,6 +3,7 @@ import type { TextInput, TokenEncoding } from "../protocol/messages.js";
 import { strip } from "../text/config.js";
 import type { Tokenizer } from "../text/tokenizer.js";
 import type { Reject, Value } from "./examples.js";
+import { findWords, labelWords, readSpans } from "./spans.js";
 
 export const IGNORED_LABEL = -100;
 
@@ -22,13 +23,46 @@ export interface Cell {
 /** Converts the cells of `encoding.columns` to a task's tokens and labels. */
 type TaskEncoder = (input: TextInput, encoding: TokenEncoding, tokenizer: Tokenizer, cells: Cell[]) => EncodedTokens;
 
-export const TASK_ENCODERS = new Map<string, TaskEncoder>([["causal_lm", encodeCausalLm]]);
+export const TASK_ENCODERS = new Map<string, TaskEncoder>([
+    ["causal_lm", encodeCausalLm],
+    ["token_classification", encodeSpans],
+]);
 
 /** Returns the text that the tokenizer reads. */
 export function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
     const text = isOptional && value === null ? "" : value;
     const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
     return input.strip ? strip(prompted) : prompted;
+}
+
+function encodeSpans(
+    input: TextInput,
+    { tags = [] }: TokenEncoding,
+    tokenizer: Tokenizer,
+    cells: Cell[],
+): EncodedTokens {
+    const [{ value, reject }, spans] = cells;
+    const { prefix, suffix } = tokenizer;
+    const text = typeof value === "string" ? value : value === null ? "" : reject("a string", describe(value));
+    const tokenize = (part: string) =>
+        tokenizer.encodePlain(
+            readText(input, { value: part, reject }),
+            input.maxTokens - prefix.length - suffix.length,
+        );
+
+    const own = tokenize(text);
+    const tagged = labelWords(
+        findWords(text, own, tokenize),
+        readSpans(spans.value, text, spans.reject),
+        tags,
+        spans.reject,
+    );
+    const ids = prefix.concat(own, suffix);
+    return {
+        ids,
+        labels: ids.map((_, i) => tagged.get(i - prefix.length) ?? IGNORED_LABEL),
+        typeIds: ids.map(() => 0),
+    };
 }
 
 function encodeCausalLm(

@@ -123,6 +123,8 @@ export interface TokenEncoding {
     columns: string[];
     /** For `causal_lm`: the token that ends every example. */
     endId?: number;
+    /** For `token_classification`: the tags in the order of the model's scores. */
+    tags?: string[];
 }
 
 export interface ImageInput {
