@@ -78,13 +78,21 @@ def config(**keys):
     torch.manual_seed(0)
     sizes = {"hidden_size": 16, "intermediate_size": 16, "num_attention_heads": 2, "num_hidden_layers": 1}
     return transformers.BertConfig(
-        vocab_size=len(VOCABULARY),
         max_position_embeddings=MAX_TOKENS,
         hidden_dropout_prob=0,
         attention_probs_dropout_prob=0,
         initializer_range=0.2,
-        **sizes | keys,
+        **{"vocab_size": len(VOCABULARY)} | sizes | keys,
     )
+
+
+def create_tokenizer(vocabulary):
+    pieces = tokenizers.models.WordPiece({word: i for i, word in enumerate(vocabulary)}, unk_token="[UNK]")
+    words = tokenizers.Tokenizer(pieces)
+    words.normalizer = tokenizers.normalizers.BertNormalizer()
+    words.pre_tokenizer = tokenizers.pre_tokenizers.BertPreTokenizer()
+    words.post_processor = tokenizers.processors.BertProcessing(("[SEP]", 3), ("[CLS]", 2))
+    return transformers.PreTrainedTokenizerFast(tokenizer_object=words, pad_token="[PAD]", model_max_length=MAX_TOKENS)
 
 
 def deploy(client, name, module, tokenizer):
@@ -116,12 +124,7 @@ def client(silo):
 
 @pytest.fixture(scope="module")
 def tokenizer():
-    pieces = tokenizers.models.WordPiece({word: i for i, word in enumerate(VOCABULARY)}, unk_token="[UNK]")
-    words = tokenizers.Tokenizer(pieces)
-    words.normalizer = tokenizers.normalizers.BertNormalizer()
-    words.pre_tokenizer = tokenizers.pre_tokenizers.BertPreTokenizer()
-    words.post_processor = tokenizers.processors.BertProcessing(("[SEP]", 3), ("[CLS]", 2))
-    return transformers.PreTrainedTokenizerFast(tokenizer_object=words, pad_token="[PAD]", model_max_length=MAX_TOKENS)
+    return create_tokenizer(VOCABULARY)
 
 
 @pytest.fixture(scope="module")
@@ -207,19 +210,35 @@ def test_python_and_node_devices_label_raw_spans_as_pytorch_does(silo, client, t
     assert parity.update_error(client, f"{job}@1", task, parity.federated_average(task)) < TOLERANCE
 
 
-def test_served_spans_are_right_for_accents_emoji_and_long_texts(silo, trained, tmp_path):
+def deploy_lookup(client):
+    """Deploys a model that tags each token by a table. The tokens that begin no word have a wrong tag."""
+    vocabulary = [*VOCABULARY, "si", "##lva", "ki", "##ng"]
+    tags = dict.fromkeys([*FILLERS, "[UNK]", "c"], "O") | dict.fromkeys("zja", "B-person")
+    tags |= dict.fromkeys(["si", "ki"], "I-person") | dict.fromkeys("ks東", "B-place")
+    module = transformers.BertForTokenClassification(config(vocab_size=len(vocabulary), id2label=dict(enumerate(TAGS))))
+
+    with torch.no_grad():
+        for name, values in module.named_parameters():
+            values.fill_(name.endswith("LayerNorm.weight"))
+        rows = [TAGS.index(tags.get(token, "I-place")) for token in vocabulary]
+        module.bert.embeddings.word_embeddings.weight.copy_(torch.eye(16)[rows])
+        module.classifier.weight.copy_(torch.eye(len(TAGS), 16))
+    return deploy(client, "tokens-lookup", module, create_tokenizer(vocabulary))
+
+
+def test_served_spans_are_right_for_accents_emoji_and_long_texts(silo, client, tmp_path):
+    version = deploy_lookup(client)
     random = np.random.default_rng(2)
-    rows = [sentence(random, parts) for parts in (1, 3, 8, 9, 10, 11, 200)]
+    rows = [sentence(random, parts) for parts in (*range(1, 30), 200)]
     texts = [row["text"] for row in rows]
 
-    served = predict(trained, texts)
+    served = predict(version, texts)
 
     assert [ranges(spans) for spans in served] == [row["entities"] for row in rows]
     assert all(texts[-1][span["start"] : span["end"]] == span["text"] for span in served[-1])
-    assert scores(trained, "test")["baseline"]["entity_f1"] < 0.5 < scores(trained, "test")["metrics"]["entity_f1"]
 
     file = write_lines(tmp_path / "texts.jsonl", [{"text": text} for text in texts])
-    silo.oml("predict", trained.id, "--file", file, "--output", tmp_path / "spans.csv")
+    silo.oml("predict", version.id, "--file", file, "--output", tmp_path / "spans.csv")
     assert [ranges(json.loads(spans)) for spans in pd.read_csv(tmp_path / "spans.csv").predicted_entities] == [
         row["entities"] for row in rows
     ]
@@ -243,7 +262,16 @@ def test_conll_files_become_spans_that_seqeval_finds_too(silo, client, tmp_path)
     ]
 
 
-def test_a_new_layer_continues_centrally_and_on_devices_and_is_evaluated(silo, client, task, trained, tmp_path):
+def test_a_new_layer_learns_the_spans_of_json_lines(trained):
+    rows = sentences(3, 20)
+
+    assert [ranges(spans) for spans in predict(trained, [row["text"] for row in rows])] == [
+        row["entities"] for row in rows
+    ]
+    assert scores(trained, "test")["baseline"]["entity_f1"] < 0.5 < scores(trained, "test")["metrics"]["entity_f1"]
+
+
+def test_a_new_layer_continues_centrally_and_on_devices(silo, client, task, trained, tmp_path):
     keys = {"dataset": "tokens-lines", "input_features": "all", "output_features": [OUTPUT], "progress": False}
     client.set_alias(trained.id)
     run = client.train(model="tokens-new", start_from=trained.id, trainer={"epochs": 1}, lora=2, **keys)
@@ -259,8 +287,6 @@ def test_a_new_layer_continues_centrally_and_on_devices_and_is_evaluated(silo, c
     model["output_features"] = [OUTPUT | {"classes": list(NAMES)}]
     parity.simulate_round(silo, task, tmp_path, name="tokens-fresh", model=model, evaluation=evaluation)
     assert scores(client.get_model("tokens-fl-new@1"), "train")["metrics"]["loss"] < 1.3
-
-    assert "entity_f1" in silo.oml("evaluate", run.model, "--dataset", "tokens-lines").stdout
 
 
 @pytest.mark.parametrize(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Models;
 using OrleansMl.Client;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Cli.Serving;
@@ -108,6 +109,11 @@ internal static class EvaluateCommand
                     session.Stopping
                 );
             var version = await ResolveAsync(session.Client, served, session.Stopping);
+            if (version.Signature.Objective is { } objective)
+                throw new InvalidInputException(
+                    $"{version.Id} has an output of type {objective}, which this command cannot score. Its metrics are shown by: oml model show {version.Id}"
+                );
+
             var report = await EvaluationReport.CreateAsync(
                 session,
                 version,

@@ -220,6 +220,12 @@ internal static class PredictCommand
         return ExitCodes.Done;
     }
 
+    /// <summary>Returns a lone string output, such as a text's spans, which would be unreadable as escaped JSON.</summary>
+    private static string? OnlyText(Prediction prediction) =>
+        prediction.Outputs.Values.ToList() is [{ ValueKind: JsonValueKind.String } only]
+            ? only.GetString()
+            : null;
+
     private static void Show(CliSession session, PredictionResponse response)
     {
         session.Line($"{response.Model}@{response.Version}");
@@ -231,6 +237,7 @@ internal static class PredictCommand
                         $"{i}",
                         All(p)
                             ?? p.Label
+                            ?? OnlyText(p)
                             ?? (
                                 p.Value is { } value
                                     ? TextFormat.Number(value)
