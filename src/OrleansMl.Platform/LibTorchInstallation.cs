@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 
 namespace OrleansMl.Platform;
@@ -53,6 +54,7 @@ public sealed partial record LibTorchInstallation(string Folder, string Version)
 
     /// <summary>Loads the libraries of a folder and TorchSharp's own library, and returns the handle of LibTorch.</summary>
     /// <exception cref="DllNotFoundException">A library or a symbol is missing; the message names it.</exception>
+    [SupportedOSPlatform("linux")]
     public static nint Load(string folder)
     {
         // As in Python, MKL finds its kernels only if the dependencies' symbols are global.
@@ -119,6 +121,7 @@ public sealed partial record LibTorchInstallation(string Folder, string Version)
             );
     }
 
+    [SupportedOSPlatform("linux")]
     private static nint Open(string file, LoadMode mode)
     {
         // The runtime's own lookups clear the error, so nothing may be bound or marshaled between the last two calls.
@@ -138,9 +141,11 @@ public sealed partial record LibTorchInstallation(string Folder, string Version)
         }
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "dlopen")]
     private static partial nint OpenLibrary(nint file, LoadMode mode);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "dlerror")]
     private static partial nint LastLoadError();
 

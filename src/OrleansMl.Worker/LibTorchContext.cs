@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.Loader;
+using System.Runtime.Versioning;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Platform;
 
@@ -9,6 +10,7 @@ namespace OrleansMl.Worker;
 /// Runs the worker with the node's LibTorch. TorchSharp loads the worker's own copy by its path, even if another is loaded already, and
 /// only a load context can redirect that.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class LibTorchContext(string folder) : AssemblyLoadContext("LibTorch")
 {
     private readonly Lazy<nint> _libTorch = new(() => LoadOrExit(folder));

@@ -10,7 +10,11 @@ using OrleansMl.Platform;
 using OrleansMl.Worker;
 using OrleansMl.Worker.Training;
 
-if (LibTorchInstallation.SelectedFolder is { } libTorch && !LibTorchContext.IsCurrent)
+if (
+    OperatingSystem.IsLinux()
+    && LibTorchInstallation.SelectedFolder is { } libTorch
+    && !LibTorchContext.IsCurrent
+)
     return new LibTorchContext(libTorch).Run(args);
 
 if (args is ["--probe", { Length: > 0 } device])

@@ -50,7 +50,7 @@ public sealed class DeviceCheckRunner(
                                 ),
                         ]
                 );
-                return DeviceCheckOutcome.Write(job, measurement) with { Fallback = model.Warning };
+                return Write(job, measurement) with { Fallback = model.Warning };
             }
         );
 
@@ -84,7 +84,7 @@ public sealed class DeviceCheckRunner(
                                 .Rows.SelectMany(row => row.Pixels, (_, value) => (float)value),
                         ]
                 );
-                return DeviceCheckOutcome.Write(job, measurement);
+                return Write(job, measurement);
             }
         );
 
@@ -106,10 +106,18 @@ public sealed class DeviceCheckRunner(
                         _options.OpenDevice(job.Device),
                         _options.AfterForward
                     );
-                return DeviceCheckOutcome.Write(job, measure(package)) with
+                return Write(job, measure(package)) with
                 {
                     Fallback = package?.Warnings is [var first, ..] ? first : null,
                 };
             }
         );
+
+    private static DeviceCheckOutcome Write(DeviceCheckJob job, Measurement measurement)
+    {
+        var folder = Directory.CreateDirectory(job.ScratchDirectory);
+        var path = Path.Combine(folder.FullName, "values.f32");
+        File.WriteAllBytes(path, MemoryMarshal.AsBytes(measurement.Values.AsSpan()));
+        return new DeviceCheckOutcome(path, measurement.ExamplesPerSecond);
+    }
 }

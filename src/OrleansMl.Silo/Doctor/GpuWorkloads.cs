@@ -160,6 +160,8 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
         // After a fallback, the results are the CPU's own, and would agree.
         return outcome.Fallback is { } fallback
             ? throw new DeviceFailureException(fallback)
-            : outcome.Read();
+            : outcome.ToMeasurement(
+                await File.ReadAllBytesAsync(outcome.ValuesPath, cancellationToken)
+            );
     }
 }

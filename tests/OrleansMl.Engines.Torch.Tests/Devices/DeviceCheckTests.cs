@@ -142,6 +142,9 @@ public sealed class DeviceCheckTests : IDisposable
         );
 
         Assert.Null(strict.Fallback);
-        Assert.InRange(strict.Read().DifferenceFrom(reference.Read()), 0, 1e-4);
+        Assert.InRange(Read(strict).DifferenceFrom(Read(reference)), 0, 1e-4);
+
+        static Measurement Read(DeviceCheckOutcome outcome) =>
+            outcome.ToMeasurement(File.ReadAllBytes(outcome.ValuesPath));
     }
 }

@@ -10,19 +10,7 @@ public sealed record DeviceCheckOutcome(string ValuesPath, double ExamplesPerSec
     /// <summary>Why the work fell back to the CPU, or null if it did not.</summary>
     public string? Fallback { get; init; }
 
-    /// <summary>Writes a measurement into a job's scratch directory.</summary>
-    public static DeviceCheckOutcome Write(DeviceCheckJob job, Measurement measurement)
-    {
-        var folder = Directory.CreateDirectory(job.ScratchDirectory);
-        var path = Path.Combine(folder.FullName, "values.f32");
-        File.WriteAllBytes(path, MemoryMarshal.AsBytes(measurement.Values.AsSpan()));
-        return new DeviceCheckOutcome(path, measurement.ExamplesPerSecond);
-    }
-
-    /// <summary>Reads the measurement.</summary>
-    public Measurement Read() =>
-        new(
-            MemoryMarshal.Cast<byte, float>(File.ReadAllBytes(ValuesPath).AsSpan()).ToArray(),
-            ExamplesPerSecond
-        );
+    /// <summary>Returns the measurement, given the contents of <see cref="ValuesPath"/>.</summary>
+    public Measurement ToMeasurement(ReadOnlySpan<byte> values) =>
+        new(MemoryMarshal.Cast<byte, float>(values).ToArray(), ExamplesPerSecond);
 }
