@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;

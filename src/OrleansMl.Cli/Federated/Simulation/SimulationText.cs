@@ -28,12 +28,12 @@ internal sealed class SimulationText : IResultText<SimulationResult>
 
     public static void Show(CliSession session, SimulationStatistics statistics)
     {
-        var refused = statistics.Refused;
-        var reasons = refused.IsEmpty
+        var rejections = statistics.Refused;
+        var reasons = rejections.IsEmpty
             ? ""
-            : $" ({string.Join(", ", refused.Select(reason => $"{reason.Key} {reason.Value}"))})";
+            : $" ({string.Join(", ", rejections.Select(reason => $"{reason.Key} {reason.Value}"))})";
         session.Line(
-            $"{TextFormat.Count(statistics.Devices)} devices participated: {TextFormat.Count(statistics.Accepted)} updates accepted, {TextFormat.Count(refused.Values.Sum())} rejected{reasons}, {TextFormat.Count(statistics.DroppedOut)} never sent (dropouts)"
+            $"{TextFormat.Count(statistics.Devices)} devices participated: {TextFormat.Count(statistics.Accepted)} updates accepted, {TextFormat.Count(rejections.Values.Sum())} rejected{reasons}, {TextFormat.Count(statistics.DroppedOut)} never sent (dropouts)"
         );
         if (statistics.AcceptedAttacks + statistics.RefusedAttacks > 0)
             session.Line(

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
 
-namespace OrleansMl.Core.Training.Objectives;
+namespace OrleansMl.Core.Comparisons;
 
 /// <summary>Joins the tensors of single rows into a batch, as training does.</summary>
 internal static class PaddedRows

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Devices.Graphs;
+using OrleansMl.Devices.Inputs;
 
-namespace OrleansMl.Devices.Inputs;
+namespace OrleansMl.Devices.Graphs;
 
 /// <summary>Pads the tensors of a batch to its longest example, for a loss that needs the whole batch in one run.</summary>
 internal static class TensorPadding

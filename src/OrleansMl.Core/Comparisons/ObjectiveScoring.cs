@@ -5,9 +5,10 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 
-namespace OrleansMl.Core.Training.Objectives;
+namespace OrleansMl.Core.Comparisons;
 
 /// <summary>A graph that ONNX Runtime computes an objective's statistics with. It takes the targets, and a task's tokens already encoded.</summary>
 /// <param name="Model">The graph, with the weights of its source.</param>

@@ -9,9 +9,10 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 
-namespace OrleansMl.Core.Training.Objectives;
+namespace OrleansMl.Core.Comparisons;
 
 /// <summary>Computes a trained version's objective on a dataset's rows in the serving engine. Not thread-safe.</summary>
 public sealed class ObjectiveScorer
