@@ -23,6 +23,7 @@ using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Training;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Splitting;
 using OrleansMl.Storage.Buckets;
 using OrleansMl.Storage.Deletion;
 using OrleansMl.Storage.Erasure;
@@ -109,7 +110,7 @@ public static class StorageServiceCollectionExtensions
     private static void AddMaintenance(this IServiceCollection services, DatabaseProvider database)
     {
         services.AddSingleton<PendingArtifacts>();
-        services.AddSingleton<IImmediateCollector, ImmediateCollector>();
+        services.AddSingleton<IImmediateCollector>(CreateCollector<ImmediateCollector>);
         if (database == DatabaseProvider.Sqlite)
         {
             services.AddSingleton<IDatabaseMaintenance, SqliteMaintenance>();
@@ -197,15 +198,28 @@ public static class StorageServiceCollectionExtensions
             IsIsolated = isIsolated,
             Pending = provider.GetRequiredService<PendingArtifacts>(),
         });
-        services.AddSingleton(provider => CreateStore(provider, options));
+        services.AddSingleton<SqlArtifactLayouts>();
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<SplitArtifactStore>(
+                provider,
+                CreateStore(provider, options)
+            )
+        );
+        services.AddAlias<IArtifactStore, SplitArtifactStore>();
         services.AddSingleton(provider =>
             (ILocalArtifacts)provider.GetRequiredService<IArtifactStore>()
         );
         services.AddSingleton<IArtifactPeerResponder, ArtifactPeerResponder>();
-        services.AddSingleton<ArtifactCollector>();
+        services.AddSingleton(CreateCollector<ArtifactCollector>);
         services.AddHostedService(provider => provider.GetRequiredService<ArtifactCollector>());
         return services;
     }
+
+    private static T CreateCollector<T>(IServiceProvider provider) =>
+        ActivatorUtilities.CreateInstance<T>(
+            provider,
+            provider.GetRequiredService<SplitArtifactStore>().Inner
+        );
 
     private static IArtifactStore CreateStore(IServiceProvider provider, ArtifactOptions options)
     {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Splitting;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests;
@@ -123,7 +124,7 @@ public sealed class StorageOptionsTests
         await using (var provider = services.BuildServiceProvider(validateScopes: true))
         {
             var store = provider.GetRequiredService<IArtifactStore>();
-            Assert.IsType(expected, store);
+            Assert.IsType(expected, Assert.IsType<SplitArtifactStore>(store).Inner);
             Assert.Same(store, provider.GetRequiredService<ILocalArtifacts>());
             Assert.NotNull(provider.GetRequiredService<ArtifactCollector>());
             Assert.NotNull(provider.GetRequiredService<IArtifactPeerResponder>());

@@ -22,7 +22,7 @@ public interface IArtifactReferences
     /// <summary>Removes an owner and all its references.</summary>
     Task ReleaseAsync(string owner, CancellationToken cancellationToken);
 
-    /// <summary>Returns the given artifacts that have no references.</summary>
+    /// <summary>Returns the given artifacts that have no references. A reference to a split file counts for its parts.</summary>
     Task<IReadOnlySet<ArtifactId>> FindUnreferencedAsync(
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
@@ -49,7 +49,7 @@ public interface IArtifactReferences
         CancellationToken cancellationToken
     );
 
-    /// <summary>Reads all references to some artifacts.</summary>
+    /// <summary>Reads all references to some artifacts, including those to the files that they are parts of.</summary>
     Task<IReadOnlyList<ArtifactReference>> ReadAsync(
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken

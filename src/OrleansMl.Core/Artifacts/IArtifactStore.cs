@@ -12,6 +12,10 @@ public interface IArtifactStore
     /// <exception cref="IOException">The store is full or unavailable. Partial writes are never readable.</exception>
     Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken);
 
+    /// <summary>Stores a seekable model file like <see cref="PutAsync"/>. The store may keep tensors that files have in common only once.</summary>
+    Task<ArtifactInfo> PutModelAsync(Stream file, CancellationToken cancellationToken) =>
+        PutAsync(file, cancellationToken);
+
     /// <summary>Returns an artifact's metadata, or null if it is not in this store.</summary>
     Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken);
 

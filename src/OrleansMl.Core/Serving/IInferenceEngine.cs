@@ -18,4 +18,8 @@ public interface IInferenceEngine
     /// <summary>Loads a model and runs it once (invariant 7). Blocks; call it off the thread pool.</summary>
     /// <exception cref="Contracts.InvalidInputException">The file cannot be loaded, or its outputs do not match its signature.</exception>
     IInferenceSession Load(string path, ModelSignature signature);
+
+    /// <summary>Loads a model like the other overload, and shares the weights that it has in common with loaded models.</summary>
+    IInferenceSession Load(string path, ModelSignature signature, ModelPartFiles parts) =>
+        Load(path, signature);
 }

@@ -14,6 +14,9 @@ public interface IInferenceSession : IDisposable
     /// </summary>
     long? InlineVolume { get; }
 
+    /// <summary>The weights that other sessions can use too; null if there are none.</summary>
+    SharedWeights? SharedWeights => null;
+
     /// <summary>Runs the model on validated inputs.</summary>
     /// <param name="inputs">All inputs. The model reads their memory in place.</param>
     /// <param name="outputs">The outputs to return, in order; empty for all.</param>

@@ -31,6 +31,9 @@ internal sealed unsafe class MappedFile : IDisposable
     /// <summary>The file's content, valid until disposal.</summary>
     public ReadOnlySpan<byte> Bytes => new(_bytes, _length);
 
+    /// <summary>The address of the content, which is read-only.</summary>
+    public nint Address => (nint)_bytes;
+
     public void Dispose()
     {
         _view?.SafeMemoryMappedViewHandle.ReleasePointer();

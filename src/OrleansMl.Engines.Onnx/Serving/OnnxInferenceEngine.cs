@@ -9,6 +9,7 @@ using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
 using OrleansMl.Engines.Onnx.Serving.Devices;
+using OrleansMl.Engines.Onnx.Serving.Sharing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -18,6 +19,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     private readonly OnnxEngineOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger<OnnxInferenceEngine> _logger;
+    private readonly WeightGroups _weights = new();
 
     public OnnxInferenceEngine(
         IOptions<OnnxEngineOptions> options,
@@ -50,7 +52,25 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     public IInferenceSession Load(string path, ModelSignature signature)
     {
         ArgumentNullException.ThrowIfNull(signature);
-        return LoadingThread.Run(() => LoadHere(path, signature));
+        return LoadingThread.Run(() => LoadHere(path, signature, shared: null));
+    }
+
+    public IInferenceSession Load(string path, ModelSignature signature, ModelPartFiles parts)
+    {
+        ArgumentNullException.ThrowIfNull(signature);
+        ArgumentNullException.ThrowIfNull(parts);
+        WeightGroupLease? shared;
+        using (var file = new MappedFile(path))
+            shared = _weights.Join(parts, ShareableTensor.Find(file.Bytes, parts.Paths.Keys));
+        try
+        {
+            return LoadingThread.Run(() => LoadHere(path, signature, shared));
+        }
+        catch
+        {
+            shared?.Dispose();
+            throw;
+        }
     }
 
     private ModelSignature ReadSignatureHere(string path)
@@ -59,15 +79,22 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         return OnnxSignature.Of(session, outline);
     }
 
-    private OnnxInferenceSession LoadHere(string path, ModelSignature signature)
+    private OnnxInferenceSession LoadHere(
+        string path,
+        ModelSignature signature,
+        WeightGroupLease? shared
+    )
     {
         var began = _time.GetTimestamp();
-        var session = Open(path, Path.GetFileName(path), out var outline);
+        var session = Open(path, Path.GetFileName(path), out var outline, shared: shared);
         OnnxInferenceSession loaded;
         try
         {
             OnnxSignature.CheckDeclared(signature, OnnxSignature.Of(session, outline));
-            loaded = new OnnxInferenceSession(session, signature, _options.MaxOutputBytes);
+            loaded = new OnnxInferenceSession(session, signature, _options.MaxOutputBytes)
+            {
+                Shared = shared,
+            };
         }
         catch
         {
@@ -115,7 +142,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         string path,
         string name,
         out GraphOutline outline,
-        Action<SessionOptions>? configure = null
+        Action<SessionOptions>? configure = null,
+        WeightGroupLease? shared = null
     )
     {
         CheckSize(name, new FileInfo(path));
@@ -130,7 +158,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         );
         try
         {
-            return new InferenceSession(path, sessionOptions);
+            return shared?.CreateSession(path, sessionOptions)
+                ?? new InferenceSession(path, sessionOptions);
         }
         catch (OnnxRuntimeException e)
         {

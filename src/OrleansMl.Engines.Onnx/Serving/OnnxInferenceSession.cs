@@ -7,6 +7,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Batches;
 using OrleansMl.Engines.Onnx.Serving.Devices;
 using OrleansMl.Engines.Onnx.Serving.Preprocessing;
+using OrleansMl.Engines.Onnx.Serving.Sharing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -37,6 +38,11 @@ internal sealed partial class OnnxInferenceSession(
     public ModelSignature Signature => signature;
 
     public long? InlineVolume { get; set; }
+
+    /// <summary>The shared weights, which this instance releases.</summary>
+    public WeightGroupLease? Shared { get; init; }
+
+    public SharedWeights? SharedWeights => Shared?.Weights;
 
     /// <summary>Fails all in-flight and future calls.</summary>
     public void Terminate() => _options.Terminate = true;
@@ -73,6 +79,7 @@ internal sealed partial class OnnxInferenceSession(
             return;
         lock (device?.Device.GetLifetimeGate() ?? new Lock())
             session.Dispose();
+        Shared?.Dispose();
         _options.Dispose();
         _gate.Dispose();
     }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Gateway.Datasets;
 
@@ -11,7 +12,8 @@ namespace OrleansMl.Gateway.Bundles;
 
 /// <summary>
 /// Writes and reads the bundle file: a ZIP archive of <c>bundle.json</c> and <c>files/SHA256</c>. The archive's comment, which is its
-/// last 64 bytes, is the SHA-256 of all bytes before it. Entries are not compressed, so unpacking needs no more space than the file.
+/// last 64 bytes, is the SHA-256 of all bytes before it. Entries are not compressed. Model files with tensors in
+/// common are archived as parts.
 /// </summary>
 internal static class BundleArchive
 {
@@ -54,7 +56,7 @@ internal static class BundleArchive
                     cancellationToken
                 );
 
-            foreach (var id in manifest.GetFiles())
+            foreach (var id in manifest.GetArchivedFiles())
             {
                 await using var content = await open(id);
                 await using var entry = await CreateEntry(zip, $"files/{id}")
@@ -69,11 +71,13 @@ internal static class BundleArchive
     }
 
     /// <summary>Verifies a bundle's checksums and unpacks its files into a spool folder.</summary>
+    /// <param name="maxAssembledBytes">The limit for the total size of the files that are assembled from parts.</param>
     /// <exception cref="InvalidInputException">The bundle is damaged, or has another format.</exception>
     public static async Task<UnpackedBundle> UnpackAsync(
         string path,
         Spool spool,
         SpoolFolder folder,
+        long maxAssembledBytes,
         CancellationToken cancellationToken
     )
     {
@@ -93,7 +97,7 @@ internal static class BundleArchive
             var manifest = ReadManifest(await ExtractAsync(zip, ManifestName));
 
             Dictionary<ArtifactId, string> paths = [];
-            foreach (var id in manifest.GetFiles())
+            foreach (var id in manifest.GetArchivedFiles())
             {
                 paths[id] = await ExtractAsync(zip, $"files/{id}");
                 await using var content = File.OpenRead(paths[id]);
@@ -101,9 +105,10 @@ internal static class BundleArchive
                     throw Invalid($"files/{id} does not match its SHA-256.");
             }
 
-            return new UnpackedBundle(manifest, paths);
+            spool.RequireSpace(MeasureAssembled(manifest, maxAssembledBytes));
+            return await AssembleAsync(manifest, paths, folder, cancellationToken);
         }
-        catch (InvalidDataException error)
+        catch (Exception error) when (error is InvalidDataException or ArtifactCorruptException)
         {
             throw Invalid(error.Message);
         }
@@ -148,15 +153,52 @@ internal static class BundleArchive
     public static InvalidInputException Invalid(string reason) =>
         new($"The file is not a valid model bundle: {reason} Nothing was imported.");
 
+    private static long MeasureAssembled(BundleManifest manifest, long limit)
+    {
+        long bytes = 0;
+        foreach (var layout in manifest.Layouts ?? [])
+        {
+            if (layout.Bytes < 0 || layout.Bytes > limit - bytes)
+                throw Invalid(
+                    $"its model files exceed the limit of {limit:N0} bytes (Gateway:MaxModelBytes)."
+                );
+            bytes += layout.Bytes;
+        }
+
+        return bytes;
+    }
+
+    private static async Task<UnpackedBundle> AssembleAsync(
+        BundleManifest manifest,
+        Dictionary<ArtifactId, string> paths,
+        SpoolFolder folder,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var layout in manifest.Layouts ?? [])
+        {
+            var path = folder.NextFile();
+            await using var target = File.Create(path);
+            await layout.AssembleAsync(
+                part => Task.FromResult<Stream>(File.OpenRead(paths[part])),
+                target,
+                cancellationToken
+            );
+            paths.TryAdd(layout.Id, path);
+        }
+
+        return new(manifest, manifest.GetFiles().ToDictionary(id => id, id => paths[id]));
+    }
+
     private static BundleManifest ReadManifest(string path)
     {
         if (
             ReadJson<Header>(path, ManifestName).Format
-            is not BundleManifest.CurrentFormat
+            is not (BundleManifest.WholeFormat or BundleManifest.SplitFormat)
                 and var format
         )
             throw Invalid(
-                $"expected format {BundleManifest.CurrentFormat}, got {format}. A newer format needs a newer release."
+                $"expected format {BundleManifest.WholeFormat} or {BundleManifest.SplitFormat}, got {format}. A newer format needs a newer release."
             );
 
         var manifest = ReadJson<BundleManifest>(path, ManifestName);
@@ -170,6 +212,14 @@ internal static class BundleArchive
             )
         )
             throw Invalid($"a version in {ManifestName} is incomplete.");
+        if (
+            manifest.Layouts is { } layouts
+            && (
+                layouts.Count > manifest.GetFiles().Count()
+                || layouts.Any(layout => layout?.Parts is null || layout.Parts.Contains(null))
+            )
+        )
+            throw Invalid($"the layouts in {ManifestName} do not fit its versions.");
         return manifest;
     }
 

@@ -81,7 +81,13 @@ internal static class BundleEndpoints
         using var folder = spool.CreateFolder();
         var path = folder.NextFile();
         await ReceiveAsync(path, spool, context);
-        var bundle = await BundleArchive.UnpackAsync(path, spool, folder, context.RequestAborted);
+        var bundle = await BundleArchive.UnpackAsync(
+            path,
+            spool,
+            folder,
+            context.Options.MaxModelBytes,
+            context.RequestAborted
+        );
         File.Delete(path);
 
         var version = await ActivatorUtilities

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Datasets;
@@ -15,7 +16,6 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Bundles;
-using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Bundles;
@@ -25,7 +25,8 @@ internal sealed class BundleExport(
     ReferenceExport references,
     BundledFeatures features,
     IArtifactStore store,
-    ArtifactSizes sizes,
+    ILocalArtifacts artifacts,
+    IClusterUpgrade upgrade,
     IProjects projects,
     Spool spool,
     SpoolFolder folder,
@@ -46,7 +47,7 @@ internal sealed class BundleExport(
         var root = await AddAsync(await ResolveAsync(new(model, reference)));
         var manifest = new BundleManifest
         {
-            Format = BundleManifest.CurrentFormat,
+            Format = BundleManifest.WholeFormat,
             Versions =
             [
                 .. _entries.Select(entry =>
@@ -57,7 +58,11 @@ internal sealed class BundleExport(
                 ),
             ],
         };
-        var bytes = await sizes.SumAsync(manifest.GetFiles().Except(_generated.Keys), Aborted);
+
+        // An import needs the whole files, so the limit applies to them.
+        long bytes = 0;
+        foreach (var id in manifest.GetFiles().Except(_generated.Keys))
+            bytes += (await store.FindAsync(id, Aborted))?.Bytes ?? 0;
         if (bytes > context.Options.MaxModelBytes)
             throw RequestException.TooLarge(
                 "The bundle",
@@ -66,13 +71,17 @@ internal sealed class BundleExport(
             );
         spool.RequireSpace(bytes);
 
+        using var parts = new BundleParts(artifacts);
+        if (!await upgrade.IsOpenAsync(Aborted))
+            manifest = await parts.SplitAsync(manifest, Aborted);
+
         var path = folder.NextFile();
         return (root, path, await BundleArchive.WriteAsync(path, manifest, OpenAsync, Aborted));
 
         async Task<Stream> OpenAsync(ArtifactId id) =>
             _generated.TryGetValue(id, out var file)
                 ? File.OpenRead(file)
-                : await store.OpenReadAsync(id, range: null, Aborted);
+                : parts.Open(id) ?? await store.OpenReadAsync(id, range: null, Aborted);
     }
 
     private async Task<ModelVersionSnapshot> ResolveAsync(ModelStepReference reference)

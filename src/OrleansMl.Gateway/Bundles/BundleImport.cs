@@ -59,7 +59,7 @@ internal sealed class BundleImport(
         foreach (var path in bundle.Paths.Values)
         {
             await using var file = File.OpenRead(path);
-            await store.PutAsync(file, Aborted);
+            await store.PutModelAsync(file, Aborted);
         }
 
         // Each version is admitted again when it is registered. This check keeps a bundle that is too large from being imported in part.

@@ -38,10 +38,12 @@ internal sealed class StorageUsageReader(
         CancellationToken cancellationToken
     )
     {
-        var files = await stored.ListAsync(project, cancellationToken);
-        var bytes = await sizes.GetAsync(files.Keys, cancellationToken);
+        var owners = await stored.ListAsync(project, cancellationToken);
+        var files = (await sizes.ListAsync(owners.Keys, cancellationToken))
+            .DistinctBy(each => each.File)
+            .ToList();
         var resources = files
-            .GroupBy(file => file.Value, file => bytes[file.Key])
+            .GroupBy(each => owners[each.Artifact], each => each.Bytes)
             .Select(group => new ResourceStorage
             {
                 Kind = group.Key.Kind,
@@ -68,8 +70,8 @@ internal sealed class StorageUsageReader(
         return new ProjectStorageUsage
         {
             Project = project,
-            Bytes = bytes.Values.Sum(),
-            TrashBytes = files.Keys.Sum(file => trash.GetValueOrDefault(file)),
+            Bytes = files.Sum(each => each.Bytes),
+            TrashBytes = files.Sum(each => trash.GetValueOrDefault(each.File)),
             QuotaBytes = projects.QuotasOf(project).StoredBytes,
             Kinds = resources
                 .GroupBy(resource => resource.Kind, resource => resource.Bytes)

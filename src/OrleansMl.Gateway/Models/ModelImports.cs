@@ -177,7 +177,7 @@ internal sealed class ModelImports(
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
     {
         await using var file = File.OpenRead(path);
-        return (await artifacts.PutAsync(file, cancellationToken)).Id;
+        return (await artifacts.PutModelAsync(file, cancellationToken)).Id;
     }
 
     private (ForeignModel Read, ModelRegistration Registration) Try(

@@ -179,11 +179,18 @@ internal sealed partial class AttemptReporter
             : update?.Diagnostics;
 
     private async Task<ArtifactInfo> PutAsync(string path, CancellationToken cancellationToken) =>
+        await PutAsync(path, _services.Store.PutAsync, cancellationToken);
+
+    private async Task<ArtifactInfo> PutAsync(
+        string path,
+        Func<Stream, CancellationToken, Task<ArtifactInfo>> put,
+        CancellationToken cancellationToken
+    ) =>
         await _retry.ExecuteAsync(
             async token =>
             {
                 await using var file = File.OpenRead(path);
-                return await _services.Store.PutAsync(file, token);
+                return await put(file, token);
             },
             cancellationToken
         );
@@ -193,7 +200,11 @@ internal sealed partial class AttemptReporter
         CancellationToken cancellationToken
     )
     {
-        var onnx = await PutAsync(outcome.OnnxPath, cancellationToken);
+        var onnx = await PutAsync(
+            outcome.OnnxPath,
+            _services.Store.PutModelAsync,
+            cancellationToken
+        );
         var weights = await PutAsync(outcome.WeightsPath, cancellationToken);
         var golden =
             outcome.GoldenPath.Length == 0

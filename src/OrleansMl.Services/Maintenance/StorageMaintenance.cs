@@ -34,11 +34,21 @@ public sealed class StorageMaintenance(
             files.UnionWith(found.Where(IsReleased).Select(reference => reference.Artifact));
         }
 
-        var all = await references.ReadAsync(files, cancellationToken);
-        files.ExceptWith(
-            all.Where(reference => !IsReleased(reference)).Select(reference => reference.Artifact)
+        var stored = await sizes.GetAsync(
+            files.Except(await FindKeptAsync(files)),
+            cancellationToken
         );
-        return await sizes.GetAsync(files, cancellationToken);
+
+        // Other files may have some of the same parts.
+        var kept = await FindKeptAsync([.. stored.Keys.Except(files)]);
+        return stored.Where(file => !kept.Contains(file.Key)).ToDictionary();
+
+        async Task<HashSet<ArtifactId>> FindKeptAsync(IReadOnlyCollection<ArtifactId> artifacts) =>
+            [
+                .. (await references.ReadAsync(artifacts, cancellationToken))
+                    .Where(reference => !IsReleased(reference))
+                    .Select(reference => reference.Artifact),
+            ];
 
         bool IsReleased(ArtifactReference reference) =>
             reference.GetOwners().All(exact.Contains)

@@ -8,44 +8,67 @@ namespace OrleansMl.Services.Projects;
 public sealed class ArtifactSizes(Lazy<IArtifactStore> store)
 {
     private const int MaxCached = 500_000;
+    private const int MaxCachedSplit = 5_000;
     private const int ConcurrentLookups = 16;
 
     private readonly ConcurrentDictionary<ArtifactId, long> _sizes = new();
+    private readonly ConcurrentDictionary<
+        ArtifactId,
+        IReadOnlyDictionary<ArtifactId, long>
+    > _parts = new();
 
-    /// <summary>Returns the size of each artifact in bytes; 0 for one that is not stored.</summary>
+    /// <summary>Returns the size of each artifact in bytes; 0 for one that is not stored. A split file is replaced by its parts.</summary>
     public async Task<IReadOnlyDictionary<ArtifactId, long>> GetAsync(
+        IEnumerable<ArtifactId> artifacts,
+        CancellationToken cancellationToken
+    ) =>
+        (await ListAsync(artifacts, cancellationToken))
+            .DistinctBy(each => each.File)
+            .ToDictionary(each => each.File, each => each.Bytes);
+
+    /// <summary>Lists the stored files of each artifact: itself, or its parts.</summary>
+    public async Task<IReadOnlyList<(ArtifactId Artifact, ArtifactId File, long Bytes)>> ListAsync(
         IEnumerable<ArtifactId> artifacts,
         CancellationToken cancellationToken
     )
     {
         if (_sizes.Count > MaxCached)
             _sizes.Clear();
+        if (_parts.Count > MaxCachedSplit)
+            _parts.Clear();
 
-        Dictionary<ArtifactId, long> found = [];
+        List<(ArtifactId, ArtifactId, long)> found = [];
         foreach (var batch in artifacts.Distinct().Chunk(ConcurrentLookups))
         {
             var sizes = await Task.WhenAll(
                 batch.Select(artifact => FindAsync(artifact, cancellationToken))
             );
-            foreach (var (artifact, bytes) in batch.Zip(sizes))
-                found[artifact] = bytes;
+            foreach (var (artifact, files) in batch.Zip(sizes))
+                found.AddRange(files.Select(file => (artifact, file.Key, file.Value)));
         }
 
         return found;
     }
 
-    /// <summary>Returns the total size of the distinct artifacts, in bytes.</summary>
+    /// <summary>Returns the total size of the distinct artifacts, in bytes. Parts that they have in common count once.</summary>
     public async Task<long> SumAsync(
         IEnumerable<ArtifactId> artifacts,
         CancellationToken cancellationToken
     ) => (await GetAsync(artifacts, cancellationToken)).Values.Sum();
 
-    private async Task<long> FindAsync(ArtifactId artifact, CancellationToken cancellationToken)
+    private async Task<IEnumerable<KeyValuePair<ArtifactId, long>>> FindAsync(
+        ArtifactId artifact,
+        CancellationToken cancellationToken
+    )
     {
         if (_sizes.TryGetValue(artifact, out var bytes))
-            return bytes;
-        return await store.Value.FindAsync(artifact, cancellationToken) is { } found
-            ? _sizes[artifact] = found.Bytes
-            : 0;
+            return [new(artifact, bytes)];
+        if (_parts.TryGetValue(artifact, out var parts))
+            return parts;
+
+        var found = await store.Value.FindAsync(artifact, cancellationToken);
+        if (found?.Layout is { } layout)
+            return _parts[artifact] = layout.GetStoredFiles();
+        return [new(artifact, found is null ? 0 : _sizes[artifact] = found.Bytes)];
     }
 }

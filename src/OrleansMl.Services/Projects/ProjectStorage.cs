@@ -120,7 +120,7 @@ public sealed class ProjectStorage(
                 var used = await sizes.SumAsync(existing, cancellationToken);
                 _counts[project] = new(used, admitted, time.GetTimestamp());
 
-                bytes = await sizes.SumAsync(files.Except(existing), cancellationToken);
+                bytes = await sizes.SumAsync(existing.Concat(files), cancellationToken) - used;
                 if (bytes > 0 && used + bytes > quota)
                     throw QuotaExceeded(
                         project,

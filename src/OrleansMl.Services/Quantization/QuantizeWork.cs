@@ -111,7 +111,7 @@ public sealed class QuantizeWork(
             );
 
             await using var file = File.OpenRead(path);
-            var onnx = (await store.PutAsync(file, stop)).Id;
+            var onnx = (await store.PutModelAsync(file, stop)).Id;
             var version = await GrainRetry.CallAsync(
                 () => RegisterAsync(work, original, onnx, measured.Comparison, warnings, stop),
                 time,

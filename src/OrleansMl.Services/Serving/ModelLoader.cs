@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Devices;
@@ -32,7 +33,8 @@ internal sealed partial class ModelLoader(
     ILogger<ModelLoader> logger,
     ILocalArtifacts? artifacts = null,
     IArtifactStore? store = null,
-    IInferenceEngine? engine = null
+    IInferenceEngine? engine = null,
+    IProjects? projects = null
 ) : IDisposable
 {
     // Longer than the clients' default timeout, so that they report the error instead of waiting for a file that needs an operator.
@@ -69,6 +71,7 @@ internal sealed partial class ModelLoader(
             check(memory);
 
         var sample = triesGpu ? await ReadSampleAsync(artifacts, record) : null;
+        using var parts = await FetchPartsAsync(artifacts, record, info?.Layout);
         var file = await FetchAsync(artifacts, record, record.Onnx);
         LoadedModel? model = null;
         await _loads.WaitAsync();
@@ -87,7 +90,8 @@ internal sealed partial class ModelLoader(
         }
         finally
         {
-            if (model is null)
+            // A file that was assembled from parts takes up disk space, and only a GPU session reads it again.
+            if (model is null || (parts is not null && model.Gpu is null))
                 file.Dispose();
             _loads.Release();
         }
@@ -102,7 +106,7 @@ internal sealed partial class ModelLoader(
 
             check(memory);
             reserve(null, memory);
-            return Open(runtime, file.Path, record);
+            return Open(runtime, file.Path, record, parts?.Files);
         }
     }
 
@@ -193,6 +197,19 @@ internal sealed partial class ModelLoader(
             .Inputs;
     }
 
+    private async Task<PartLeases?> FetchPartsAsync(
+        ILocalArtifacts files,
+        ModelVersionSnapshot record,
+        ArtifactLayout? layout
+    ) =>
+        layout is null
+            ? null
+            : await PartLeases.AcquireAsync(
+                projects?.OwnerOf(record.Id.Name) ?? "",
+                layout,
+                part => FetchAsync(files, record, part)
+            );
+
     /// <summary>Fetches one of a version's files. After a timeout the download continues, and the next load waits for the remainder.</summary>
     private async Task<IArtifactLease> FetchAsync(
         ILocalArtifacts files,
@@ -253,10 +270,13 @@ internal sealed partial class ModelLoader(
     private (IInferenceSession Session, string? Unbatched) Open(
         IInferenceEngine runtime,
         string path,
-        ModelVersionSnapshot record
+        ModelVersionSnapshot record,
+        ModelPartFiles? parts
     )
     {
-        var session = runtime.Load(path, record.Signature);
+        var session = parts is null
+            ? runtime.Load(path, record.Signature)
+            : runtime.Load(path, record.Signature, parts);
         try
         {
             return (session, UnbatchedOf(runtime, path, record, session));

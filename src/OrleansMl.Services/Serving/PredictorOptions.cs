@@ -21,8 +21,8 @@ public sealed class PredictorOptions : ICheckedOptions
 
     /// <summary>
     /// Memory budget in bytes for all model versions on the CPU. A version's memory use is estimated as its file size times
-    /// <c>MemoryFactor</c>, plus <c>SessionOverheadBytes</c>. If a new version does not fit, the least recently used versions are evicted.
-    /// A version that is larger than the whole budget is rejected. Default 4 GiB.
+    /// <c>MemoryFactor</c>, plus <c>SessionOverheadBytes</c>. Shared weights count once. If a new version does not fit, the least
+    /// recently used versions are evicted. A version that is larger than the whole budget is rejected. Default 4 GiB.
     /// </summary>
     [Range(1 << 20, 1L << 50)]
     public long MaxSessionBytes { get; set; } = 4L << 30;

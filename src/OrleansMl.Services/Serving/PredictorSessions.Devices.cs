@@ -45,8 +45,10 @@ internal sealed partial class PredictorSessions
     /// <summary>Replaces an entry's reservation. The caller must hold the lock.</summary>
     private void Charge(SessionEntry entry, ServingGpu? gpu, long bytes)
     {
+        if (entry.Shared is { } shared)
+            _reservedBytes -= _shared.Remove(shared);
         Add(entry.Gpu, -entry.Bytes);
-        (entry.Gpu, entry.Bytes) = (gpu, bytes);
+        (entry.Gpu, entry.Bytes, entry.Shared) = (gpu, bytes, null);
         Add(gpu, bytes);
 
         void Add(ServingGpu? device, long change)
@@ -56,6 +58,17 @@ internal sealed partial class PredictorSessions
             else
                 device.AddReservedBytes(change);
         }
+    }
+
+    /// <summary>Lowers the reservation of a version that has loaded, which needed its whole file, by the weights that it shares. The caller must hold the lock.</summary>
+    private void ChargeSharedOnce(SessionEntry entry, LoadedModel model)
+    {
+        if (model.Session.SharedWeights is not { } shared)
+            return;
+
+        Charge(entry, gpu: null, Math.Max(0, entry.Bytes - _shared.MemoryOf(shared.UsedBytes)));
+        _reservedBytes += _shared.Add(shared);
+        entry.Shared = shared;
     }
 
     /// <summary>Unloads the versions that a failure affects. Their next request loads them elsewhere.</summary>
@@ -138,6 +151,7 @@ internal sealed partial class PredictorSessions
                     old.UsedAt
                 );
                 (_entries[old.Version], _warm[old.Version]) = (entry, moved);
+                ChargeSharedOnce(entry, moved);
                 unused = old;
             }
             else

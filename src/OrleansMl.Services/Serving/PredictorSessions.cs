@@ -40,6 +40,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private readonly ConcurrentDictionary<ModelVersionId, LoadedModel> _warm = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<ModelVersionId, SessionEntry> _entries = [];
+    private readonly SharedWeightCharges _shared;
     private long _reservedBytes;
     private long _revision;
 
@@ -60,6 +61,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         _routes = routes;
         _counters = counters;
         _options = options.Value;
+        _shared = new(_options.MemoryFactor);
         _time = time;
         _logger = logger;
         _silo = metadata.Value.Metadata.GetValueOrDefault(SiloMetadataKeys.Name) ?? "";
@@ -346,7 +348,8 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 entry.Model = model;
                 entry.Failures = 0;
                 entry.Error = "";
-                bytes = entry.Bytes;
+                ChargeSharedOnce(entry, model);
+                bytes = entry.Bytes + _shared.ShareOf(entry.Shared);
                 _warm[version] = model;
                 _revision++;
             }
@@ -442,7 +445,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 _ => ModelResidenceState.Loading,
             },
             Reason = entry.Model is null ? entry.Error : "",
-            MemoryBytes = entry.Bytes,
+            MemoryBytes = entry.Bytes + _shared.ShareOf(entry.Shared),
             MaxBatchSize = entry.Model?.Batcher.Rules.MaxRows ?? 1,
             Unbatched = entry.Model?.Unbatched ?? "",
             Placement = DescribePlacement(entry.Model),

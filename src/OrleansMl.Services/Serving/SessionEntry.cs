@@ -1,3 +1,4 @@
+using OrleansMl.Core.Serving;
 using OrleansMl.Services.Serving.Devices;
 
 namespace OrleansMl.Services.Serving;
@@ -11,6 +12,9 @@ internal sealed class SessionEntry
 
     /// <summary>The memory charged to the version, reserved before loading.</summary>
     public long Bytes { get; set; }
+
+    /// <summary>The weights that are charged once for all their versions, and are not part of <see cref="Bytes"/>.</summary>
+    public SharedWeights? Shared { get; set; }
 
     /// <summary>The GPU whose budget is charged; null for the CPU's.</summary>
     public ServingGpu? Gpu { get; set; }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Storage.Artifacts.Splitting;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -15,7 +16,8 @@ internal sealed partial class ArtifactCollector(
     IArtifactReferences references,
     ArtifactCollectorOptions options,
     TimeProvider time,
-    ILogger<ArtifactCollector> logger
+    ILogger<ArtifactCollector> logger,
+    SqlArtifactLayouts? layouts = null
 ) : BackgroundService
 {
     private const int BatchSize = 500;
@@ -47,6 +49,8 @@ internal sealed partial class ArtifactCollector(
             }
         }
         total = await CollectBatchAsync(batch, before, dryRun, total, cancellationToken);
+        if (!dryRun && layouts is not null)
+            await layouts.DeleteUnreferencedAsync(before, cancellationToken);
         if (!dryRun && store is CachedArtifactStore cached)
             await cached.TrimAsync(references, only: null, cancellationToken);
 

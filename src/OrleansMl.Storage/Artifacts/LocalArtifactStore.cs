@@ -53,13 +53,16 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         return staged.Commit();
     }
 
+    /// <summary>Returns a free path whose file is deleted at the next start, unless it is open.</summary>
+    public string CreateTemporaryPath() => Path.Combine(_staging, $"{Guid.NewGuid():N}.tmp");
+
     /// <summary>Writes a stream to a staging file and hashes it.</summary>
     public async Task<StagedArtifact> StageAsync(
         Stream content,
         CancellationToken cancellationToken
     )
     {
-        var path = Path.Combine(_staging, $"{Guid.NewGuid():N}.tmp");
+        var path = CreateTemporaryPath();
         long written = 0;
         // Exclusive access (an advisory lock on Unix) lets a sweep distinguish live files from crash leftovers.
         var file = Writing(() => new FileStream(path, StagingOptions()), 0);

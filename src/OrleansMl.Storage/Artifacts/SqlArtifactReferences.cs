@@ -73,7 +73,17 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
         {
             var referenced = await database.QueryAsync(
                 "read artifact references",
-                $"SELECT DISTINCT artifact FROM oml_artifact_reference WHERE {database.InJsonArray("artifact", "@artifacts")}",
+                $"""
+                SELECT artifact FROM oml_artifact_reference WHERE {database.InJsonArray(
+                    "artifact",
+                    "@artifacts"
+                )}
+                UNION SELECT p.part FROM oml_artifact_part p WHERE {database.InJsonArray(
+                    "p.part",
+                    "@artifacts"
+                )}
+                AND EXISTS (SELECT 1 FROM oml_artifact_reference r WHERE r.artifact = p.artifact)
+                """,
                 row => ArtifactId.Parse(row.GetString(0)),
                 cancellationToken,
                 ("artifacts", ToJson(batch))
@@ -129,7 +139,14 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
             found.AddRange(
                 await database.QueryAsync(
                     "read artifact references",
-                    $"{SelectRows} WHERE {database.InJsonArray("artifact", "@artifacts")}",
+                    $"""
+                    {SelectRows} WHERE {database.InJsonArray("artifact", "@artifacts")}
+                    UNION SELECT r.owner, p.part, r.last_version FROM oml_artifact_part p
+                    JOIN oml_artifact_reference r ON r.artifact = p.artifact WHERE {database.InJsonArray(
+                        "p.part",
+                        "@artifacts"
+                    )}
+                    """,
                     ReadRow,
                     cancellationToken,
                     ("artifacts", ToJson(batch))

@@ -68,31 +68,41 @@ internal sealed class BenchSilo : IAsyncDisposable
         IReadOnlyList<string> roles,
         IReadOnlyList<string> arguments,
         CancellationToken cancellationToken
-    ) =>
-        StartProgramAsync(
-            [
-                "dotnet",
-                Output("OrleansMl.Silo", "OrleansMl.Silo.dll"),
-                "--roles",
-                string.Join(',', roles),
-                NoAutomaticReports,
-                .. arguments,
-            ],
-            keptFolder,
-            cancellationToken
-        );
+    ) => StartProgramAsync([.. CommandOf(roles), .. arguments], keptFolder, cancellationToken);
+
+    /// <summary>Starts one with all roles in the kept data folder of one that was disposed.</summary>
+    public static Task<BenchSilo> RestartAsync(string folder, CancellationToken cancellationToken)
+    {
+        File.Delete(Path.Combine(folder, "silo.json"));
+        return LaunchAsync(CommandOf(AllRoles), folder, cancellationToken);
+    }
 
     /// <summary>Starts the silo that a command line names, which may be of another release.</summary>
     /// <exception cref="InvalidOperationException">The folder exists, or the silo exited.</exception>
-    public static async Task<BenchSilo> StartProgramAsync(
+    public static Task<BenchSilo> StartProgramAsync(
+        IReadOnlyList<string> command,
+        string? keptFolder,
+        CancellationToken cancellationToken
+    ) =>
+        Path.Exists(keptFolder)
+            ? throw new InvalidOperationException($"{keptFolder} exists. Name a new folder.")
+            : LaunchAsync(command, keptFolder, cancellationToken);
+
+    private static string[] CommandOf(IReadOnlyList<string> roles) =>
+        [
+            "dotnet",
+            Output("OrleansMl.Silo", "OrleansMl.Silo.dll"),
+            "--roles",
+            string.Join(',', roles),
+            NoAutomaticReports,
+        ];
+
+    private static async Task<BenchSilo> LaunchAsync(
         IReadOnlyList<string> command,
         string? keptFolder,
         CancellationToken cancellationToken
     )
     {
-        if (Path.Exists(keptFolder))
-            throw new InvalidOperationException($"{keptFolder} exists. Name a new folder.");
-
         var folder = (
             keptFolder is null
                 ? Directory.CreateTempSubdirectory("oml-bench-")

@@ -34,6 +34,7 @@ internal static class PretrainedBench
             ["embeddings"] = TextParts.EmbeddingsAsync,
             ["entities"] = EntitiesPart.RunAsync,
             ["int8"] = TextParts.QuantizeAsync,
+            ["versions"] = SharedBasePart.RunAsync,
         };
         return await ReportsBench.RunPartsAsync(parts, options, cancellationToken);
     }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Splitting;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Testing.Operations;
 
@@ -39,7 +40,7 @@ public sealed class IsolatedStoreTests : IDisposable
         options.Artifacts.Peers.Secret = secret;
         var services = new ServiceCollection().AddLogging().AddOrleansMlStorage(options);
         await using var provider = services.BuildServiceProvider();
-        var store = provider.GetRequiredService<IArtifactStore>();
+        var store = provider.GetRequiredService<SplitArtifactStore>().Inner;
 
         var error = await Assert.ThrowsAsync<ArtifactNotFoundException>(() =>
             store.OpenReadAsync(ArtifactId.Of([7]), null, Token)

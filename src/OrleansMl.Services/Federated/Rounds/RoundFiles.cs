@@ -96,6 +96,13 @@ internal sealed class RoundFiles(
         return await store.PutAsync(file, cancellationToken);
     }
 
+    /// <summary>Stores an ONNX file.</summary>
+    public async Task<ArtifactInfo> PutModelAsync(string path, CancellationToken cancellationToken)
+    {
+        await using var file = File.OpenRead(path);
+        return await store.PutModelAsync(file, cancellationToken);
+    }
+
     private static HeldUpdate Open(IDisposable keeper, Func<UpdateFile> open)
     {
         try

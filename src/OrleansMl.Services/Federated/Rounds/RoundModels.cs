@@ -86,7 +86,9 @@ internal sealed class RoundModels(
                 : [];
         return new ClusterModel
         {
-            Onnx = request.Register ? (await files.PutAsync(model, cancellationToken)).Id : null,
+            Onnx = request.Register
+                ? (await files.PutModelAsync(model, cancellationToken)).Id
+                : null,
             Weights =
                 request.Register && own != weights
                     ? (await files.PutAsync(own, cancellationToken)).Id

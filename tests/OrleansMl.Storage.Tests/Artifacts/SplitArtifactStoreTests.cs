@@ -1,0 +1,156 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Protobuf;
+using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Splitting;
+using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Tests.Operations;
+
+namespace OrleansMl.Storage.Tests.Artifacts;
+
+public sealed class SplitArtifactStoreTests(PostgresServer postgres)
+{
+    private const int BaseBytes = 4 << 20;
+    private const int HeadBytes = 100_000;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(DatabaseProvider.Sqlite, ArtifactKind.Local)]
+    [InlineData(DatabaseProvider.PostgreSql, ArtifactKind.PostgreSql)]
+    public async Task A_base_is_stored_once_and_kept_while_a_file_that_needs_it_is_pending_or_referenced(
+        DatabaseProvider provider,
+        ArtifactKind kind
+    )
+    {
+        await using var db = await TestDatabase.CreateAsync(provider, postgres);
+        db.Options.Artifacts.Kind = kind;
+        await using var silo = db.Build();
+        var store = silo.GetRequiredService<IArtifactStore>();
+        var references = silo.GetRequiredService<IArtifactReferences>();
+        var (first, second) = (Model(head: 1), Model(head: 2));
+
+        using (new ArtifactWriteScope())
+        {
+            var stored = await store.PutModelAsync(new MemoryStream(first), Token);
+            Assert.Equal((ArtifactId.Of(first), first.Length), (stored.Id, stored.Bytes));
+            await references.AddAsync("model/m@1", [stored.Id], Token);
+        }
+
+        // The base loses its only reference while the second version is being registered.
+        using (new ArtifactWriteScope())
+        {
+            await store.PutModelAsync(new MemoryStream(second), Token);
+            Assert.Equal(first.Length + HeadBytes, await MeasureAsync(store));
+            await references.ReleaseAsync("model/m@1", Token);
+            await CollectAsync(silo);
+            await references.AddAsync("model/m@2", [ArtifactId.Of(second)], Token);
+        }
+
+        await CollectAsync(silo);
+        var layouts = silo.GetRequiredService<SqlArtifactLayouts>();
+        await layouts.DeleteUnreferencedAsync(DateTimeOffset.MaxValue, Token);
+        Assert.Null(await layouts.FindAsync(ArtifactId.Of(first), Token));
+        Assert.Equal(second.Length, await MeasureAsync(store));
+        Assert.Equal(second, await ReadAsync(store, ArtifactId.Of(second), range: null));
+        Assert.Equal(second[9..99], await ReadAsync(store, ArtifactId.Of(second), new(9, 90)));
+
+        await references.ReleaseAsync("model/m@2", Token);
+        await CollectAsync(silo);
+        Assert.Equal(0, await MeasureAsync(store));
+        Assert.Null(await store.FindAsync(ArtifactId.Of(second), Token));
+        await Assert.ThrowsAsync<ArtifactNotFoundException>(() =>
+            ReadAsync(store, ArtifactId.Of(second), range: null)
+        );
+        var folder = silo.GetRequiredService<LocalArtifactStore>().Root;
+        Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task A_model_is_stored_whole_while_an_upgrade_is_open()
+    {
+        await using var db = await TestDatabase.CreateAsync(DatabaseProvider.PostgreSql, postgres);
+        await db.Get<Database>()
+            .RunAsync(
+                "reopen the upgrade",
+                "UPDATE oml_migration SET version = -version WHERE version >= 90",
+                Token
+            );
+        var store = db.Get<IArtifactStore>();
+
+        var whole = await store.PutModelAsync(new MemoryStream(Model(head: 1)), Token);
+        Assert.Equal(whole.Id, Assert.Single(await store.ListAsync(Token).ToListAsync(Token)).Id);
+
+        await db.Get<IClusterUpgrade>().FinishAsync(Token);
+        Assert.NotNull((await store.PutModelAsync(new MemoryStream(Model(head: 2)), Token)).Layout);
+        Assert.Equal(Model(head: 1), await ReadAsync(store, whole.Id, range: null));
+    }
+
+    [Fact]
+    public async Task A_damaged_part_fails_the_read_until_a_model_with_that_part_is_stored_again()
+    {
+        await using var db = await TestDatabase.CreateAsync(DatabaseProvider.Sqlite, postgres);
+        var store = db.Get<IArtifactStore>();
+        var stored = await store.PutModelAsync(new MemoryStream(Model(head: 1)), Token);
+        using (
+            var part = await db.Get<ILocalArtifacts>()
+                .AcquireAsync(stored.Layout!.Parts[0].Id, Token)
+        )
+        {
+            File.Delete(part.Path);
+            await File.WriteAllBytesAsync(part.Path, new byte[BaseBytes], Token);
+        }
+
+        await Assert.ThrowsAsync<ArtifactCorruptException>(() =>
+            ReadAsync(store, stored.Id, range: null)
+        );
+
+        await store.PutModelAsync(new MemoryStream(Model(head: 2)), Token);
+        Assert.Equal(Model(head: 1), await ReadAsync(store, stored.Id, range: null));
+    }
+
+    /// <summary>A graph with two initializers, of which only the second depends on <paramref name="head"/>.</summary>
+    private static byte[] Model(int head)
+    {
+        return ProtobufWriter.Message(7, [.. Tensor(0, BaseBytes), .. Tensor(head, HeadBytes)]);
+
+        static byte[] Tensor(int seed, int bytes)
+        {
+            var data = new byte[bytes];
+            new Random(seed).NextBytes(data);
+            return ProtobufWriter.Message(5, ProtobufWriter.Message(9, data));
+        }
+    }
+
+    private static async Task CollectAsync(IServiceProvider silo)
+    {
+        var collector = silo.GetRequiredService<IImmediateCollector>();
+        await collector.CollectAsync(
+            only: null,
+            dryRun: false,
+            files =>
+                Task.FromResult<IReadOnlySet<ArtifactId>>(
+                    silo.GetRequiredService<PendingArtifacts>().Find(files).ToHashSet()
+                ),
+            Token
+        );
+        await collector.TrimCacheAsync(only: null, Token);
+    }
+
+    private static async Task<long> MeasureAsync(IArtifactStore store) =>
+        (await store.ListAsync(Token).ToListAsync(Token)).Sum(file => file.Bytes);
+
+    private static async Task<byte[]> ReadAsync(
+        IArtifactStore store,
+        ArtifactId id,
+        ArtifactRange? range
+    )
+    {
+        await using var content = await store.OpenReadAsync(id, range, Token);
+        using var copy = new MemoryStream();
+        await content.CopyToAsync(copy, Token);
+        return copy.ToArray();
+    }
+}
