@@ -2,7 +2,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Graphs;
 using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Preprocessing;
@@ -34,14 +33,6 @@ public sealed record ModelPreprocessing(IReadOnlyList<InputPreprocessing> Inputs
 
     /// <summary>The steps after the graph; null if there are none. Other outputs reach the caller unchanged.</summary>
     public IReadOnlyList<OutputPostprocessing>? Outputs { get; init; }
-
-    /// <summary>Returns the steps in a model's metadata, or null if it has none.</summary>
-    /// <exception cref="InvalidInputException">The value is malformed or out of range.</exception>
-    public static ModelPreprocessing? Find(OnnxModel model)
-    {
-        ArgumentNullException.ThrowIfNull(model);
-        return model.FindMetadata(MetadataKey) is { } json ? Parse(json) : null;
-    }
 
     /// <summary>Parses and validates the metadata's value.</summary>
     /// <exception cref="InvalidInputException">The value is malformed or out of range.</exception>

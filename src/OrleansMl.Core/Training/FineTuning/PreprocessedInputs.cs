@@ -13,7 +13,13 @@ internal static class PreprocessedInputs
 {
     /// <summary>Returns a model's preprocessed inputs.</summary>
     public static IReadOnlyList<InputPreprocessing> Of(OnnxModel model) =>
-        ModelPreprocessing.Find(model)?.Inputs ?? [];
+        StepsOf(model)?.Inputs ?? [];
+
+    /// <summary>Returns the steps before and after a model's graph, or null if it has none.</summary>
+    public static ModelPreprocessing? StepsOf(OnnxModel model) =>
+        model.FindMetadata(ModelPreprocessing.MetadataKey) is { } json
+            ? ModelPreprocessing.Parse(json)
+            : null;
 
     /// <summary>Plans the feature that reads a column, and the graph input that it fills.</summary>
     public static (InputPlan Feature, GraphInput Input) Plan(

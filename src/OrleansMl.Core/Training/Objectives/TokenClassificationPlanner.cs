@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -34,8 +34,8 @@ internal static class TokenClassificationPlanner
                 $"'{name}' is the name of the model's input; give the output another name."
             );
 
-        var own = ModelPreprocessing
-            .Find(request.Graph.Source.Model)
+        var own = PreprocessedInputs
+            .StepsOf(request.Graph.Source.Model)
             ?.Outputs?.OfType<SpanOutput>()
             .FirstOrDefault();
         if (FindTypes(request, own) is not { } types)

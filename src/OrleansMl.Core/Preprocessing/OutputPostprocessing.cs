@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Preprocessing;
 
@@ -21,7 +20,7 @@ public abstract record OutputPostprocessing(string Name, string Input, string Te
                     : new TensorSignature
                     {
                         Name = Name,
-                        Datatype = TensorDatatypes.Bytes,
+                        Datatype = "BYTES",
                         Shape = [output.Shape[0]],
                         Dimensions = output.Dimensions?.Take(1).ToList(),
                     }

@@ -1,6 +1,6 @@
 using OrleansMl.Updates.Tasks;
 
-namespace OrleansMl.Core.Datasets;
+namespace OrleansMl.Core.Datasets.Arrays;
 
 /// <summary>Collects the entity types of a column of spans, whose values are too varied to be counted.</summary>
 internal static class SpanLabels
