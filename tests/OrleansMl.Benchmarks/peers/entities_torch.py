@@ -9,6 +9,8 @@ from pathlib import Path
 
 BATCH = 16
 RATE = 2e-4
+# The cluster's rate for a layer that it adds to a pretrained model.
+HEAD_RATE = 1e-3
 MAX_TOKENS = 256
 TRAIN, TEST = "wnut17train.conll", "emerging.test.annotated"
 MATRICES = [
@@ -74,7 +76,8 @@ def loop(data, epochs):
         return {"input_ids": ids, "attention_mask": mask, "labels": labels}
 
     batches = torch.utils.data.DataLoader(train, BATCH, shuffle=True, collate_fn=encode)
-    optimizer = torch.optim.AdamW(model.parameters(), RATE, weight_decay=0, fused=True)
+    groups = [{"params": model.bert.parameters()}, {"params": model.classifier.parameters(), "lr": HEAD_RATE}]
+    optimizer = torch.optim.AdamW(groups, RATE, weight_decay=0, fused=True)
     schedule = transformers.get_cosine_schedule_with_warmup(optimizer, 0, epochs * len(batches))
     for _ in range(epochs):
         for batch in batches:
