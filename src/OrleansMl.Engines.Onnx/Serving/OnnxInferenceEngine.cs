@@ -10,6 +10,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
 using OrleansMl.Engines.Onnx.Serving.Devices;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -70,6 +71,11 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         {
             shared?.Dispose();
             throw;
+        }
+        finally
+        {
+            // ONNX Runtime has read and freed its own copy of the shared weights.
+            NativeHeap.Trim();
         }
     }
 

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Silo.Operations;
@@ -16,20 +14,8 @@ internal sealed class FreedMemory(TimeProvider time) : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Other C libraries have no such function and no such arenas.
-        if (
-            !HostPlatform.HasLinuxFacilities
-            || !NativeLibrary.TryLoad("libc.so.6", out var library)
-            || !NativeLibrary.TryGetExport(library, "malloc_trim", out _)
-        )
-            return;
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
-            _ = Trim(0);
+            NativeHeap.Trim();
     }
-
-    [SupportedOSPlatform("linux")]
-    [DllImport("libc", EntryPoint = "malloc_trim")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Trim(nint keep);
 }

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Engines.Onnx.Serving.Sharing;
 using OrleansMl.Updates.Tasks;
 using OrleansMl.Updates.Tokenizers;
 
@@ -18,7 +19,7 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
 {
     private const int MinPaddedLength = 16;
 
-    private readonly TextTokenizer _tokenizer = input.CreateTokenizer();
+    private readonly TextTokenizer _tokenizer = SharedTokenizers.Get(input);
 
     /// <summary>The sequence length that the graph requires; negative if it accepts any length.</summary>
     private readonly int _fixedLength = graph[input.Ids].Dimensions[1];
