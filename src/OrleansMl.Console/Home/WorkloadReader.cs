@@ -20,7 +20,7 @@ internal sealed class WorkloadReader(
     IGrainFactory grains,
     ICatalog catalog,
     AccessPolicy policy,
-    WorkKinds kinds,
+    WorkKinds taskTypes,
     WorkReader tasks
 )
 {
@@ -140,7 +140,7 @@ internal sealed class WorkloadReader(
     {
         var task = described.Task;
         var row = new ActiveWork(
-            kinds.Title(task.Kind, task.Subject),
+            taskTypes.Title(task.Kind, task.Subject),
             $"work/{task.Id}",
             IsRunning: true,
             task.StartedAt ?? task.SubmittedAt

@@ -71,7 +71,7 @@ public sealed class ObjectiveScorer
     /// <param name="batches">The values of <see cref="Columns"/>, and the rows to score.</param>
     /// <param name="images">The dataset's image files, if a column has any.</param>
     /// <param name="cancellationToken">Checked between batches.</param>
-    public List<float> Score(
+    public IReadOnlyList<float> Score(
         Func<ObjectiveScoring, IInferenceSession> load,
         IEnumerable<(IReadOnlyList<ColumnBatch> Columns, int[] Rows)> batches,
         IImageFiles? images,

@@ -93,7 +93,8 @@ internal sealed class SimulationRunner : IDisposable
                 .GetResult();
             if (preparing.IsCompletedSuccessfully)
                 preparing.Result.Dispose();
-            tasks.Find(task => task.IsFaulted)?.GetAwaiter().GetResult();
+            if (tasks.Find(task => task.IsFaulted) is { } failed)
+                failed.GetAwaiter().GetResult();
         }
     }
 
@@ -134,7 +135,8 @@ internal sealed class SimulationRunner : IDisposable
 
         var trainings = new DeviceTrainings(host, spec, source);
         await trainings.PrepareAsync(Attach(_job.Downloader, new MemoryDeviceStore()), _job.Job);
-        _silo.Channel.Send(new DevicesReady(Threads));
+        // A canceled send would leave half a message on the channel.
+        await _silo.Channel.SendAsync(new DevicesReady(Threads), CancellationToken.None);
         return trainings;
     }
 
@@ -158,14 +160,15 @@ internal sealed class SimulationRunner : IDisposable
         var saved = state.Save(
             Path.Combine(_job.ScratchDirectory, $"state-{request.Device}-{round}")
         );
-        _silo.Channel.Send(
+        await _silo.Channel.SendAsync(
             new DeviceFinished(
                 request.Device,
                 round,
                 outcome,
                 saved,
                 [.. _notes, .. _gpu?.Warnings ?? []]
-            )
+            ),
+            CancellationToken.None
         );
         return outcome;
 

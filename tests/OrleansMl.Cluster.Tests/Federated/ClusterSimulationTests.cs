@@ -197,6 +197,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output) : IAsyncLif
         using var oml = Process.Start(
             new ProcessStartInfo(program, arguments)
             {
+                UseShellExecute = false,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 Environment =

@@ -213,7 +213,7 @@ public sealed class CsvImportTests : IDisposable
             "t.csv: a type was specified for column 'q', which was not found. Available columns: 'a'.",
             await RefusalAsync("q", ColumnKind.Text)
         );
-        Assert.Contains("got Vector", await RefusalAsync("a", ColumnKind.Vector));
+        Assert.Contains("expected a list of numbers", await RefusalAsync("a", ColumnKind.Vector));
         Assert.Contains("no image files were uploaded", await RefusalAsync("a", ColumnKind.Image));
         Assert.Equal(
             "t.csv, line 2, column 'a': the column is declared as Integer, but contains the value 'x'. Fix the value, treat it as missing with the import option missing='x', or set the column's kind to Text.",

@@ -51,10 +51,18 @@ public sealed class UnknownModelTests(HostileSilo hostile) : IClassFixture<Hosti
             .Silo.Services.GetRequiredService<IGrainFactory>()
             .GetGrain<IManagementGrain>(0);
         var cancellationToken = TestContext.Current.CancellationToken;
-        for (var poll = 0; await management.GetTotalActivationCount() > 100; poll++)
+        for (
+            var poll = 0;
+            await management.GetTotalActivationCount(cancellationToken) > 100;
+            poll++
+        )
         {
             Assert.True(poll < 600, "The activations for unknown model names did not end.");
-            await Task.Delay(100, cancellationToken);
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(100),
+                TimeProvider.System,
+                cancellationToken
+            );
         }
 
         GC.Collect();

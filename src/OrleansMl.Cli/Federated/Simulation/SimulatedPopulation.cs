@@ -28,7 +28,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
     );
 
     private readonly Lock _lock = new();
-    private readonly HashSet<int> _attackers = spec.Attackers();
+    private readonly IReadOnlySet<int> _attackers = spec.Attackers();
     private readonly HashSet<int> _participants = [];
     private SimulatedDevice[] _devices = [];
 

@@ -6,14 +6,12 @@ namespace OrleansMl.Core.Federated.Simulation;
 public static class SimulationOrder
 {
     /// <summary>Returns the devices that attack.</summary>
-    public static HashSet<int> Attackers(this SimulationSpec spec) =>
+    public static IReadOnlySet<int> Attackers(this SimulationSpec spec) =>
         spec.Attack.Kind == AttackKind.None
             ? []
-            :
-            [
-                .. Shuffle(spec, SimulationDraw.Attackers, 0)
-                    .Take((int)(spec.Devices * spec.Attack.Share)),
-            ];
+            : Shuffle(spec, SimulationDraw.Attackers, 0)
+                .Take((int)(spec.Devices * spec.Attack.Share))
+                .ToHashSet();
 
     /// <summary>Returns an endless sequence of passes. Each lists the devices that are online, in the order in which they check in.</summary>
     public static IEnumerable<int[]> Passes(this SimulationSpec spec)

@@ -49,6 +49,6 @@ internal readonly record struct ConllLine(string Word, string Tag)
                         ]
             )
             && lines.Exists(fields => fields is [.., TagScheme.Outside])
-            && lines.Zip(lines.Skip(1)).Count(pair => pair is ([], [_, ..])) > 0;
+            && lines.Zip(lines.Skip(1)).Any(pair => pair is ([], [_, ..]));
     }
 }

@@ -60,7 +60,7 @@ internal sealed class Preprocessor
         var steps = preprocessing.Outputs ?? [];
         _decoders = steps.ToDictionary(
             step => step.Name,
-            step => (step, CreateDecoder(step)),
+            step => (step, (IOutputDecoder)CreateDecoder(step)),
             StringComparer.Ordinal
         );
         Scores =
@@ -107,7 +107,7 @@ internal sealed class Preprocessor
         ];
     }
 
-    private IOutputDecoder CreateDecoder(OutputPostprocessing step) =>
+    private SpanDecoder CreateDecoder(OutputPostprocessing step) =>
         step switch
         {
             SpanOutput spans => new SpanDecoder(spans, _texts[0], roundsUp: _deviceRows > 0),

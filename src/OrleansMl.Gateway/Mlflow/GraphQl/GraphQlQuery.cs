@@ -74,7 +74,8 @@ internal sealed class GraphQlQuery(JsonObject variables)
         catch (GraphQLParserException error)
         {
             throw new InvalidInputException(
-                $"query, line {error.Location.Line}, column {error.Location.Column}: {string.Concat(error.Description.Take(MaxErrorLength))}"
+                $"query, line {error.Location.Line}, column {error.Location.Column}: {string.Concat(error.Description.Take(MaxErrorLength))}",
+                error
             );
         }
     }

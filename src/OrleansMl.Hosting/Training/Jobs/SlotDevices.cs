@@ -90,8 +90,9 @@ internal sealed class SlotDevices(
         }
         catch (Exception error)
         {
-            // The caller may be on another silo, which cannot receive every type of exception.
+#pragma warning disable MA0054 // The caller may be on another silo, which cannot receive every type of exception.
             throw new UnavailableException(error.Message);
+#pragma warning restore MA0054
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class SimulationProgress : IDisposable
     private const int MaxNotes = 20;
 
     private readonly WorkContext<SimulationTask, SimulationResult> _work;
-    private readonly HashSet<int> _attackers;
+    private readonly IReadOnlySet<int> _attackers;
     private readonly Lock _lock = new();
     private readonly SemaphoreSlim _writing = new(1);
     private readonly SortedSet<long> _participants;

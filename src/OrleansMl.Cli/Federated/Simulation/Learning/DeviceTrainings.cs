@@ -17,7 +17,7 @@ internal sealed class DeviceTrainings(
 {
     private readonly GraphSimulation _graphs = new(host, source);
     private readonly SemaphoreSlim _processors = new(host.Threads);
-    private readonly HashSet<int> _attackers = spec.Attackers();
+    private readonly IReadOnlySet<int> _attackers = spec.Attackers();
     private LocalTraining[] _trainings = [];
     private LocalTraining? _probe;
 
