@@ -144,11 +144,12 @@ suite("with a silo", { concurrency: true }, () => {
                     return shared(delta);
                 });
                 assertClose(actual, mean(deltas, [1, 1]));
-                // The cluster's control variate is the mean over all enrolled devices, whose number other tests change.
-                controls = controls.map((own, k) =>
-                    own.map((value, i) => value - common[i] - deltas[k][i] / (WORK.steps * WORK.learning_rate)),
+                const changes = deltas.map((delta) =>
+                    delta.map((value, i) => -common[i] - value / (WORK.steps * WORK.learning_rate)),
                 );
-                assertClose(direction(job.controls.at(-1)), direction(mean(controls, [1, 1])));
+                controls = controls.map((own, k) => own.map((value, i) => value + changes[k][i]));
+                // Each round's change is divided by the number of enrolled devices, which other tests raise meanwhile.
+                assertClose(direction(subtract(job.controls.at(-1), common)), direction(mean(changes, [1, 1])));
             },
         );
 
