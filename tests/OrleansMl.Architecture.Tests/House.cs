@@ -18,7 +18,7 @@ internal static class House
             ["OrleansMl.Updates"] = ["OrleansMl.Contracts"],
             ["OrleansMl.Core"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],
             ["OrleansMl.Services"] = ["OrleansMl.Contracts", "OrleansMl.Updates", "OrleansMl.Core"],
-            ["OrleansMl.Data"] = ["OrleansMl.Contracts", "OrleansMl.Core"],
+            ["OrleansMl.Data"] = ["OrleansMl.Contracts", "OrleansMl.Updates", "OrleansMl.Core"],
             ["OrleansMl.Grains"] =
             [
                 "OrleansMl.Contracts",

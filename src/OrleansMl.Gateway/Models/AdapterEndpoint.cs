@@ -10,11 +10,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Training.Adapters;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Training.Adapters;
 
 namespace OrleansMl.Gateway.Models;
 

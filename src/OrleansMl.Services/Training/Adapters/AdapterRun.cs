@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 
-namespace OrleansMl.Core.Training.Adapters;
+namespace OrleansMl.Services.Training.Adapters;
 
 /// <summary>What one training run or federated job changed in the version that it started from.</summary>
 /// <param name="Plan">The plan in the resulting version's ONNX file.</param>

@@ -7,7 +7,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Safetensors;
 
-namespace OrleansMl.Core.Training.Adapters;
+namespace OrleansMl.Services.Training.Adapters;
 
 /// <summary>
 /// A version's changes in the format of Hugging Face's PEFT. Each run starts its adapters at zero on the merged weights of the previous

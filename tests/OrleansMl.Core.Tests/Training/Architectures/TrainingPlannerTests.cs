@@ -321,7 +321,7 @@ public sealed class TrainingPlannerTests
             error.Message
         );
         Assert.Contains("type number requires a column of numbers", error.Message);
-        Assert.Contains("'taste' contains vectors; use type: vector", error.Message);
+        Assert.Contains("'taste' contains vectors; as an input, use type: vector", error.Message);
     }
 
     [Theory]
