@@ -66,6 +66,8 @@ internal sealed class SampleTasks : IAsyncDisposable
                         }
                     )
             ),
+            ("simulate", SimulateAsync),
+            ThroughParent("simulate-slot", SimulateAsync),
             Open("report", Report),
             ThroughParent("report-analysis", Open("report", Report).Submit),
             Open("screen", n => $"{{ dataset: parcels, target: late, min_score: 0.5{n} }}"),
@@ -167,7 +169,7 @@ internal sealed class SampleTasks : IAsyncDisposable
     {
         var task = await WaitAsync(path);
         Assert.True(PhaseOf(task) is "Succeeded" || type is "notebook", $"{type}: {task}");
-        if (type is "training-part" or "report-analysis")
+        if (type is "training-part" or "simulate-slot" or "report-analysis")
             await FindSpecAsync(type);
     }
 
@@ -262,6 +264,19 @@ internal sealed class SampleTasks : IAsyncDisposable
 
     private async Task<string> ScoreAsync() =>
         $"jobs/{IdOf(await SendAsync("POST jobs", $"{{ model: late@1, dataset: parcels, output: scored-{++_number} }}"))}";
+
+    private async Task<string> SimulateAsync()
+    {
+        var name = $"simulated-{++_number}";
+        var body = JsonSerializer.Serialize(
+            new
+            {
+                simulation = "{ job: job.yaml, devices: 2, data: { type: dataset, name: parcels, inputs: [km], target: late } }",
+                job = $"{{ name: {name}, model: {{ start: late@1, register_as: {name} }}, cohort: {{ size: 2, quorum: 2 }}, stop: {{ rounds: 2 }} }}",
+            }
+        );
+        return $"work/{IdOf(await SendAsync("POST federated/simulations", body))}";
+    }
 
     private async Task<string> RunFlowAsync() =>
         $"work/{(await SendAsync("POST flows/checks/run")).GetProperty("job")}";

@@ -189,7 +189,10 @@ internal sealed class SimulationWork(
             following.IsCompletedSuccessfully ? FinalResponseTimeout : TimeSpan.Zero
         );
         await runs.JoinAsync();
-        await slots.CancelQueuedAsync();
+        if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
+            await slots.CancelAllAsync();
+        else
+            await slots.CancelQueuedAsync();
         await first;
         return await following;
     }

@@ -41,12 +41,15 @@ internal sealed class SlotTasks(
 
             foreach (var id in ids)
                 queue.Set(id, null);
-            await CancelAsync(_ => true);
+            await CancelAllAsync();
         }
     }
 
     /// <summary>Cancels the tasks that have no slot yet. The running ones end with the simulation's task.</summary>
     public Task CancelQueuedAsync() => CancelAsync(task => task.Phase is WorkPhase.Queued);
+
+    /// <summary>Cancels the tasks, including the running ones.</summary>
+    public Task CancelAllAsync() => CancelAsync(_ => true);
 
     private static SimulationSlotState? FindReady(WorkSnapshot task) =>
         task is { Phase: WorkPhase.Running, CancelRequested: false, Checkpoint: { } json }
