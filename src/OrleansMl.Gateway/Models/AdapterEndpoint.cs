@@ -12,9 +12,9 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Models.Adapters;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Training.Adapters;
 
 namespace OrleansMl.Gateway.Models;
 

@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Training.FineTuning;
 
 /// <summary>Formats the parts of messages about a graph.</summary>
-internal static class GraphText
+public static class GraphText
 {
     private const int MaxNamed = 10;
 

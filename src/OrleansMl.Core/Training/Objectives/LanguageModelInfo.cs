@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Objectives;
 /// <summary>What the import of a causal language model records for its training.</summary>
 /// <param name="Logits">The tensor with the logits of all positions.</param>
 /// <param name="EndId">The token that ends a text, if the model has one.</param>
-internal sealed record LanguageModelInfo(string Logits, int? EndId)
+public sealed record LanguageModelInfo(string Logits, int? EndId)
 {
     private const string Key = "orleansml.language_model";
 

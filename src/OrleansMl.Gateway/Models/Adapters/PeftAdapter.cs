@@ -7,13 +7,13 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Safetensors;
 
-namespace OrleansMl.Services.Training.Adapters;
+namespace OrleansMl.Gateway.Models.Adapters;
 
 /// <summary>
 /// A version's changes in the format of Hugging Face's PEFT. Each run starts its adapters at zero on the merged weights of the previous
 /// one, so the factors of consecutive runs are concatenated, and their ranks add up.
 /// </summary>
-public sealed class PeftAdapter
+internal sealed class PeftAdapter
 {
     /// <summary>The name of the configuration file.</summary>
     public const string ConfigFile = "adapter_config.json";

@@ -1,12 +1,12 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 
-namespace OrleansMl.Services.Training.Adapters;
+namespace OrleansMl.Gateway.Models.Adapters;
 
 /// <summary>What one training run or federated job changed in the version that it started from.</summary>
 /// <param name="Plan">The plan in the resulting version's ONNX file.</param>
 /// <param name="WeightsPath">The version's weights file, which holds the adapters' factors.</param>
-public sealed record AdapterRun(GraphPlan Plan, string WeightsPath)
+internal sealed record AdapterRun(GraphPlan Plan, string WeightsPath)
 {
     /// <summary>Returns why PEFT's format cannot express a plan's changes, as a clause about its version; null if it can.</summary>
     public static string? FindObstacle(ModelPlan? model)
