@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Grains.Tests.Operations;
@@ -61,6 +62,33 @@ public sealed class RoundDeviceReportsTests
         );
         // The second round has no reports, but its updates imply the earlier steps.
         Assert.All(rounds[1].Steps, step => Assert.Equal(3, step.Value));
+    }
+
+    [Fact]
+    public async Task Flushes_continue_after_the_clock_advanced_during_requests()
+    {
+        var (time, second) = (new FakeTimeProvider(), TimeSpan.FromSeconds(1));
+        var flushes = 0;
+        using var flush = new DelayedFlush(time, () => Interlocked.Increment(ref flushes));
+        var advancing = Task.Run(
+            () =>
+            {
+                for (var i = 0; i < 300_000; i++)
+                    time.Advance(second);
+            },
+            GrainCluster.Cancel
+        );
+        while (!advancing.IsCompleted)
+            flush.Request();
+        await advancing;
+        time.Advance(second);
+        var before = flushes;
+
+        flush.Request();
+        flush.Request();
+        time.Advance(second);
+
+        Assert.Equal(before + 1, flushes);
     }
 
     [Fact]

@@ -8,23 +8,24 @@ namespace OrleansMl.Services.Federated.Devices;
 /// Reports this silo's device activity: bytes transferred, and updates rejected for their content. A rejection counts once per device and
 /// round, so retries are not penalized. Flushes every second and retains data after a failed write. Thread-safe.
 /// </summary>
-internal sealed partial class DeviceNotes(
-    IDeviceRegistry devices,
-    TimeProvider time,
-    ILogger<DeviceNotes> logger
-) : IDisposable
+internal sealed partial class DeviceNotes : IDisposable
 {
     /// <summary>Capacity of the rejection deduplication set (about 50 bytes per entry), which is cleared when full.</summary>
     private const int MaxEntries = 100_000;
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-
+    private readonly IDeviceRegistry _devices;
+    private readonly ILogger<DeviceNotes> _logger;
+    private readonly DelayedFlush _flush;
     private readonly Lock _gate = new();
     private readonly HashSet<(string Job, int Round, long Device)> _known = [];
     private readonly Dictionary<long, (long Down, long Up)> _moved = [];
     private List<DeviceReport> _reports = [];
-    private ITimer? _timer;
-    private bool _disposed;
+
+    public DeviceNotes(IDeviceRegistry devices, TimeProvider time, ILogger<DeviceNotes> logger)
+    {
+        (_devices, _logger) = (devices, logger);
+        _flush = new DelayedFlush(time, () => _ = WriteAsync());
+    }
 
     /// <summary>Records a rejection if it counts against the device's reputation.</summary>
     /// <param name="task">The task that the update belongs to.</param>
@@ -48,7 +49,7 @@ internal sealed partial class DeviceNotes(
                     QuarantineAfter = quarantineAfter,
                 }
             );
-            Arm();
+            _flush.Request();
         }
     }
 
@@ -59,29 +60,11 @@ internal sealed partial class DeviceNotes(
         {
             var before = _moved.GetValueOrDefault(device);
             _moved[device] = (before.Down + down, before.Up + up);
-            Arm();
+            _flush.Request();
         }
     }
 
-    public void Dispose()
-    {
-        lock (_gate)
-        {
-            _disposed = true;
-            _timer?.Dispose();
-        }
-    }
-
-    private void Arm()
-    {
-        if (!_disposed)
-            _timer ??= time.CreateTimer(
-                _ => _ = WriteAsync(),
-                null,
-                Period,
-                Timeout.InfiniteTimeSpan
-            );
-    }
+    public void Dispose() => _flush.Dispose();
 
     private async Task WriteAsync()
     {
@@ -98,12 +81,10 @@ internal sealed partial class DeviceNotes(
                 })
             );
             _moved.Clear();
-            _timer?.Dispose();
-            _timer = null;
         }
         try
         {
-            await devices.ReportAsync(reports, CancellationToken.None);
+            await _devices.ReportAsync(reports, CancellationToken.None);
         }
         catch (Exception error)
         {
@@ -112,7 +93,7 @@ internal sealed partial class DeviceNotes(
             {
                 if (_reports.Count < MaxEntries)
                     _reports.AddRange(reports);
-                Arm();
+                _flush.Request();
             }
         }
     }

@@ -8,18 +8,25 @@ namespace OrleansMl.Services.Federated.Devices;
 /// Counts devices and rejected updates per open round at this silo's gateway, and reports to the jobs at most once a second. Reports are
 /// cumulative and resent with each update of the open rounds, so a job whose grain moved recovers them within seconds. Thread-safe.
 /// </summary>
-internal sealed class RoundCounts(
-    IGrainFactory grains,
-    ILocalSiloDetails silo,
-    DeviceNotes notes,
-    TimeProvider time
-) : IStepCounts, IDisposable
+internal sealed class RoundCounts : IStepCounts, IDisposable
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-
+    private readonly IGrainFactory _grains;
+    private readonly ILocalSiloDetails _silo;
+    private readonly DeviceNotes _notes;
+    private readonly DelayedFlush _flush;
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Job, int Round), Counters> _counters = [];
-    private ITimer? _timer;
+
+    public RoundCounts(
+        IGrainFactory grains,
+        ILocalSiloDetails silo,
+        DeviceNotes notes,
+        TimeProvider time
+    )
+    {
+        (_grains, _silo, _notes) = (grains, silo, notes);
+        _flush = new DelayedFlush(time, () => Report(all: false));
+    }
 
     /// <inheritdoc/>
     public void Reached(string job, int round, string step) =>
@@ -28,7 +35,7 @@ internal sealed class RoundCounts(
     /// <inheritdoc/>
     public void RecordTransfer(string job, int round, long device, long down, long up)
     {
-        notes.RecordTransfer(device, down, up);
+        _notes.RecordTransfer(device, down, up);
         Change(
             job,
             round,
@@ -62,11 +69,7 @@ internal sealed class RoundCounts(
                 _counters.Remove(closed);
     }
 
-    public void Dispose()
-    {
-        lock (_gate)
-            _timer?.Dispose();
-    }
+    public void Dispose() => _flush.Dispose();
 
     private static void Add(Dictionary<string, int> counts, string name) =>
         counts[name] = counts.GetValueOrDefault(name) + 1;
@@ -79,12 +82,7 @@ internal sealed class RoundCounts(
                 _counters.Add((job, round), counters = new Counters());
             change(counters);
             counters.Changed = true;
-            _timer ??= time.CreateTimer(
-                _ => Report(all: false),
-                null,
-                Period,
-                Timeout.InfiniteTimeSpan
-            );
+            _flush.Request();
         }
     }
 
@@ -93,8 +91,6 @@ internal sealed class RoundCounts(
         List<(string Job, int Round, DeviceCounts Counts)> reports = [];
         lock (_gate)
         {
-            _timer?.Dispose();
-            _timer = null;
             foreach (var ((job, round), counters) in _counters)
             {
                 if (!all && !counters.Changed)
@@ -116,9 +112,9 @@ internal sealed class RoundCounts(
                 );
             }
         }
-        var from = silo.SiloAddress.ToParsableString();
+        var from = _silo.SiloAddress.ToParsableString();
         foreach (var (job, round, counts) in reports)
-            _ = grains.GetGrain<IFederatedRounds>(job).CountDevicesAsync(round, from, counts);
+            _ = _grains.GetGrain<IFederatedRounds>(job).CountDevicesAsync(round, from, counts);
     }
 
     private sealed class Counters
