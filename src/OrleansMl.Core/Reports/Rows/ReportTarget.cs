@@ -28,7 +28,7 @@ internal sealed record ReportTarget(
             return $"{version.Id} is a pipeline; request a report on each of its models instead";
 
         if (version.Signature.Objective is { } objective)
-            return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml evaluate' report its loss";
+            return $"the model was trained with 'type: {objective}', so it predicts no single label per row. Its run and 'oml model compare' report its metrics";
 
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))

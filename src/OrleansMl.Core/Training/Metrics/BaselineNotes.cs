@@ -48,6 +48,9 @@ public static class BaselineNotes
             .FirstOrDefault(e => e is not null);
         if (judge is null)
             return [];
+        if (model.Heads is [{ Objective: not null } task])
+            return [.. ObjectiveNotes(task, judge, steps)];
+
         var train = evaluations.FirstOrDefault(e => e.Split == "train") ?? judge;
         var statistics = dataset.Statistics.FirstOrDefault(s => s.Split == "train")?.Columns ?? [];
         return
@@ -89,6 +92,20 @@ public static class BaselineNotes
                 ? $"{Count(train.Examples)} training rows are too few to learn the target"
                 : $"the model does not beat the baseline on the training rows either, so it is undertrained or {(model.Inputs.Count == 1 ? "the input has" : "the inputs have")} no predictive signal";
         }
+    }
+
+    /// <summary>The baseline of an objective is the model before training. A falling loss does not imply a better score.</summary>
+    private static IEnumerable<string> ObjectiveNotes(HeadPlan head, Evaluation judge, long steps)
+    {
+        var metric = MetricNames.ScoreOf(head.Type);
+        if (
+            !judge.Metrics.TryGetValue(metric, out var score)
+            || !judge.Baseline.TryGetValue(metric, out var baseline)
+            || (MetricNames.HigherIsBetter(metric) ? score > baseline : score < baseline)
+        )
+            yield break;
+
+        yield return $"After {Count(steps)} steps, the model is no better than before training on the {Count(judge.Examples)} {judge.Split} rows ({metric} {score:0.####}, before training {baseline:0.####}). If the training loss was still decreasing, increase the epochs; otherwise, change the learning rate or add rows.";
     }
 
     private static IEnumerable<string> ClassNotes(HeadPlan head, Evaluation judge, int heads)

@@ -2,7 +2,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Tests.Training.Architectures;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Tests.Training.Metrics;
 
@@ -38,6 +40,51 @@ public sealed class BaselineNotesTests
             StringComparison.Ordinal
         );
 
+    [Theory]
+    [InlineData(FeatureType.TokenClassification, "entity_f1", 0, 0, true)]
+    [InlineData(FeatureType.TokenClassification, "entity_f1", 0.4, 0, false)]
+    [InlineData(FeatureType.Loss, "loss", 2.5, 2, true)]
+    [InlineData(FeatureType.Loss, "loss", 1.5, 2, false)]
+    public void An_objective_is_compared_with_the_model_before_training(
+        FeatureType type,
+        string metric,
+        double score,
+        double before,
+        bool hasNote
+    )
+    {
+        var data = Data(500, 500);
+        var model = Plan(data);
+        var head = model.Heads[0] with { Type = type, Objective = new OwnLoss("loss") };
+        var test = new Evaluation
+        {
+            Split = "test",
+            Examples = 200,
+            Metrics = new Dictionary<string, double> { [metric] = score },
+            Baseline = new Dictionary<string, double> { [metric] = before },
+        };
+
+        var notes = BaselineNotes.Of(model with { Heads = [head] }, data, [test], [], steps: 10);
+
+        Assert.Equal(
+            hasNote,
+            notes.Any(note => note.Contains("no better than before", StringComparison.Ordinal))
+        );
+    }
+
+    private static ModelPlan Plan(DatasetManifest data) =>
+        TrainingPlanner
+            .Plan(
+                """
+                model: churn
+                dataset: customers
+                input_features: all
+                output_features: [{ name: next, type: category }]
+                """,
+                data
+            )
+            .Model;
+
     private static DatasetManifest Data(int stays, int goes, string? word = null) =>
         Manifests.Of(
             "customers",
@@ -59,17 +106,8 @@ public sealed class BaselineNotesTests
         bool beatsTrain = false
     )
     {
-        var plan = TrainingPlanner.Plan(
-            """
-            model: churn
-            dataset: customers
-            input_features: all
-            output_features: [{ name: next, type: category }]
-            """,
-            data
-        );
         return BaselineNotes.Of(
-            plan.Model,
+            Plan(data),
             data,
             [Evaluation("train", beatsTrain), Evaluation("test", beatsTest)],
             losses,
