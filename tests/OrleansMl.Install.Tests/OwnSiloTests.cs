@@ -6,6 +6,8 @@ namespace OrleansMl.Install.Tests;
 public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
 {
     private const string Ready = "GET /team/ml/health/ready";
+    private const string Build =
+        "dotnet build --output out --use-current-runtime -p:UseSharedCompilation=false -p:RunAnalyzers=false";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-shop-").FullName;
 
@@ -37,6 +39,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         }
 
         await CheckServingOnlyAsync();
+        await CheckReadmeAsync();
     }
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -140,6 +143,34 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
         Assert.Contains("supports only one silo", await second.WaitForExitAsync());
     }
 
+    private async Task CheckReadmeAsync()
+    {
+        var readme = await File.ReadAllTextAsync(
+            Path.Combine(SourceTree.Root, "README.md"),
+            Cancel
+        );
+        var program = CodeBlock()
+            .Matches(readme)
+            .Single(block => block.Groups["language"].Value == "csharp");
+        await File.WriteAllTextAsync(
+            Path.Combine(AppFolder, "Program.cs"),
+            program.Groups["code"].Value,
+            Cancel
+        );
+        await Shell.CheckAsync(
+            "env",
+            $"--chdir={AppFolder}",
+            $"ROOT={SourceTree.Root}",
+            "MSBUILDDISABLENODEREUSE=1",
+            "bash",
+            "-ec",
+            $"cp \"$ROOT/examples/parcels.yaml\" . && rm -r out && {Build} --no-restore"
+        );
+
+        using var silo = new ShopSilo(AppFolder, primary: null, "--OrleansMl:DataDirectory=readme");
+        await silo.WaitForAsync("GET /ml/v2/models/parcels-late/ready", "200 ");
+    }
+
     private async Task<string> StartDatabaseAsync()
     {
         var port = $"{ShopSilo.FindFreePort()}";
@@ -189,7 +220,7 @@ public sealed partial class OwnSiloTests(Packages packages) : IAsyncLifetime
             cp "$ROOT/tests/OrleansMl.Install.Tests/ShopApp.cs.txt" Program.cs
             cp "$ROOT/examples/parcels.csv" .
             echo "$GRAIN" >DelayGrain.cs
-            dotnet build --output out --use-current-runtime -p:UseSharedCompilation=false -p:RunAnalyzers=false
+            {{Build}}
             """
         );
     }

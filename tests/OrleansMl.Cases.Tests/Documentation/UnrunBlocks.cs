@@ -13,6 +13,7 @@ internal static class UnrunBlocks
     public static IReadOnlyList<(string Page, string Text, string Reason)> All { get; } =
     [
         ("README.md", "scripts/quickstart", Scripts),
+        ("README.md", "scripts/test", Scripts),
         ("docs/contributing/", "", Scripts),
         ("docs/guides/federated/typescript-device.md", "", App),
         ("docs/operations/deploy.md", "docker ", Infrastructure),
