@@ -4,25 +4,26 @@ using System.CommandLine.Invocation;
 
 namespace OrleansMl.Cli;
 
-/// <summary>The standard help with a heading above each group of top-level commands, followed by the command's examples.</summary>
-internal sealed class CommandHelp(HelpAction standard, IReadOnlyList<CommandGroup> groups)
-    : SynchronousCommandLineAction
+/// <summary>The first help page, or a command's standard help followed by its examples.</summary>
+internal sealed class CommandHelp(HelpAction standard) : SynchronousCommandLineAction
 {
     private static readonly Dictionary<Command, string[]> Examples = [];
 
     public override int Invoke(ParseResult parseResult)
     {
-        var code =
-            parseResult.CommandResult.Command is RootCommand
-                ? WriteGrouped(parseResult)
-                : standard.Invoke(parseResult);
+        var output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is RootCommand)
+        {
+            WriteFirstPage(output);
+            return ExitCodes.Done;
+        }
 
+        var code = standard.Invoke(parseResult);
         string[]? examples;
         lock (Examples)
             Examples.TryGetValue(parseResult.CommandResult.Command, out examples);
         if (examples is not null)
         {
-            var output = parseResult.InvocationConfiguration.Output;
             output.WriteLine("Examples:");
             foreach (var example in examples)
                 output.WriteLine($"  {example}");
@@ -37,26 +38,26 @@ internal sealed class CommandHelp(HelpAction standard, IReadOnlyList<CommandGrou
             Examples[command] = examples;
     }
 
-    /// <summary>Inserts the headings into the standard help, whose layout System.CommandLine does not let callers customize.</summary>
-    private int WriteGrouped(ParseResult parseResult)
+    public static void WriteFirstPage(TextWriter output)
     {
-        var configuration = parseResult.InvocationConfiguration;
-        var output = configuration.Output;
-        using var help = new StringWriter();
-        configuration.Output = help;
-        var code = standard.Invoke(parseResult);
-        configuration.Output = output;
+        output.WriteLine("Usage: oml NOUN VERB [options]");
+        output.WriteLine("Common verbs are list, show, create, delete, watch and cancel.");
+        output.WriteLine();
+        output.WriteLine("Commands:");
+        output.WriteLine(" Get started");
+        foreach (var (line, summary) in CommandCatalog.CommonPath)
+            output.WriteLine($"  {line, -30}{summary}");
 
-        using var lines = new StringReader(help.ToString());
-        while (lines.ReadLine() is { } line)
+        foreach (var group in CommandCatalog.Groups)
         {
-            var group = groups.FirstOrDefault(g =>
-                line.StartsWith($"  {g.Commands[0].Name} ", StringComparison.Ordinal)
-            );
-            if (group is not null)
-                output.WriteLine($"{output.NewLine} {group.Title}");
-            output.WriteLine(line);
+            output.WriteLine($" {group.Title}");
+            foreach (var entry in group.Commands)
+                output.WriteLine($"  {entry.Name, -15}{entry.Summary}");
         }
-        return code;
+
+        output.WriteLine();
+        output.WriteLine(
+            "Options: --url, --api-key, --json, --no-color, --version. More: oml NOUN --help"
+        );
     }
 }

@@ -139,7 +139,7 @@ public sealed class OmlProgramTests
     [Fact]
     public async Task Every_command_has_a_description_and_its_help_an_example()
     {
-        foreach (var path in Paths(OmlProgram.Build(), []))
+        foreach (var path in Paths(OmlProgram.Build(), []).Skip(1))
         {
             var run = await CliRun.Of(null, "", false, Token, [.. path, "--help"]);
 
@@ -148,7 +148,7 @@ public sealed class OmlProgramTests
             Assert.Contains("Description:", run.Out);
             Assert.Contains("Examples:", run.Out);
             Assert.Contains(
-                $"  oml {name}".TrimEnd(),
+                $"  oml {name}",
                 run.Out[run.Out.IndexOf("Examples:", StringComparison.Ordinal)..]
             );
         }
@@ -165,17 +165,10 @@ public sealed class OmlProgramTests
                 )
         );
 
-    [Fact]
-    public async Task The_help_lists_commands_under_their_task()
-    {
-        var run = await CliRun.Of(null, "", false, Token, "--help");
-
-        Assert.Contains("\n Training\n  auto ", run.Out);
-        Assert.Contains("\n Cluster\n  up ", run.Out);
-    }
-
     [Theory]
     [InlineData("oml data", "dataset")]
+    [InlineData("oml ru", "run")]
+    [InlineData("oml topic l", "list")]
     [InlineData("oml dataset import parcels parcels.csv --split-b", "--split-by")]
     public async Task Bash_completes_commands_and_options(string line, string expected)
     {

@@ -8,7 +8,7 @@ internal static class LogsCommand
     public static Command Build()
     {
         var command = new Command("logs", "Print the output of a script or notebook.");
-        var id = command.Argument<string>("WORK", "The task's ID.");
+        var id = command.Argument<string>("TASK", "The task's ID.");
         var follow = command.Option<bool>(
             "--follow",
             "Stream the output until the task ends, then exit with the task's exit code."

@@ -1,44 +1,57 @@
 using System.CommandLine;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Connections;
 
 namespace OrleansMl.Cli.Datasets;
 
 internal static class ConnectionCommand
 {
+    private static readonly (string, Func<ConnectionSummary, string>)[] Columns =
+    [
+        ("connection", each => each.Name),
+        ("type", each => $"{each.Type}"),
+        ("access", each => each.AllowWrites ? "read, write" : "read"),
+        ("description", each => each.Description),
+    ];
+
     public static Command Build() =>
         new Command("connection", "List and test the configured databases and buckets.")
         {
             List(),
+            Show(),
             Test(),
         }.Examples("oml connection ls", "oml connection test warehouse");
 
     private static Command List() =>
         new Command(
-            "ls",
+            "list",
             "List your projects' connections. An administrator defines them in the silos' configuration (OrleansMl:Sources)."
         )
             .Examples("oml connection ls")
             .Runs(async session =>
-            {
-                var connections = await session.Client.Datasets.ListConnectionsAsync(
-                    session.Stopping
-                );
-                session.Result(
-                    connections,
-                    () =>
-                        session.Table(
-                            ["connection", "type", "access", "description"],
-                            connections.Select(
-                                IReadOnlyList<string> (each) =>
-                                    [
-                                        each.Name,
-                                        $"{each.Type}",
-                                        each.AllowWrites ? "read, write" : "read",
-                                        each.Description,
-                                    ]
-                            )
-                        )
-                );
-            });
+                session.List(
+                    await session.Client.Datasets.ListConnectionsAsync(session.Stopping),
+                    Columns
+                )
+            );
+
+    private static Command Show()
+    {
+        var command = new Command("show", "Show a connection's type and access.").Examples(
+            "oml connection show warehouse"
+        );
+        var name = command.Argument<string>("NAME", "The connection.");
+        return command.Shows(
+            async session =>
+                (
+                    await session.Client.Datasets.ListConnectionsAsync(session.Stopping)
+                ).FirstOrDefault(each => each.Name == session.Get(name))
+                ?? throw new NotFoundException(
+                    $"There is no connection '{session.Get(name)}'. List them with 'oml connection list'."
+                ),
+            (session, connection) => session.Table([connection], Columns)
+        );
+    }
 
     private static Command Test()
     {

@@ -16,12 +16,12 @@ internal static class DatasetCommand
             Show(),
             Rows(),
             DatasetExportCommand.Build(),
+            DatasetJoinCommand.Build(),
             ValidationCommands.Expect(),
             ValidationCommands.Validate(),
             ScreenCommand.Build(),
             ValidationCommands.Block(),
             ValidationCommands.Unblock(),
-            ValidationCommands.Bless(),
             DatasetPrivacyCommand.Build(),
             Remove(),
         }.Examples(
@@ -32,7 +32,7 @@ internal static class DatasetCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List datasets, newest first.");
+        var command = new Command("list", "List datasets, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 100);
         command.Examples("oml dataset ls", "oml dataset ls --json");
         return command.Lists(
@@ -88,20 +88,23 @@ internal static class DatasetCommand
     private static Command Remove()
     {
         var command = new Command(
-            "rm",
-            "Delete a dataset version. Use --all-versions to delete the whole dataset. A dataset version cannot be deleted while a run, model version or feature view depends on it. In a project with a storage quota, the deletion is permanent; 'oml rm' uses the trash."
+            "delete",
+            "Move a dataset or one of its versions to the trash, unless a run, model version or feature view needs it."
         );
-        var dataset = Dataset(command);
-        var all = command.Option<bool>(
-            "--all-versions",
-            "Delete the dataset with all its versions."
+        var dataset = command.Argument<string>(
+            "NAME",
+            "NAME@VERSION for one version, or NAME for all."
         );
-        command.Examples("oml dataset rm fashion@1", "oml dataset rm fashion --all-versions");
+        var all = command.Option<bool>("--all-versions", "Required by the earlier spelling.");
+        all.Hidden = true;
+        command.Examples("oml dataset delete fashion@1", "oml dataset delete fashion --dry-run");
         command.Validates(result =>
         {
             var reference = result.GetValue(dataset);
             var whole = result.GetValue(all);
             if (reference is null || reference.Contains('@', StringComparison.Ordinal) == !whole)
+                return;
+            if (!whole && !result.GetValue<bool>(EarlierSpellings.AsRm))
                 return;
             result.AddError(
                 whole

@@ -110,18 +110,11 @@ internal static class ValidationCommands
         );
 
     public static Command Unblock() =>
-        Unblock(
-            "unblock",
-            "Unblock a dataset version. The unblocked rows are added back to the dataset's latest version."
-        );
-
-    public static Command Bless() => Unblock("bless", "An older name for 'oml dataset unblock'.");
-
-    private static Command Unblock(string name, string description) =>
         SetsVerdict(
-            new Command(name, description).Examples(
-                $"oml dataset {name} parcels@2 --reason 'the parcels were heavy'"
-            ),
+            new Command(
+                "unblock",
+                "Unblock a dataset version. The unblocked rows are added back to the dataset's latest version."
+            ).Examples("oml dataset unblock parcels@2 --reason 'the parcels were heavy'"),
             isBlocked: false
         );
 

@@ -3,43 +3,21 @@ using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Deletion;
 
-/// <summary><c>oml rm</c>, and the <c>rm</c> subcommand of each kind.</summary>
+/// <summary>The verb <c>delete</c> of each kind of resource.</summary>
 internal static class RemoveCommand
 {
-    public static Command Build()
-    {
-        var command = new Command(
-            "rm",
-            "Move a resource of any kind to the trash, unless it is in use."
-        );
-        var resource = command.Resource(DeletionKinds.All);
-        command.Examples("oml rm model churn@3 --dry-run", "oml rm model churn --force --purge");
-        return command.Deletes(resource, withoutOptions: null);
-    }
-
-    /// <summary>Builds the <c>rm</c> subcommand of a group of commands.</summary>
+    /// <summary>Builds the <c>delete</c> command of a noun.</summary>
     public static Command For(string kind, string description, string example)
     {
-        var command = new Command("rm", description);
+        var command = new Command("delete", description);
         var name = command.Argument<string>(
             "NAME",
             kind == DeletionKinds.Model
                 ? "NAME@VERSION for one version, or NAME for all."
                 : "The name or ID."
         );
-        return command.Examples(example).Deletes(kind, name, withoutOptions: null);
+        return command.Examples(example).Deletes(kind, name, asRm: null);
     }
-
-    /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
-    /// <param name="kind">The kind of resource.</param>
-    /// <param name="name">The argument that names the resource.</param>
-    /// <param name="withoutOptions">Calls the kind's own route, which keeps its output.</param>
-    public static Command Deletes(
-        this Command command,
-        string kind,
-        Argument<string> name,
-        Func<CliSession, Task>? withoutOptions
-    ) => command.Deletes(session => new(kind, session.Get(name)), withoutOptions);
 
     /// <summary>Adds the arguments <c>KIND</c> and <c>NAME</c>.</summary>
     public static Func<CliSession, ResourceRef> Resource(
@@ -49,6 +27,8 @@ internal static class RemoveCommand
     )
     {
         var kind = command.Argument<string>("KIND", $"One of {string.Join(", ", kinds)}.", arity);
+        // Otherwise the list of commands shows every kind, and its first column grows that wide.
+        kind.HelpName = "KIND";
         kind.AcceptOnlyFromAmong([.. kinds]);
         var name = command.Argument<string>(
             "NAME",
@@ -58,12 +38,19 @@ internal static class RemoveCommand
         return session => new(session.Get(kind), session.Get(name));
     }
 
-    private static Command Deletes(
+    /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
+    /// <param name="kind">The kind of resource.</param>
+    /// <param name="name">The argument that names the resource.</param>
+    /// <param name="asRm">Calls the kind's own route, as the released verb <c>rm</c> does when it has no options.</param>
+    public static Command Deletes(
         this Command command,
-        Func<CliSession, ResourceRef> resource,
-        Func<CliSession, Task>? withoutOptions
+        string kind,
+        Argument<string> name,
+        Func<CliSession, Task>? asRm
     )
     {
+        var isRm = command.Option<bool>(EarlierSpellings.AsRm, "Set by the earlier spelling.");
+        isRm.Hidden = true;
         var dryRun = command.Option<bool>(
             "--dry-run",
             "Only show what would be deleted, what depends on it and the bytes freed."
@@ -84,22 +71,18 @@ internal static class RemoveCommand
                 Force = session.Get(force),
                 Purge = session.Get(purge),
             };
-            if (withoutOptions is not null && options == new DeleteOptions())
+            if (asRm is not null && session.Get(isRm) && options == new DeleteOptions())
             {
-                await withoutOptions(session);
+                await asRm(session);
                 return;
             }
 
-            // Without options, 'oml project rm' purges, and its dry run must show that.
-            if (
-                withoutOptions is not null
-                && resource(session).Kind == DeletionKinds.Project
-                && !options.Force
-            )
+            // Without options, the verb 'rm' purges a project, and its dry run must show that.
+            if (session.Get(isRm) && kind == DeletionKinds.Project && !options.Force)
                 options = options with { Purge = true };
 
             var result = await session.Client.Deletion.DeleteAsync(
-                resource(session),
+                new ResourceRef(kind, session.Get(name)),
                 options,
                 session.Stopping
             );

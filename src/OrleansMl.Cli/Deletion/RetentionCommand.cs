@@ -21,9 +21,9 @@ internal static class RetentionCommand
             "Delete old versions and runs automatically, and pin those that must stay."
         )
         {
-            Set(),
+            Create(),
             List(),
-            Unset(),
+            Delete(),
             Apply(),
             Pin(),
             Unpin(),
@@ -32,10 +32,10 @@ internal static class RetentionCommand
             "oml retention pin model churn@3"
         );
 
-    private static Command Set()
+    private static Command Create()
     {
         var command = new Command(
-            "set",
+            "create",
             "Set the retention policy of a project or name. Whatever meets either condition, is in use or is pinned is kept."
         );
         var scope = command.Resource(Scopes);
@@ -66,7 +66,7 @@ internal static class RetentionCommand
     }
 
     private static Command List() =>
-        new Command("ls", "List the retention policies and pins.")
+        new Command("list", "List the retention policies and pins.")
             .Examples("oml retention ls")
             .Runs(async session =>
                 session.List(
@@ -79,10 +79,10 @@ internal static class RetentionCommand
                 )
             );
 
-    private static Command Unset()
+    private static Command Delete()
     {
         var command = new Command(
-            "unset",
+            "delete",
             "Remove a retention policy. A name then follows its project's policy."
         );
         var scope = command.Resource(Scopes);

@@ -16,7 +16,7 @@ internal static class TrashCommand
         }.Examples("oml trash ls", "oml trash restore model churn@3");
 
     private static Command List() =>
-        new Command("ls", "List the trash, newest first.")
+        new Command("list", "List the trash, newest first.")
             .Examples("oml trash ls")
             .Runs(async session =>
                 session.List(

@@ -17,7 +17,7 @@ internal static class ErasureCommand
             "Erase a person's data everywhere, and keep it out of later imports."
         )
         {
-            Run(),
+            Create(),
             Apply(),
             List(),
             Show(),
@@ -25,10 +25,10 @@ internal static class ErasureCommand
             Revoke(),
         }.Examples($"{Example} --dry-run", $"{Example} --retrain --delete-models");
 
-    private static Command Run()
+    private static Command Create()
     {
         var command = new Command(
-            "run",
+            "create",
             "Permanently erase the rows with some identifiers, and everything that holds them."
         ).Examples(
             $"{Example} --dry-run",
@@ -136,7 +136,7 @@ internal static class ErasureCommand
     }
 
     private static Command List() =>
-        new Command("ls", "List the erasures whose values are suppressed, oldest first.")
+        new Command("list", "List the erasures whose values are suppressed, oldest first.")
             .Examples("oml erasure ls")
             .Runs(async session =>
             {

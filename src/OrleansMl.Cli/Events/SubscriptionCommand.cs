@@ -12,7 +12,8 @@ internal static class SubscriptionCommand
             "Manage subscriptions. A subscription sends each event of a topic to a model for prediction."
         )
         {
-            Set(),
+            Create(),
+            List(),
             Verb(
                 "show",
                 "Show a subscription's status.",
@@ -32,10 +33,10 @@ internal static class SubscriptionCommand
             "oml subscription seek clicks score 2026-03-01T00:00:00Z --recompute"
         );
 
-    private static Command Set()
+    private static Command Create()
     {
         var (command, client) = Named(
-            "set",
+            "create",
             "Create or update a subscription.",
             " examples/serving/events-subscription.yaml"
         );
@@ -52,6 +53,21 @@ internal static class SubscriptionCommand
                     ),
             GroupText.Show
         );
+    }
+
+    private static Command List()
+    {
+        var command = new Command("list", "List a topic's subscriptions.");
+        var topic = TopicCommand.Topic(command);
+        command.Examples("oml subscription list clicks");
+        return command.Runs(async session =>
+        {
+            var groups = await session
+                .Client.Topics.Group(session.Get(topic), "all")
+                .SiblingsAsync(session.Stopping);
+            var subscriptions = groups.Where(group => group.Subscription is not null).ToList();
+            session.Result(subscriptions, () => GroupText.Table(session, subscriptions));
+        });
     }
 
     private static Command Pause()
@@ -126,7 +142,7 @@ internal static class SubscriptionCommand
 
     private static Command Delete()
     {
-        var (command, client) = Named("rm", "Delete a subscription and its dead letters.");
+        var (command, client) = Named("delete", "Delete a subscription and its dead letters.");
         return command.Runs(async session =>
         {
             var subscription = await client(session).GetAsync(session.Stopping);

@@ -10,10 +10,21 @@ namespace OrleansMl.Cli.Events;
 
 internal static class TopicCommand
 {
+    private static readonly (string, Func<TopicSnapshot, string>)[] Columns =
+    [
+        ("topic", t => t.Name),
+        ("partitions", t => $"{t.Spec.Partitions}"),
+        ("events", t => TextFormat.Count(t.Partitions.Sum(p => p.Next - p.First))),
+        ("size", t => TextFormat.Bytes(t.Partitions.Sum(p => p.Bytes))),
+        ("backlog", t => TextFormat.Count(t.Backlog)),
+        ("groups", t => string.Join(", ", t.Groups)),
+    ];
+
     public static Command Build() =>
         new Command("topic", "Create topics, publish events and read events.")
         {
             List(),
+            Show(),
             Create(),
             Delete(),
             Publish(),
@@ -32,18 +43,21 @@ internal static class TopicCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List topics.");
+        var command = new Command("list", "List topics.");
         command.Examples("oml topic ls");
         return command.Runs(async session =>
-            session.List(
-                await session.Client.Topics.ListAsync(session.Stopping),
-                ("topic", t => t.Name),
-                ("partitions", t => $"{t.Spec.Partitions}"),
-                ("events", t => TextFormat.Count(t.Partitions.Sum(p => p.Next - p.First))),
-                ("size", t => TextFormat.Bytes(t.Partitions.Sum(p => p.Bytes))),
-                ("backlog", t => TextFormat.Count(t.Backlog)),
-                ("groups", t => string.Join(", ", t.Groups))
-            )
+            session.List(await session.Client.Topics.ListAsync(session.Stopping), Columns)
+        );
+    }
+
+    private static Command Show()
+    {
+        var command = new Command("show", "Show a topic's size, backlog and consumer groups.");
+        var topic = Topic(command);
+        command.Examples("oml topic show clicks");
+        return command.Shows(
+            session => session.Client.Topics.GetAsync(session.Get(topic), session.Stopping),
+            (session, found) => session.Table([found], Columns)
         );
     }
 
@@ -85,7 +99,7 @@ internal static class TopicCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a topic and its events.");
+        var command = new Command("delete", "Move a topic and its events to the trash.");
         var topic = Topic(command);
         command.Examples("oml topic rm clicks");
         return command.Deletes(

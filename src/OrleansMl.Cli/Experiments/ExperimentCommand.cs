@@ -8,30 +8,23 @@ namespace OrleansMl.Cli.Experiments;
 /// <summary><c>oml experiment</c>.</summary>
 internal static class ExperimentCommand
 {
-    private const int DefaultRuns = 50;
-
     public static Command Build() =>
         new Command(
             "experiment",
-            "Compare the runs of experiments: MLflow runs, training runs and search trials."
+            "Manage experiments. To filter and compare their runs, use 'oml tracked-run'."
         )
         {
             List(),
-            Runs(),
-            Compare(),
+            Show(),
             RemoveCommand.For(
                 DeletionKinds.Experiment,
                 "Move an experiment to the trash, with its tracked runs and logged models.",
                 "oml experiment rm churn"
             ),
-        }.Examples(
-            "oml experiment ls",
-            "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\"",
-            "oml experiment compare RUN1 RUN2"
-        );
+        }.Examples("oml experiment ls", "oml experiment show churn");
 
     private static Command List() =>
-        new Command("ls", "List experiments, newest first.")
+        new Command("list", "List experiments, newest first.")
             .Examples("oml experiment ls")
             .Lists(
                 session => session.Client.Experiments.ListAsync(session.Stopping),
@@ -40,109 +33,22 @@ internal static class ExperimentCommand
                 ("created", experiment => TextFormat.Time(experiment.CreatedAt))
             );
 
-    private static Command Runs()
+    private static Command Show()
     {
-        var command = new Command(
-            "runs",
-            "List runs with their metrics and the parameters that differ between runs."
-        );
-        var experiments = command.Argument<string[]>(
-            "EXPERIMENTS",
-            "The experiments' names; default: all experiments.",
-            ArgumentArity.ZeroOrMore
-        );
-        var filter = command.Option<string?>(
-            "--filter FILTER",
-            "A filter in MLflow's syntax, such as \"metrics.rmse < 3 and params.depth = '4'\"."
-        );
-        var sort = command.Option<string[]>(
-            "--sort KEY",
-            "A sort key, such as \"metrics.rmse ASC\"; default: newest first. Repeat this option to sort by several keys."
-        );
-        var columns = command.Option<string[]>(
-            "--column KEY",
-            "Show this column, such as metrics.rmse, params.depth or tags.team. Repeat this option to show several columns."
-        );
-        var limit = command.Option<int?>(
-            "--limit",
-            $"Maximum number of runs; default: {DefaultRuns}, or all with --csv."
-        );
-        var csv = command.Option<string?>(
-            "--csv FILE",
-            "Write the runs to a CSV file, with all columns."
-        );
-        command.Validates(result =>
-        {
-            if (result.GetResult(csv) is not null && result.GetResult(columns) is not null)
-                result.AddError(
-                    "--column cannot be combined with --csv: the CSV file always contains all columns."
-                );
-        });
-        command.Examples(
-            "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
-            "oml experiment runs churn --filter \"tags.oml.kind = 'trial'\" --csv trials.csv"
-        );
-
-        return command.Runs(async session =>
-        {
-            var query = new ExperimentRunQuery
-            {
-                Experiments = session.Get(experiments),
-                Filter = session.Get(filter),
-                OrderBy = session.Get(sort),
-                Limit = session.Get(limit),
-            };
-
-            if (session.Get(csv) is { Length: > 0 } file)
-            {
-                var bytes = await session.Client.Experiments.DownloadRunsAsync(
-                    query,
-                    file,
-                    session.Stopping
-                );
-                session.Result(new { file, bytes }, $"wrote {file} ({TextFormat.Bytes(bytes)})");
-                return;
-            }
-
-            var table = await session.Client.Experiments.CompareRunsAsync(
-                query with
-                {
-                    Limit = query.Limit ?? DefaultRuns,
-                },
-                session.Stopping
-            );
-            session.Result(table, () => RunTableText.List(session, table, session.Get(columns)));
-        });
-    }
-
-    private static Command Compare()
-    {
-        var command = new Command(
-            "compare",
-            "Show runs side by side: the parameters that differ, and all metrics."
-        );
-        var runs = command.Argument<string[]>(
-            "RUNS",
-            "The IDs or names of 1 to 50 runs. If you give only one run, all of its parameters are shown.",
-            new ArgumentArity(1, 50)
-        );
-        var experiments = command.Option<string[]>(
-            "--experiment NAME",
-            "Look for the runs only in this experiment. Repeat this option to search several experiments."
-        );
-        command.Examples("oml experiment compare baseline deeper --experiment churn");
-
+        var command = new Command("show", "Show an experiment's newest runs.");
+        var name = command.Argument<string>("NAME", "The experiment's name.");
+        command.Examples("oml experiment show churn");
         return command.Shows(
             session =>
                 session.Client.Experiments.CompareRunsAsync(
                     new ExperimentRunQuery
                     {
-                        Runs = session.Get(runs),
-                        Experiments = session.Get(experiments),
+                        Experiments = [session.Get(name)],
+                        Limit = TrackedRunCommand.DefaultRuns,
                     },
                     session.Stopping
                 ),
-            RunTableText.Compare
+            (session, table) => RunTableText.List(session, table, [])
         );
     }
 }

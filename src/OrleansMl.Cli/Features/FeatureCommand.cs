@@ -16,11 +16,11 @@ internal static class FeatureCommand
 
     public static Command Build() =>
         new Command(
-            "feature",
-            "Save, find, read and delete feature views. A feature view looks up features by entity key and time, so training and serving get the same values."
+            "feature-view",
+            "Manage feature views. A feature view looks up features by entity key and time, so training and serving get the same values."
         )
         {
-            Save(),
+            Create(),
             List(),
             One.Shows(
                 "show",
@@ -38,9 +38,9 @@ internal static class FeatureCommand
             "oml feature ls late"
         );
 
-    private static Command Save()
+    private static Command Create()
     {
-        var command = new Command("save", "Create or update a feature view.");
+        var command = new Command("create", "Create or update a feature view.");
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
@@ -60,7 +60,7 @@ internal static class FeatureCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List views, newest first.");
+        var command = new Command("list", "List views, newest first.");
         var search = command.Argument<string[]>(
             "WORD",
             "Search terms, matched against a view's name, features, keys, description and owner.",
@@ -163,7 +163,7 @@ internal static class FeatureCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete an unused feature view.");
+        var command = new Command("delete", "Move an unused feature view to the trash.");
         var name = Name(command);
         command.Examples($"oml feature rm {Example}");
         return command.Deletes(

@@ -13,7 +13,7 @@ internal static class FlCommand
     private static readonly SingleResourceCommands One = new("oml fl", Job, "fashion-phones");
 
     public static Command Build() =>
-        new Command("fl", "Manage federated learning jobs, which train on devices.")
+        new Command("federated-job", "Manage federated learning jobs, which train on devices.")
         {
             FlSubmitCommand.Build(),
             SimulateCommand.Build(),
@@ -73,7 +73,7 @@ internal static class FlCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List federated jobs, newest first.");
+        var command = new Command("list", "List federated jobs, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml fl ls", "oml fl ls --json");
         return command.Lists(

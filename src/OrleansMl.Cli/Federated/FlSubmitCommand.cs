@@ -7,7 +7,7 @@ internal static class FlSubmitCommand
     public static Command Build()
     {
         var command = new Command(
-            "submit",
+            "create",
             "Submit a federated job. Resubmitting the same configuration returns the same job."
         );
         var config = command.Argument<string>(

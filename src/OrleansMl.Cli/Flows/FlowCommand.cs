@@ -27,7 +27,7 @@ internal static class FlowCommand
     public static Command Build() =>
         new Command("flow", "Manage workflows that run on a schedule, on new data or on alerts.")
         {
-            Set(),
+            Create(),
             Check(),
             FromRun(),
             List(),
@@ -65,9 +65,9 @@ internal static class FlowCommand
             $"oml flow next {Example}"
         );
 
-    private static Command Set()
+    private static Command Create()
     {
-        var command = new Command("set", "Create or replace a flow.");
+        var command = new Command("create", "Create or replace a flow.");
         var name = Name(command);
         var file = File(command);
         var expected = command.Option<long?>(
@@ -186,7 +186,7 @@ internal static class FlowCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List flows, newest first.");
+        var command = new Command("list", "List flows, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml flow ls");
         return command.Lists(
@@ -206,7 +206,6 @@ internal static class FlowCommand
             "--parameter NAME=VALUE",
             "Override one of the flow's parameters. You can repeat this option."
         );
-        values.Aliases.Add("--value");
         var from = command.Option<string?>(
             "--from STEP",
             "Start at this step, and reuse an earlier run's results for the preceding steps."
@@ -349,7 +348,7 @@ internal static class FlowCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a flow; its active runs continue.");
+        var command = new Command("delete", "Move a flow to the trash; its active runs continue.");
         var name = Name(command);
         command.Examples($"oml flow rm {Example}");
         return command.Deletes(

@@ -16,12 +16,12 @@ internal static class LabelCommand
     public static Command Build()
     {
         var command = new Command(
-            "label",
+            "labeling",
             "Label a dataset's rows with labeling functions and by hand."
         );
         Command[] subcommands =
         [
-            Save(),
+            Create(),
             List(),
             Show(),
             Analyze(),
@@ -39,10 +39,10 @@ internal static class LabelCommand
         );
     }
 
-    private static Command Save()
+    private static Command Create()
     {
         var command = new Command(
-            "save",
+            "create",
             "Create or update a labeling definition, which lists the classes and labeling functions for a dataset."
         );
         var name = Name(command);
@@ -64,7 +64,7 @@ internal static class LabelCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List labelings, newest first.");
+        var command = new Command("list", "List labelings, newest first.");
         var search = command.Argument<string[]>(
             "WORD",
             "Words to search for in the name, dataset, classes, functions and description of each labeling definition.",
@@ -167,8 +167,8 @@ internal static class LabelCommand
     private static Command Delete()
     {
         var command = new Command(
-            "rm",
-            "Delete a labeling definition and all of its manual labels. Labeled datasets are kept."
+            "delete",
+            "Move a labeling definition and its manual labels to the trash. Labeled datasets are kept."
         );
         var name = Name(command);
         command.Examples($"oml label rm {Example}");

@@ -5,15 +5,21 @@ namespace OrleansMl.Cli.Lineage;
 
 internal static class LineageCommand
 {
-    public static Command Build()
+    public static Command Build() =>
+        new Command("lineage", "Trace where models and data came from, and what uses them.")
+        {
+            Show(),
+        }.Examples("oml lineage show fashion@7");
+
+    private static Command Show()
     {
         var command = new Command(
-            "lineage",
+            "show",
             "Show the lineage of a model or dataset version: its sources, or what was derived from it."
         );
         var resource = command.Argument<string[]>(
-            "THING",
-            "The model, dataset or other item to trace. For a model version, write NAME@VERSION or NAME@ALIAS. For a dataset version, write the word 'data' followed by NAME@VERSION. For a feature view, write 'feature NAME'. For a labeling definition, write 'labeling NAME'. For a labeling function, write 'function LABELING:FUNCTION@VERSION'. To trace a task, write the word 'work' followed by the task's ID.",
+            "RESOURCE",
+            "MODEL@VERSION, or a kind and a name: 'dataset NAME@VERSION', 'feature-view NAME', 'labeling NAME', 'function LABELING:FUNCTION@VERSION' or 'task ID'.",
             arity: new ArgumentArity(1, 2)
         );
         var from = command.Option<bool>(
@@ -30,7 +36,7 @@ internal static class LineageCommand
             var words = session.Get(resource);
             var forwards = session.Get(from);
             var lineage = await session.Client.LineageAsync(
-                words.Length == 1 ? "model" : words[0],
+                words.Length == 1 ? "model" : RouteKind(words[0]),
                 words[^1],
                 forwards,
                 session.Stopping
@@ -48,6 +54,15 @@ internal static class LineageCommand
             );
         });
     }
+
+    private static string RouteKind(string noun) =>
+        noun switch
+        {
+            "dataset" => "data",
+            "feature-view" => "feature",
+            "task" => "work",
+            _ => noun,
+        };
 
     private static void Show(
         CliSession session,

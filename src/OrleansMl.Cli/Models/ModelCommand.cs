@@ -13,14 +13,16 @@ namespace OrleansMl.Cli.Models;
 
 internal static class ModelCommand
 {
-    public static Command Build() =>
-        new Command(
-            "model",
-            "Manage model versions: listing, details, aliases, approval, loading, routing, monitoring, import and export."
-        )
+    /// <summary>Builds the noun. The verbs that send requests to a served model are passed in, because their code depends on this folder.</summary>
+    public static Command Build(Command evaluate, Command feedback) =>
+        new Command("model", "Import, evaluate, promote, serve, monitor and export model versions.")
         {
             List(),
             Show(),
+            ModelFileCommands.Import(),
+            evaluate,
+            ComparisonCommands.Compare(),
+            ComparisonCommands.Promote(),
             ModelHistoryCommand.Build(),
             ReportCommand.Build(),
             QuantizeCommand.Build(),
@@ -35,9 +37,9 @@ internal static class ModelCommand
             RepositoryCommands.Load(),
             RepositoryCommands.Unload(),
             RepositoryCommands.Statistics(),
-            ModelWatchCommands.Watch(),
+            ModelWatchCommands.Monitoring(),
             ModelWatchCommands.Alerts(),
-            ModelFileCommands.Import(),
+            feedback,
             ModelFileCommands.Export(),
             BundleCommands.Copy(),
             RemoveCommand.For(
@@ -47,13 +49,13 @@ internal static class ModelCommand
             ),
         }.Examples(
             "oml model show fashion",
-            "oml model alias fashion champion 3",
+            "oml model promote fashion",
             "oml model export fashion@champion fashion.onnx"
         );
 
     private static Command List()
     {
-        var command = new Command("ls", "List models, or a model's versions, newest first.");
+        var command = new Command("list", "List models, or a model's versions, newest first.");
         var model = command.Argument<string?>(
             "MODEL",
             "List this model's versions. Default: list the models.",

@@ -8,10 +8,10 @@ namespace OrleansMl.Cli.Models;
 /// <summary><c>oml model watch</c> and <c>oml model alerts</c>.</summary>
 internal static class ModelWatchCommands
 {
-    public static Command Watch()
+    public static Command Monitoring()
     {
         var command = new Command(
-            "watch",
+            "monitoring",
             "Compare a monitored model's live statistics with those of its training data."
         );
         var model = Model(command);

@@ -1,9 +1,6 @@
 using System.CommandLine;
-using System.Text.Json;
 using OrleansMl.Cli.Work;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Quantization;
 
 namespace OrleansMl.Cli.Models;
@@ -46,25 +43,13 @@ internal static class QuantizeCommand
                 ["split"] = session.Get(split),
                 ["when"] = session.Get(when) is { Length: > 0 } rules ? rules : null,
             };
-            var work = await session.Client.Work.SubmitAsync(
+            var task = await TaskRunner.RunAsync(
+                session,
                 QuantizeDocument.Kind,
-                JsonSerializer.Serialize(keys.Where(key => key.Value is not null).ToDictionary()),
-                cancellationToken: session.Stopping
+                "quantizing",
+                keys
             );
-            if (work.Phase is not WorkPhase.Succeeded && !session.Json)
-                session.Note(
-                    $"quantizing as task {work.Id}; stop it with: oml work cancel {work.Id}"
-                );
-
-            await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))
-                work = next;
-            if (work.Phase is not WorkPhase.Succeeded)
-                throw new InvalidInputException(work.Error ?? "the quantization was cancelled");
-
-            var result = JsonSerializer.Deserialize<QuantizationResult>(
-                work.Result!,
-                ContractsJson.Options
-            )!;
+            var result = task.ResultAs<QuantizationResult>();
             session.Result(result, () => QuantizationText.Show(session, result));
         });
     }

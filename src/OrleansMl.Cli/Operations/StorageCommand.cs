@@ -3,19 +3,20 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Cli.Operations;
 
-/// <summary><c>oml storage</c>.</summary>
+/// <summary>Storage usage and cleanup.</summary>
 internal static class StorageCommand
 {
-    public static Command Build()
-    {
-        var command = new Command(
-            "storage",
-            "Show storage usage, collect garbage and compact the database."
-        )
+    public static Command Build() =>
+        new Command("storage", "Show storage usage, collect garbage and compact the database.")
         {
+            Usage(),
             Collect(),
             Compact(),
-        };
+        }.Examples("oml storage show", "oml storage gc");
+
+    private static Command Usage()
+    {
+        var command = new Command("show", "Show the storage that each project and resource uses.");
         var project = command.Option<string?>("--project NAME", "Show only this project.");
         var kind = command.Option<string?>(
             "--kind KIND",
@@ -25,11 +26,7 @@ internal static class StorageCommand
             "--limit N",
             "The number of resources to list per project, largest first. Default: 20."
         );
-        command.Examples(
-            "oml storage",
-            "oml storage --project shop --kind model",
-            "oml storage gc"
-        );
+        command.Examples("oml storage show", "oml storage show --project shop --kind model");
         return command.Runs(async session =>
         {
             var usage = await session.Client.Storage.GetUsageAsync(

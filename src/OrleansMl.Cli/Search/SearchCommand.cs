@@ -1,8 +1,10 @@
 using System.CommandLine;
 using OrleansMl.Cli.Code;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Code.Search;
@@ -24,15 +26,20 @@ internal static class SearchCommand
         new Command("search", "Run a hyperparameter search and train the best configuration.")
         {
             List(),
-            Start(),
+            Create(),
             One.Shows(
                 "show",
                 "Show a search's results so far.",
                 (session, id) => session.Client.Work.GetAsync(id, session.Stopping),
                 SearchText.Show
             ),
+            One.Runs(
+                "watch",
+                "Watch a search until it ends. Exit with code 1 if the search does not succeed.",
+                WatchAsync
+            ),
             One.Shows(
-                "stop",
+                "cancel",
                 "Stop a search; it can be resumed later.",
                 async (session, id) =>
                 {
@@ -56,11 +63,16 @@ internal static class SearchCommand
                 }
             ),
             Best(),
+            RemoveCommand.For(
+                DeletionKinds.Task,
+                "Move a search to the trash, with its trials. Its model version is kept.",
+                "oml search delete SEARCH"
+            ),
         }.Examples("oml search ls", "oml search start search.yaml", "oml search show SEARCH");
 
     private static Command List()
     {
-        var command = new Command("ls", "List searches, newest first.");
+        var command = new Command("list", "List searches, newest first.");
         command.Examples("oml search ls");
         return command.Lists(
             session =>
@@ -75,10 +87,10 @@ internal static class SearchCommand
         );
     }
 
-    private static Command Start()
+    private static Command Create()
     {
         var command = new Command(
-            "start",
+            "create",
             "Start a search from a definition file and watch its progress."
         );
         var file = command.Argument<string>(

@@ -5,9 +5,12 @@ namespace OrleansMl.Cli.Security;
 
 internal static class AuditCommand
 {
-    public static Command Build()
+    public static Command Build() =>
+        new Command("audit", "Read the audit log.") { List() }.Examples("oml audit list");
+
+    private static Command List()
     {
-        var command = new Command("audit", "Show who changed what, newest first.");
+        var command = new Command("list", "Show who changed what, newest first.");
         var actor = command.Option<string?>(
             "--actor",
             "Show only actions by this actor, such as a user or an API key."

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 
@@ -7,11 +8,23 @@ namespace OrleansMl.Cli.Security;
 
 internal static class KeyCommand
 {
+    private static readonly (string, Func<ApiKeySnapshot, string>)[] Columns =
+    [
+        ("id", key => key.Id),
+        ("name", key => key.Name),
+        ("roles", key => Roles(key)),
+        ("models", key => string.Join(", ", key.Models)),
+        ("created", key => TextFormat.Time(key.CreatedAt)),
+        ("expires", key => TextFormat.Time(key.ExpiresAt)),
+        ("revoked", key => TextFormat.Time(key.RevokedAt)),
+    ];
+
     public static Command Build() =>
         new Command("key", "Create, list, rotate, limit and revoke API keys.")
         {
             Create(),
             List(),
+            Show(),
             Rotate(),
             Revoke(),
             KeyLimitCommands.Limit(),
@@ -95,19 +108,27 @@ internal static class KeyCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List keys, without their secrets.");
+        var command = new Command("list", "List keys, without their secrets.");
         command.Examples("oml key ls", "oml key ls --json");
         return command.Runs(async session =>
-            session.List(
-                await session.Client.Keys.ListAsync(session.Stopping),
-                ("id", key => key.Id),
-                ("name", key => key.Name),
-                ("roles", key => Roles(key)),
-                ("models", key => string.Join(", ", key.Models)),
-                ("created", key => TextFormat.Time(key.CreatedAt)),
-                ("expires", key => TextFormat.Time(key.ExpiresAt)),
-                ("revoked", key => TextFormat.Time(key.RevokedAt))
-            )
+            session.List(await session.Client.Keys.ListAsync(session.Stopping), Columns)
+        );
+    }
+
+    private static Command Show()
+    {
+        var command = new Command("show", "Show a key, without its secret.");
+        var id = Id(command);
+        command.Examples("oml key show 4f7k2m9x");
+        return command.Shows(
+            async session =>
+                (await session.Client.Keys.ListAsync(session.Stopping)).FirstOrDefault(key =>
+                    key.Id == session.Get(id)
+                )
+                ?? throw new NotFoundException(
+                    $"There is no key with the ID '{session.Get(id)}'. List them with 'oml key list'."
+                ),
+            (session, key) => session.Table([key], Columns)
         );
     }
 

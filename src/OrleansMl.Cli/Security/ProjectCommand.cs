@@ -63,7 +63,7 @@ internal static class ProjectCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List the projects that you may read.");
+        var command = new Command("list", "List the projects that you may read.");
         command.Examples("oml project ls");
         return command.Runs(async session =>
             session.List(
@@ -144,8 +144,8 @@ internal static class ProjectCommand
     private static Command Remove()
     {
         var command = new Command(
-            "rm",
-            "Delete an empty project that has no API keys, and purge its trash. With --force, move a project and all its resources to the trash."
+            "delete",
+            "Move a project without API keys to the trash. Unless it is empty, this needs --force."
         );
         var name = Name(command);
         command.Examples("oml project rm shop");

@@ -11,16 +11,16 @@ internal static class TokenCommand
             "Manage access tokens for .NET programs that connect to the cluster directly as Orleans clients."
         )
         {
-            Issue(),
+            Create(),
             Rotate(),
         }.Examples(
             "oml token issue --role predictor --model 'shop-*' --minutes 5",
             "oml token rotate-key"
         );
 
-    private static Command Issue()
+    private static Command Create()
     {
-        var command = new Command("issue", "Print a token.");
+        var command = new Command("create", "Issue a token and print it.");
         var roles = command.Option<AccessRole[]>(
             "--role",
             "A role to grant to the token. Default: all of the caller's roles. You can repeat this option."

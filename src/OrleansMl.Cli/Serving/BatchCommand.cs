@@ -7,7 +7,7 @@ internal static class BatchCommand
 {
     public static Command Build()
     {
-        var command = new Command("batch", "Score the rows of a dataset with a model.");
+        var command = new Command("create", "Score the rows of a dataset with a model.");
         var file = command.Argument<string>(
             "FILE",
             "A YAML or JSON file that defines the scoring job. Use '-' to read standard input."

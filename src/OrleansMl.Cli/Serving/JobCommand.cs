@@ -19,10 +19,11 @@ internal static class JobCommand
     public static Command Build() =>
         new Command(
             "job",
-            "Submit, list, show, watch and cancel scoring jobs, and download their results."
+            "Score datasets or large requests in the background, and download the results."
         )
         {
-            Submit(),
+            BatchCommand.Build(),
+            Predict(),
             List(),
             One.Shows(
                 "show",
@@ -49,21 +50,21 @@ internal static class JobCommand
                 },
                 (session, job) => session.Line(JobText.Line(job))
             ),
-            Result(),
+            Download(),
             RemoveCommand.For(
                 DeletionKinds.Job,
                 "Move a scoring job and its results to the trash. Its output dataset is kept.",
                 "oml job rm my-job"
             ),
         }.Examples(
-            "oml job submit fashion request.json",
+            "oml job create scoring.yaml --follow",
             "oml job watch JOB",
             "oml job result JOB response.json"
         );
 
-    private static Command Submit()
+    private static Command Predict()
     {
-        var command = new Command("submit", "Run a prediction request in the background.");
+        var command = new Command("predict", "Run a prediction request in the background.");
         var model = command.Argument<string>("MODEL", "The model, as name or name@reference.");
         var file = command.Argument<string>(
             "FILE",
@@ -85,7 +86,7 @@ internal static class JobCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List jobs, newest first.");
+        var command = new Command("list", "List jobs, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml job ls");
         return command.Lists(
@@ -100,9 +101,9 @@ internal static class JobCommand
         );
     }
 
-    private static Command Result()
+    private static Command Download()
     {
-        var command = new Command("result", "Download a job's result.");
+        var command = new Command("download", "Download a job's result.");
         var id = Id(command);
         var target = command.Argument<string>(
             "TARGET",

@@ -11,10 +11,10 @@ internal static class PipelineCommand
     public static Command Build() =>
         new Command(
             "pipeline",
-            "Save, check, list and show multi-model pipelines. Call a pipeline just like a model, with 'oml predict PIPELINE'."
+            "Manage multi-model pipelines. Call a pipeline just like a model, with 'oml predict PIPELINE'."
         )
         {
-            Save(),
+            Create(),
             Check(),
             List(),
             Show(),
@@ -29,10 +29,10 @@ internal static class PipelineCommand
             "oml predict fashion-cascade --images t10k-images-idx3-ubyte.gz --index 0"
         );
 
-    private static Command Save()
+    private static Command Create()
     {
         var command = new Command(
-            "save",
+            "create",
             "Validate a pipeline against its models and save it as the next version."
         );
         var pipeline = Name(command);
@@ -83,7 +83,7 @@ internal static class PipelineCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List pipelines, newest first.");
+        var command = new Command("list", "List pipelines, newest first.");
         command.Examples("oml pipeline ls");
         return command.Lists(
             session => session.Client.Pipelines.ListAsync(cancellationToken: session.Stopping),

@@ -14,7 +14,7 @@ internal static class ScheduleCommand
     public static Command Build() =>
         new Command("schedule", "Score datasets on a cron schedule.")
         {
-            Set(),
+            Create(),
             Check(),
             List(),
             One.Shows(
@@ -44,9 +44,9 @@ internal static class ScheduleCommand
             $"oml schedule run {Example}"
         );
 
-    private static Command Set()
+    private static Command Create()
     {
-        var command = new Command("set", "Create or replace a schedule.");
+        var command = new Command("create", "Create or replace a schedule.");
         var name = Name(command);
         var file = File(command);
         var expected = command.Option<long?>(
@@ -85,7 +85,7 @@ internal static class ScheduleCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List schedules, newest first.");
+        var command = new Command("list", "List schedules, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml schedule ls");
         return command.Lists(
@@ -139,7 +139,10 @@ internal static class ScheduleCommand
 
     private static Command Delete()
     {
-        var command = new Command("rm", "Delete a schedule; its active jobs continue.");
+        var command = new Command(
+            "delete",
+            "Move a schedule to the trash; its active jobs continue."
+        );
         var name = Name(command);
         command.Examples($"oml schedule rm {Example}");
         return command.Deletes(

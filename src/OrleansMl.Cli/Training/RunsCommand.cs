@@ -16,7 +16,7 @@ internal static class RunsCommand
     );
 
     public static Command Build() =>
-        new Command("runs", "List, show, watch, cancel, resume, compare and export runs.")
+        new Command("run", "Start, watch, compare and export training runs.")
         {
             List(),
             One.Shows(
@@ -25,6 +25,7 @@ internal static class RunsCommand
                 (session, run) => session.Client.Runs.GetAsync(Id(run), session.Stopping),
                 RunText.Show
             ),
+            TrainCommand.Build("oml run", "create"),
             One.Runs(
                 "watch",
                 "Watch a run until it ends. Exit with code 1 if the run does not succeed. With --json, print one event per line.",
@@ -65,7 +66,7 @@ internal static class RunsCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List runs, newest first.");
+        var command = new Command("list", "List runs, newest first.");
         var status = command.Option<TrainingRunPhase[]>(
             "--status",
             "List only runs with this status. Repeat this option to include several statuses."

@@ -5,10 +5,13 @@ namespace OrleansMl.Cli.Training;
 
 internal static class TrainCommand
 {
-    public static Command Build()
+    /// <summary>Builds the shortcut <c>oml train</c>.</summary>
+    public static Command Build() => Build("oml", "train");
+
+    public static Command Build(string parent, string name)
     {
         var command = new Command(
-            "train",
+            name,
             "Submit a training run. This command can also validate or generate a training configuration."
         );
         var config = command.Argument<string?>(
@@ -49,13 +52,14 @@ internal static class TrainCommand
             "--target COLUMN",
             "A column to predict. Applies only with --template. You can repeat this option."
         );
+        var line = $"{parent} {name}";
         command.Examples(
-            "oml train --template iris --target species > iris.yaml",
-            "oml train iris.yaml --check",
-            "oml train iris.yaml --follow",
-            "oml train iris.yaml --sanity",
-            "oml train churn.yaml --run-id churn-2026-03 --json",
-            "sed 's/seed: 1/seed: 2/' churn.yaml | oml train -"
+            $"{line} --template iris --target species > iris.yaml",
+            $"{line} iris.yaml --check",
+            $"{line} iris.yaml --follow",
+            $"{line} iris.yaml --sanity",
+            $"{line} churn.yaml --run-id churn-2026-03 --json",
+            $"sed 's/seed: 1/seed: 2/' churn.yaml | {line} -"
         );
         command.Validates(result =>
         {

@@ -20,8 +20,8 @@ internal static class WorkCommand
 
     public static Command Build() =>
         new Command(
-            "work",
-            "List, show, watch, submit, cancel and resume background tasks such as imports, and download their files."
+            "task",
+            "Manage background tasks, such as imports, promotions and scripts, and download their files."
         )
         {
             List(),
@@ -42,7 +42,7 @@ internal static class WorkCommand
                 (session, work) =>
                     WithHintAsync(WorkFollower.FollowAsync(session, work), "watch", work)
             ),
-            Submit(),
+            Create(),
             One.Shows(
                 "cancel",
                 "Cancel a task.",
@@ -73,7 +73,7 @@ internal static class WorkCommand
                 PrintStatus
             ),
             LogsCommand.Build(),
-            Get(),
+            Download(),
             RemoveCommand.For(
                 DeletionKinds.Task,
                 "Move a task, such as a search, to the trash with its trials and steps.",
@@ -99,7 +99,7 @@ internal static class WorkCommand
 
     private static Command List()
     {
-        var command = new Command("ls", "List tasks, newest first.");
+        var command = new Command("list", "List tasks, newest first.");
         var status = command.Option<WorkPhase[]>(
             "--status",
             "List only tasks with this status. You can repeat this option."
@@ -122,13 +122,13 @@ internal static class WorkCommand
         );
     }
 
-    private static Command Submit()
+    private static Command Create()
     {
-        var command = new Command(
-            "submit",
-            "Submit a custom task. The C# class that implements this kind of task must be registered on your silos."
+        var command = new Command("create", "Start a task of any kind from a YAML or JSON file.");
+        var kind = command.Argument<string>(
+            "KIND",
+            "The kind of task, such as promote, validate or a custom kind that your silos register."
         );
-        var kind = command.Argument<string>("KIND", "The kind of task.");
         var file = command.Argument<string>(
             "FILE",
             "The task's input, YAML or JSON; '-' reads standard input."
@@ -163,7 +163,7 @@ internal static class WorkCommand
             "--again",
             "Run the task even if an identical one has already run."
         );
-        command.Examples("oml work submit KIND work.yaml --priority 10 --follow");
+        command.Examples("oml task create promote promote.yaml --priority 10 --follow");
         return command.Runs(async session =>
         {
             var work = await session.Client.Work.SubmitAsync(
@@ -184,9 +184,9 @@ internal static class WorkCommand
         });
     }
 
-    private static Command Get()
+    private static Command Download()
     {
-        var command = new Command("get", "Download a file that a task produced.");
+        var command = new Command("download", "Download a file that a task produced.");
         var id = Id(command);
         var file = command.Argument<string>("FILE", "The name of the task's file.");
         var target = command.Argument<string>("TARGET", "The destination path.");
@@ -208,5 +208,5 @@ internal static class WorkCommand
         session.Line(WorkText.Line(work));
 
     private static Argument<string> Id(Command command) =>
-        command.Argument<string>("WORK", "The task's ID.");
+        command.Argument<string>("TASK", "The task's ID.");
 }

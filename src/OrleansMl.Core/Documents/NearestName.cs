@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Documents;
 
 /// <summary>Suggests corrections for mistyped names.</summary>
-internal static class NearestName
+public static class NearestName
 {
     /// <summary>
     /// Returns the name with the smallest edit distance (an adjacent swap counts as one), or null if that distance exceeds both 2 and a third

@@ -20,7 +20,7 @@ internal static class UnrunBlocks
         ("docs/operations/gpu.md", "", Infrastructure),
         ("docs/operations/kubernetes.md", "", Infrastructure),
         ("docs/guides/deployment/import-pretrained.md", "oml ", "Needs a downloaded model."),
-        ("docs/guides/federated/simulation.md", "fl simulate", Download),
+        ("docs/guides/federated/simulation.md", "federated-job simulate", Download),
         ("docs/tutorials/flight-delays.md", "Rscript", Download),
         ("docs/guides/clients/dotnet.md", "", App),
         ("docs/guides/federated/dotnet-device.md", "dotnet new", App),

@@ -11,7 +11,7 @@ class DeletionCalls:
     def delete(
         self, kind: str, name: str, *, dry_run: bool = False, force: bool = False, purge: bool = False
     ) -> Deletion:
-        """Moves a resource to the trash, for example `delete("model", "churn@3")`. The kinds are those of `oml rm`.
+        """Moves a resource to the trash, for example `delete("model", "churn@3")`. The kinds are the nouns of `oml`.
 
         A resource in use raises `ConflictError` unless `force` is set. `purge` deletes it permanently.
         """
