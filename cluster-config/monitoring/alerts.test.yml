@@ -81,7 +81,7 @@ tests:
           - exp_labels: { instance: a, phase: Failed, severity: warning }
             exp_annotations:
               summary: 'A training run failed and will not be retried.'
-              action: 'Find the run with oml runs ls --status failed. oml runs show RUN shows each attempt''s error, and oml runs resume RUN resumes it from its latest checkpoint.'
+              action: 'Find the run with oml run list --status failed. oml run show RUN shows each attempt''s error, and oml run resume RUN resumes it from its latest checkpoint.'
       - eval_time: 32m
         alertname: ModelDoesNotLoad
         exp_alerts: []

@@ -67,13 +67,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A training run failed and will not be retried.'
-          action: 'Find the run with oml runs ls --status failed. oml runs show RUN shows each attempt''s error, and oml runs resume RUN resumes it from its latest checkpoint.'
+          action: 'Find the run with oml run list --status failed. oml run show RUN shows each attempt''s error, and oml run resume RUN resumes it from its latest checkpoint.'
       - alert: TrainingWorkersDie
         expr: sum by (outcome) (increase(oml_training_attempts_total{outcome=~"Crashed|OutOfMemory|Hung"}[1h])) > 2
         labels: { severity: warning }
         annotations:
           summary: 'Training workers terminated abnormally {{ $value | humanize }} times in the last hour: {{ $labels.outcome }}.'
-          action: 'For OutOfMemory, raise Workers:MemoryLimitBytes or train on a silo with more memory. Otherwise, see the worker''s last output with oml runs show RUN.'
+          action: 'For OutOfMemory, raise Workers:MemoryLimitBytes or train on a silo with more memory. Otherwise, see the worker''s last output with oml run show RUN.'
       - alert: SlotUnavailable
         expr: max by (silo, slot) (oml_slot_unavailable) == 1
         for: 2m
@@ -86,7 +86,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'At least {{ $value }} training runs have been in the queue throughout the last 30 minutes.'
-          action: 'Check the slots with oml status. If none is free, add training silos; otherwise, oml runs show RUN says why no slot can take the run.'
+          action: 'Check the slots with oml status. If none is free, add training silos; otherwise, oml run show RUN says why no slot can take the run.'
 
   - name: orleansml-silos
     rules:

@@ -19,7 +19,7 @@ oml dataset import banking77 "$work/banking77.csv" --split-by split
 oml model import minilm "$encoder"
 
 for trained in head lora; do
-    oml fl simulate "$here/simulate-$trained.yaml"
-    oml fl show "banking77-$trained"
+    oml federated-job simulate "$here/simulate-$trained.yaml"
+    oml federated-job show "banking77-$trained"
     oml train "$here/central-$trained.yaml" --follow
 done

@@ -1,5 +1,5 @@
 # Trains a model, computes its full report, and promotes it only if it withstands attacks and keeps its training rows private.
-#   oml flow set checked-parcels examples/deployment/parcels-report-flow.yaml
+#   oml flow create checked-parcels examples/deployment/parcels-report-flow.yaml
 #   oml flow run checked-parcels
 steps:
   train:

@@ -1,5 +1,5 @@
 # Serves the imported encoder and the model trained on its outputs under one name. Save it with:
-# oml pipeline save fashion-encoded examples/images/encoder-pipeline.yaml
+# oml pipeline create fashion-encoded examples/images/encoder-pipeline.yaml
 description: An imported encoder, then a model trained on its outputs.
 steps:
   - { name: encoder, model: fashion@champion }

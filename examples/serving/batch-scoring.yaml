@@ -1,5 +1,5 @@
 # Scores a dataset's test split with the model's champion, and writes the results as a version of another dataset.
-# Run it with: oml batch examples/serving/batch-scoring.yaml --follow
+# Run it with: oml job create examples/serving/batch-scoring.yaml --follow
 model: fashion@champion
 dataset: fashion@latest
 split: test

@@ -1,6 +1,6 @@
 # The model "churn" scores each event of the topic "purchases" and publishes the predictions to the topic "churn-scores".
 #   oml topic create purchases && oml topic create churn-scores
-#   oml subscription set purchases churn-scores examples/serving/events-subscription.yaml
+#   oml subscription create purchases churn-scores examples/serving/events-subscription.yaml
 model: churn
 version: champion
 output: churn-scores

@@ -1,5 +1,5 @@
 # A cascade over three versions of one model: the cheapest handles most images, and only those with low confidence
-# are passed on. Save it with: oml pipeline save fashion-cascade examples/serving/pipeline-cascade.yaml
+# are passed on. Save it with: oml pipeline create fashion-cascade examples/serving/pipeline-cascade.yaml
 description: The cheap network first; images with low confidence are passed to the better ones.
 steps:
   - name: answer

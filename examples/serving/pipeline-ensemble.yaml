@@ -1,5 +1,5 @@
 # An ensemble: three networks run side by side; their probabilities are averaged, the best one counting double, and their
-# labels are voted on. Save it with: oml pipeline save fashion-ensemble examples/serving/pipeline-ensemble.yaml
+# labels are voted on. Save it with: oml pipeline create fashion-ensemble examples/serving/pipeline-ensemble.yaml
 description: Average and vote of three networks, and whether they are sure enough to act on.
 steps:
   - { name: one, model: fashion@cheap }

@@ -1,4 +1,4 @@
-# Trains on the probabilistic labels that "oml label apply spam" writes.
+# Trains on the probabilistic labels that "oml labeling apply spam" writes.
 model: spam-filter
 dataset: spam-labeled
 input_features: [{ name: text, type: text }]

@@ -1,4 +1,4 @@
-# Hyperparameter search for trees that predict late parcels. Import examples/parcels.csv as parcels; then: oml search start examples/tables/search.yaml
+# Hyperparameter search for trees that predict late parcels. Import examples/parcels.csv as parcels; then: oml search create examples/tables/search.yaml
 budget: 30s
 trials: 12
 optimize: [roc_auc]

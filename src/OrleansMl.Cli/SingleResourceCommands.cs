@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli;
 
-/// <summary>Builds commands that act on a single resource, such as <c>oml runs show RUN</c>.</summary>
+/// <summary>Builds commands that act on a single resource, such as <c>oml run show RUN</c>.</summary>
 /// <param name="group">The parent command, as typed.</param>
 /// <param name="argument">Adds the argument that identifies the resource.</param>
 /// <param name="example">A name or id for the examples.</param>

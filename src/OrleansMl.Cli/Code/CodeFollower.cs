@@ -25,7 +25,7 @@ internal static class CodeFollower
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
             session.Note(
-                $"Task {id} continues. Follow it with 'oml work logs {id} --follow', or stop it with 'oml work cancel {id}'."
+                $"Task {id} continues. Follow it with 'oml task logs {id} --follow', or stop it with 'oml task cancel {id}'."
             );
             throw;
         }

@@ -46,7 +46,7 @@ internal sealed class CodeRunArguments(Command command)
         "Number of retries if the code fails."
     );
     private readonly Option<string?> _id = command.Option<string?>(
-        "--work-id ID",
+        "--task-id ID",
         "The task's ID. To run in a project, prefix the ID with the project's name, as in shop.report-1. Default: a new ID."
     );
     private readonly Option<int> _priority = command.Option<int>(

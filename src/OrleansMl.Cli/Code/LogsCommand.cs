@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace OrleansMl.Cli.Code;
 
-/// <summary><c>oml work logs</c>.</summary>
+/// <summary><c>oml task logs</c>.</summary>
 internal static class LogsCommand
 {
     public static Command Build()
@@ -13,7 +13,7 @@ internal static class LogsCommand
             "--follow",
             "Stream the output until the task ends, then exit with the task's exit code."
         );
-        command.Examples("oml work logs WORK --follow");
+        command.Examples("oml task logs TASK --follow");
         return command.Runs(async session =>
         {
             if (session.Get(follow))

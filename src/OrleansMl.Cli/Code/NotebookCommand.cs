@@ -55,7 +55,7 @@ internal static class NotebookCommand
             var (file, folder) = (session.Get(output), session.Get(outputs));
             if (session.Get(shared.Detach) && (file ?? folder) is not null)
                 throw new InvalidInputException(
-                    "--output and --output-dir cannot be combined with --detach. Download the files later with 'oml work get'."
+                    "--output and --output-dir cannot be combined with --detach. Download the files later with 'oml task download'."
                 );
             if (file is not null)
                 RequireFolderOf(file);

@@ -45,7 +45,7 @@ internal static class ScriptCommand
             RequireSeparator(session, scriptArguments);
             if (session.Get(shared.Detach) && session.Get(outputs) is not null)
                 throw new InvalidInputException(
-                    "--output-dir cannot be combined with --detach. Download the files later with 'oml work get'."
+                    "--output-dir cannot be combined with --detach. Download the files later with 'oml task download'."
                 );
 
             var options = new ScriptOptions(shared.Read(session, []))

@@ -20,14 +20,14 @@ internal static class ConnectionCommand
             List(),
             Show(),
             Test(),
-        }.Examples("oml connection ls", "oml connection test warehouse");
+        }.Examples("oml connection list", "oml connection test warehouse");
 
     private static Command List() =>
         new Command(
             "list",
             "List your projects' connections. An administrator defines them in the silos' configuration (OrleansMl:Sources)."
         )
-            .Examples("oml connection ls")
+            .Examples("oml connection list")
             .Runs(async session =>
                 session.List(
                     await session.Client.Datasets.ListConnectionsAsync(session.Stopping),

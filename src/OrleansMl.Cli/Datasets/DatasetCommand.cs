@@ -26,7 +26,7 @@ internal static class DatasetCommand
             Remove(),
         }.Examples(
             "oml dataset import fashion *-ubyte.gz",
-            "oml dataset ls",
+            "oml dataset list",
             "oml dataset show fashion"
         );
 
@@ -34,7 +34,7 @@ internal static class DatasetCommand
     {
         var command = new Command("list", "List datasets, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 100);
-        command.Examples("oml dataset ls", "oml dataset ls --json");
+        command.Examples("oml dataset list", "oml dataset list --json");
         return command.Lists(
             session => session.Client.Datasets.ListAsync(session.Get(limit), session.Stopping),
             ("dataset", d => $"{d.Name}@{d.LatestVersion}"),

@@ -82,7 +82,7 @@ internal static class ScreenCommand
             cancellationToken: session.Stopping
         );
         if (work.Phase is not WorkPhase.Succeeded && !session.Json)
-            session.Note($"screening as task {work.Id}; stop it with: oml work cancel {work.Id}");
+            session.Note($"screening as task {work.Id}; stop it with: oml task cancel {work.Id}");
 
         var shownTenths = 0L;
         await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))

@@ -37,7 +37,7 @@ internal sealed class SourceFlags(Command command, bool hasCursor)
     public Option<string?> Connection { get; } =
         command.Option<string?>(
             "--connection NAME",
-            "The database or bucket to read from. See 'oml connection ls'."
+            "The database or bucket to read from. See 'oml connection list'."
         );
 
     /// <summary>Returns null if no option is given. Without a connection, the options modify the source that <paramref name="getLast"/> returns.</summary>
@@ -62,7 +62,7 @@ internal sealed class SourceFlags(Command command, bool hasCursor)
 
         if (getLast is null || await getLast() is not { } last)
             throw new InvalidInputException(
-                "A query, prefix or cursor requires --connection. See 'oml connection ls'."
+                "A query, prefix or cursor requires --connection. See 'oml connection list'."
             );
 
         return last with

@@ -28,7 +28,7 @@ internal static class RetentionCommand
             Pin(),
             Unpin(),
         }.Examples(
-            "oml retention set model churn --keep-last 10",
+            "oml retention create model churn --keep-last 10",
             "oml retention pin model churn@3"
         );
 
@@ -48,7 +48,7 @@ internal static class RetentionCommand
             "--purge",
             "Delete permanently, instead of moving to the trash."
         );
-        command.Examples("oml retention set project default --keep-last 10 --keep-days 30");
+        command.Examples("oml retention create project default --keep-last 10 --keep-days 30");
         return command.Shows(
             session =>
                 session.Client.Deletion.SetRetentionAsync(
@@ -67,7 +67,7 @@ internal static class RetentionCommand
 
     private static Command List() =>
         new Command("list", "List the retention policies and pins.")
-            .Examples("oml retention ls")
+            .Examples("oml retention list")
             .Runs(async session =>
                 session.List(
                     await session.Client.Deletion.ListRetentionAsync(session.Stopping),
@@ -86,7 +86,7 @@ internal static class RetentionCommand
             "Remove a retention policy. A name then follows its project's policy."
         );
         var scope = command.Resource(Scopes);
-        command.Examples("oml retention unset model churn");
+        command.Examples("oml retention delete model churn");
         return command.Runs(async session =>
         {
             await RequireSettingAsync(session, scope(session), isPin: false);
@@ -160,7 +160,7 @@ internal static class RetentionCommand
             )
         )
             throw new NotFoundException(
-                $"The {resource} has no {(isPin ? "pin" : "retention policy")}. List them with 'oml retention ls'."
+                $"The {resource} has no {(isPin ? "pin" : "retention policy")}. List them with 'oml retention list'."
             );
     }
 

@@ -13,11 +13,11 @@ internal static class TrashCommand
             List(),
             Restore(),
             Purge(),
-        }.Examples("oml trash ls", "oml trash restore model churn@3");
+        }.Examples("oml trash list", "oml trash restore model churn@3");
 
     private static Command List() =>
         new Command("list", "List the trash, newest first.")
-            .Examples("oml trash ls")
+            .Examples("oml trash list")
             .Runs(async session =>
                 session.List(
                     await session.Client.Deletion.ListTrashAsync(session.Stopping),
@@ -51,7 +51,7 @@ internal static class TrashCommand
             "Permanently delete a resource that is in the trash, and free its storage."
         );
         var resource = command.Resource(DeletionKinds.All, ArgumentArity.ZeroOrOne);
-        var all = command.Option<bool>("--all", "Purge everything that 'oml trash ls' lists.");
+        var all = command.Option<bool>("--all", "Purge everything that 'oml trash list' lists.");
         command.Examples("oml trash purge model churn@3", "oml trash purge --all");
         return command.Shows(
             session =>

@@ -9,7 +9,7 @@ namespace OrleansMl.Cli.Erasure;
 /// <summary><c>oml erasure</c>.</summary>
 internal static class ErasureCommand
 {
-    private const string Example = "oml erasure run --column customer_id C-204817";
+    private const string Example = "oml erasure create --column customer_id C-204817";
 
     public static Command Build() =>
         new Command(
@@ -32,7 +32,7 @@ internal static class ErasureCommand
             "Permanently erase the rows with some identifiers, and everything that holds them."
         ).Examples(
             $"{Example} --dry-run",
-            "oml erasure run --column email --file requests.txt --project shop"
+            "oml erasure create --column email --file requests.txt --project shop"
         );
         var values = command.Argument<string[]>(
             "VALUE",
@@ -137,7 +137,7 @@ internal static class ErasureCommand
 
     private static Command List() =>
         new Command("list", "List the erasures whose values are suppressed, oldest first.")
-            .Examples("oml erasure ls")
+            .Examples("oml erasure list")
             .Runs(async session =>
             {
                 var records = await session.Client.Erasures.ListAsync(session.Stopping);

@@ -13,7 +13,7 @@ internal static class ErasureText
         );
         if (receipt.FinishedAt is null)
         {
-            session.Line($"not finished; see: oml work show {receipt.Id}");
+            session.Line($"not finished; see: oml task show {receipt.Id}");
             return;
         }
 

@@ -28,7 +28,7 @@ internal static class SubscriptionCommand
             Seek(),
             Delete(),
         }.Examples(
-            "oml subscription set clicks score examples/serving/events-subscription.yaml",
+            "oml subscription create clicks score examples/serving/events-subscription.yaml",
             "oml subscription show clicks score",
             "oml subscription seek clicks score 2026-03-01T00:00:00Z --recompute"
         );

@@ -44,7 +44,7 @@ internal static class TopicCommand
     private static Command List()
     {
         var command = new Command("list", "List topics.");
-        command.Examples("oml topic ls");
+        command.Examples("oml topic list");
         return command.Runs(async session =>
             session.List(await session.Client.Topics.ListAsync(session.Stopping), Columns)
         );
@@ -101,7 +101,7 @@ internal static class TopicCommand
     {
         var command = new Command("delete", "Move a topic and its events to the trash.");
         var topic = Topic(command);
-        command.Examples("oml topic rm clicks");
+        command.Examples("oml topic delete clicks");
         return command.Deletes(
             DeletionKinds.Topic,
             topic,

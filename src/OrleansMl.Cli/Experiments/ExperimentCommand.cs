@@ -19,13 +19,13 @@ internal static class ExperimentCommand
             RemoveCommand.For(
                 DeletionKinds.Experiment,
                 "Move an experiment to the trash, with its tracked runs and logged models.",
-                "oml experiment rm churn"
+                "oml experiment delete churn"
             ),
-        }.Examples("oml experiment ls", "oml experiment show churn");
+        }.Examples("oml experiment list", "oml experiment show churn");
 
     private static Command List() =>
         new Command("list", "List experiments, newest first.")
-            .Examples("oml experiment ls")
+            .Examples("oml experiment list")
             .Lists(
                 session => session.Client.Experiments.ListAsync(session.Stopping),
                 ("experiment", experiment => RunTableText.Printable(experiment.Name)),

@@ -44,7 +44,7 @@ internal static class RunTableText
         foreach (var column in columns)
             cells.Add((column, run => Shorten(Cell(run, column))));
 
-        // A name that occurs once is enough for 'oml experiment compare'.
+        // A name that occurs once is enough for 'oml tracked-run compare'.
         if (table.Runs.DistinctBy(run => run.Name).Count() < table.Runs.Count)
             cells.Add(("id", run => run.Id));
         session.Table(table.Runs, [.. cells]);

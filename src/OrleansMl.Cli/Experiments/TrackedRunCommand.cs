@@ -68,8 +68,8 @@ internal static class TrackedRunCommand
                 );
         });
         command.Examples(
-            "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
-            "oml experiment runs churn --filter \"tags.oml.kind = 'trial'\" --csv trials.csv"
+            "oml tracked-run list churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
+            "oml tracked-run list churn --filter \"tags.oml.kind = 'trial'\" --csv trials.csv"
         );
 
         return command.Runs(async session =>

@@ -12,7 +12,7 @@ internal static class FeatureCommand
 {
     private const string Example = "carriers";
 
-    private static readonly SingleResourceCommands One = new("oml feature", Name, Example);
+    private static readonly SingleResourceCommands One = new("oml feature-view", Name, Example);
 
     public static Command Build() =>
         new Command(
@@ -33,9 +33,9 @@ internal static class FeatureCommand
             Publish(),
             Delete(),
         }.Examples(
-            $"oml feature save {Example} examples/features/carriers.yaml",
-            $"oml feature read {Example} carrier=Kite",
-            "oml feature ls late"
+            $"oml feature-view create {Example} examples/features/carriers.yaml",
+            $"oml feature-view read {Example} carrier=Kite",
+            "oml feature-view list late"
         );
 
     private static Command Create()
@@ -46,7 +46,7 @@ internal static class FeatureCommand
             "FILE",
             "A YAML or JSON file that defines the view. Use '-' to read standard input."
         );
-        command.Examples($"oml feature save {Example} examples/features/carriers.yaml");
+        command.Examples($"oml feature-view create {Example} examples/features/carriers.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Features.SaveAsync(
@@ -67,7 +67,7 @@ internal static class FeatureCommand
             arity: ArgumentArity.ZeroOrMore
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml feature ls", "oml feature ls late");
+        command.Examples("oml feature-view list", "oml feature-view list late");
         return command.Lists(
             session =>
                 session.Client.Features.ListAsync(
@@ -103,7 +103,7 @@ internal static class FeatureCommand
             "--at TIME",
             "Read the feature values as they were at this time. A time without a UTC offset is read as UTC. Default: now."
         );
-        command.Examples($"oml feature read {Example} carrier=Kite");
+        command.Examples($"oml feature-view read {Example} carrier=Kite");
         return command.Shows(
             session =>
                 session.Client.Features.ReadAsync(
@@ -149,7 +149,7 @@ internal static class FeatureCommand
             "The views. Default: all.",
             arity: ArgumentArity.ZeroOrMore
         );
-        command.Examples($"oml feature publish {Example}");
+        command.Examples($"oml feature-view publish {Example}");
         return command.Runs(async session =>
         {
             var work = await session.Client.Work.SubmitAsync(
@@ -165,7 +165,7 @@ internal static class FeatureCommand
     {
         var command = new Command("delete", "Move an unused feature view to the trash.");
         var name = Name(command);
-        command.Examples($"oml feature rm {Example}");
+        command.Examples($"oml feature-view delete {Example}");
         return command.Deletes(
             DeletionKinds.FeatureView,
             name,

@@ -44,7 +44,7 @@ internal static class FeatureText
             session.Line($"note: {note.Text}");
         if (view.Source.StartsWith("topic ", StringComparison.Ordinal))
             session.Line(
-                $"counts and notes exclude events received since this snapshot; to update them, run 'oml feature publish {view.Name}'"
+                $"counts and notes exclude events received since this snapshot; to update them, run 'oml feature-view publish {view.Name}'"
             );
         if (published.StaleSince is { } since)
             session.Line($"stale since {TextFormat.Time(since)}: no new data has arrived");

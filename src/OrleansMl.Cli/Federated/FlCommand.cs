@@ -10,7 +10,11 @@ namespace OrleansMl.Cli.Federated;
 
 internal static class FlCommand
 {
-    private static readonly SingleResourceCommands One = new("oml fl", Job, "fashion-phones");
+    private static readonly SingleResourceCommands One = new(
+        "oml federated-job",
+        Job,
+        "fashion-phones"
+    );
 
     public static Command Build() =>
         new Command("federated-job", "Manage federated learning jobs, which train on devices.")
@@ -63,19 +67,19 @@ internal static class FlCommand
             RemoveCommand.For(
                 DeletionKinds.FederatedJob,
                 "Move a federated job to the trash. Its model versions are kept.",
-                "oml fl rm my-job"
+                "oml federated-job delete my-job"
             ),
         }.Examples(
-            "oml fl submit examples/federated/federated-fashion.yaml --follow",
-            "oml fl watch fashion-phones",
-            "oml fl rounds fashion-phones --json"
+            "oml federated-job create examples/federated/federated-fashion.yaml --follow",
+            "oml federated-job watch fashion-phones",
+            "oml federated-job rounds fashion-phones --json"
         );
 
     private static Command List()
     {
         var command = new Command("list", "List federated jobs, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml fl ls", "oml fl ls --json");
+        command.Examples("oml federated-job list", "oml federated-job list --json");
         return command.Lists(
             session => session.Client.Federated.ListAsync(session.Get(limit), session.Stopping),
             ("job", j => j.Name),
@@ -97,7 +101,7 @@ internal static class FlCommand
             otherwise: 100
         );
         var job = Job(command);
-        command.Examples("oml fl rounds fashion-phones --from 100");
+        command.Examples("oml federated-job rounds fashion-phones --from 100");
         return command.Shows(
             session =>
                 session.Client.Federated.GetRoundsAsync(

@@ -28,7 +28,7 @@ internal static class FlFollower
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             session.Note(
-                $"the job continues; watch it with 'oml fl watch {job}' or stop it with 'oml fl cancel {job}'"
+                $"the job continues; watch it with 'oml federated-job watch {job}' or stop it with 'oml federated-job cancel {job}'"
             );
             return ExitCodes.Interrupted;
         }

@@ -20,8 +20,8 @@ internal static class FlSubmitCommand
         );
         follow.Aliases.Add("-f");
         command.Examples(
-            "oml fl submit examples/federated/federated-fashion.yaml --follow",
-            "sed 's/rounds: 50/rounds: 5/' phones.yaml | oml fl submit -"
+            "oml federated-job create examples/federated/federated-fashion.yaml --follow",
+            "sed 's/rounds: 50/rounds: 5/' phones.yaml | oml federated-job create -"
         );
         return command.Runs(async session =>
         {
@@ -41,7 +41,7 @@ internal static class FlSubmitCommand
                 () =>
                 {
                     session.Line($"{FlCommand.Status(job)}, for model {job.Spec.Model.RegisterAs}");
-                    session.Line($"watch it with: oml fl watch {job.Spec.Name}");
+                    session.Line($"watch it with: oml federated-job watch {job.Spec.Name}");
                 }
             );
             return ExitCodes.Done;

@@ -60,7 +60,7 @@ internal static class FlowCommand
             Watch(),
             Delete(),
         }.Examples(
-            $"oml flow set {Example} examples/flow.yaml",
+            $"oml flow create {Example} examples/flow.yaml",
             $"oml flow run {Example}",
             $"oml flow next {Example}"
         );
@@ -74,7 +74,7 @@ internal static class FlowCommand
             "--expected REVISION",
             "Save the flow only if the stored flow is still at this revision. The value 0 means that the flow must not exist yet."
         );
-        command.Examples($"oml flow set {Example} examples/flow.yaml");
+        command.Examples($"oml flow create {Example} examples/flow.yaml");
         return command.Shows(
             async session =>
             {
@@ -188,7 +188,7 @@ internal static class FlowCommand
     {
         var command = new Command("list", "List flows, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml flow ls");
+        command.Examples("oml flow list");
         return command.Lists(
             session => session.Client.Flows.ListAsync(session.Get(limit), session.Stopping),
             ("flow", f => f.Name),
@@ -350,7 +350,7 @@ internal static class FlowCommand
     {
         var command = new Command("delete", "Move a flow to the trash; its active runs continue.");
         var name = Name(command);
-        command.Examples($"oml flow rm {Example}");
+        command.Examples($"oml flow delete {Example}");
         return command.Deletes(
             DeletionKinds.Flow,
             name,

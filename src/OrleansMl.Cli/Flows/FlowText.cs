@@ -26,7 +26,7 @@ internal static class FlowText
             );
         if (flow.Firings.Any(firing => firing.Job is not null))
             session.Line(
-                "to see a run's steps, and whether it promoted a model: oml work show RUN"
+                "to see a run's steps, and whether it promoted a model: oml task show RUN"
             );
     }
 

@@ -6,12 +6,12 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Labeling;
 
-/// <summary><c>oml label</c>.</summary>
+/// <summary><c>oml labeling</c>.</summary>
 internal static class LabelCommand
 {
     private const string Example = "spam";
 
-    private static readonly SingleResourceCommands One = new("oml label", Name, Example);
+    private static readonly SingleResourceCommands One = new("oml labeling", Name, Example);
 
     public static Command Build()
     {
@@ -33,9 +33,9 @@ internal static class LabelCommand
             command.Add(subcommand);
 
         return command.Examples(
-            $"oml label save {Example} labeling.yaml",
-            $"oml label analyze {Example}",
-            $"oml label apply {Example}"
+            $"oml labeling create {Example} labeling.yaml",
+            $"oml labeling analyze {Example}",
+            $"oml labeling apply {Example}"
         );
     }
 
@@ -50,7 +50,7 @@ internal static class LabelCommand
             "FILE",
             "A YAML or JSON file that defines the classes and labeling functions. Use '-' to read standard input."
         );
-        command.Examples($"oml label save {Example} labeling.yaml");
+        command.Examples($"oml labeling create {Example} labeling.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Labelings.SaveAsync(
@@ -71,7 +71,7 @@ internal static class LabelCommand
             arity: ArgumentArity.ZeroOrMore
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml label ls", "oml label ls link");
+        command.Examples("oml labeling list", "oml labeling list link");
         return command.Lists(
             session =>
                 session.Client.Labelings.ListAsync(
@@ -120,8 +120,8 @@ internal static class LabelCommand
             "Show example rows only for this function."
         );
         command.Examples(
-            $"oml label analyze {Example}",
-            $"oml label analyze {Example} --function has_link --examples 20"
+            $"oml labeling analyze {Example}",
+            $"oml labeling analyze {Example} --function has_link --examples 20"
         );
         return command.Shows(
             session =>
@@ -148,7 +148,7 @@ internal static class LabelCommand
         );
         var name = Name(command);
         var dataset = Dataset(command);
-        command.Examples($"oml label apply {Example}");
+        command.Examples($"oml labeling apply {Example}");
         return command.Shows(
             session =>
                 WaitAsync(
@@ -171,7 +171,7 @@ internal static class LabelCommand
             "Move a labeling definition and its manual labels to the trash. Labeled datasets are kept."
         );
         var name = Name(command);
-        command.Examples($"oml label rm {Example}");
+        command.Examples($"oml labeling delete {Example}");
         return command.Deletes(
             DeletionKinds.Labeling,
             name,

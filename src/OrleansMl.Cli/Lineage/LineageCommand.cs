@@ -27,9 +27,9 @@ internal static class LineageCommand
             "Show what was derived from the given item. Without this option, the command shows the item's upstream sources."
         );
         command.Examples(
-            "oml lineage fashion@7",
-            "oml lineage data fashion@3",
-            "oml lineage --from data fashion@3"
+            "oml lineage show fashion@7",
+            "oml lineage show dataset fashion@3",
+            "oml lineage show --from dataset fashion@3"
         );
         return command.Runs(async session =>
         {

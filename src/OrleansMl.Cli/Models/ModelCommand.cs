@@ -45,7 +45,7 @@ internal static class ModelCommand
             RemoveCommand.For(
                 DeletionKinds.Model,
                 "Move a model or one of its versions to the trash, with its training runs and reports.",
-                "oml model rm churn@3 --dry-run"
+                "oml model delete churn@3 --dry-run"
             ),
         }.Examples(
             "oml model show fashion",
@@ -62,7 +62,7 @@ internal static class ModelCommand
             arity: ArgumentArity.ZeroOrOne
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 100);
-        command.Examples("oml model ls", "oml model ls fashion");
+        command.Examples("oml model list", "oml model list fashion");
         return command.Runs(session =>
             session.Get(model) is { } name
                 ? session.ListAsync(

@@ -83,11 +83,11 @@ internal static class ModelHistoryCommand
         var datasets = history.Versions.Select(version => version.Dataset?.Name).OfType<string>();
         if (datasets.Distinct().Skip(1).Any())
             session.Note(
-                "note: Versions from different datasets were scored on different test rows, so their scores are not comparable. To compare them, run oml evaluate on one dataset."
+                "note: Versions from different datasets were scored on different test rows, so their scores are not comparable. To compare them, run oml model evaluate on one dataset."
             );
         if (history.Versions.Any(version => version.IsScoredOnEvents))
             session.Note(
-                "note: Scores marked (events) come from online learning and were not measured on the test rows. To get comparable scores for those versions, run oml evaluate."
+                "note: Scores marked (events) come from online learning and were not measured on the test rows. To get comparable scores for those versions, run oml model evaluate."
             );
     }
 

@@ -5,7 +5,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary><c>oml model watch</c> and <c>oml model alerts</c>.</summary>
+/// <summary><c>oml model monitoring</c> and <c>oml model alerts</c>.</summary>
 internal static class ModelWatchCommands
 {
     public static Command Monitoring()
@@ -15,7 +15,7 @@ internal static class ModelWatchCommands
             "Compare a monitored model's live statistics with those of its training data."
         );
         var model = Model(command);
-        command.Examples("oml model watch churn", "oml model watch churn --json");
+        command.Examples("oml model monitoring churn", "oml model monitoring churn --json");
         return command.Shows(
             session => session.Client.Models.GetWatchAsync(session.Get(model), session.Stopping),
             Show

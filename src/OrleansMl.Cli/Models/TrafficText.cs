@@ -87,7 +87,7 @@ internal static class TrafficText
             session.Line(HigherIsBetter);
         else
             session.Note(
-                "warning: prediction quality was not compared, because each version needs at least 2 outcomes with a 'value'. Report them with 'oml feedback'. For metrics based on 'label' or 'actual', see 'oml model watch'."
+                "warning: prediction quality was not compared, because each version needs at least 2 outcomes with a 'value'. Report them with 'oml model feedback'. For metrics based on 'label' or 'actual', see 'oml model monitoring'."
             );
     }
 

@@ -68,12 +68,12 @@ internal static class SearchCommand
                 "Move a search to the trash, with its trials. Its model version is kept.",
                 "oml search delete SEARCH"
             ),
-        }.Examples("oml search ls", "oml search start search.yaml", "oml search show SEARCH");
+        }.Examples("oml search list", "oml search create search.yaml", "oml search show SEARCH");
 
     private static Command List()
     {
         var command = new Command("list", "List searches, newest first.");
-        command.Examples("oml search ls");
+        command.Examples("oml search list");
         return command.Lists(
             session =>
                 session
@@ -102,7 +102,7 @@ internal static class SearchCommand
             "The ID of the search. If you submit the same ID and file again, the existing search is returned. Default: a new ID."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
-        command.Examples("oml search start examples/tables/search.yaml");
+        command.Examples("oml search create examples/tables/search.yaml");
         return command.Runs(async session =>
         {
             var document = await CodePinning.ReadAsync(session, session.Client, session.Get(file));

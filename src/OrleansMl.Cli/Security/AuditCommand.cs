@@ -41,7 +41,7 @@ internal static class AuditCommand
             "Maximum number of records, 1 to 500.",
             otherwise: 50
         );
-        command.Examples("oml audit --subject model/fashion", "oml audit --action key.");
+        command.Examples("oml audit list --subject model/fashion", "oml audit list --action key.");
         return command.Runs(async session =>
         {
             var page = await session.Client.Keys.AuditAsync(

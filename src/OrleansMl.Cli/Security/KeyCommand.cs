@@ -109,7 +109,7 @@ internal static class KeyCommand
     private static Command List()
     {
         var command = new Command("list", "List keys, without their secrets.");
-        command.Examples("oml key ls", "oml key ls --json");
+        command.Examples("oml key list", "oml key list --json");
         return command.Runs(async session =>
             session.List(await session.Client.Keys.ListAsync(session.Stopping), Columns)
         );

@@ -64,7 +64,7 @@ internal static class ProjectCommand
     private static Command List()
     {
         var command = new Command("list", "List the projects that you may read.");
-        command.Examples("oml project ls");
+        command.Examples("oml project list");
         return command.Runs(async session =>
             session.List(
                 await session.Client.Projects.ListAsync(session.Stopping),
@@ -148,7 +148,7 @@ internal static class ProjectCommand
             "Move a project without API keys to the trash. Unless it is empty, this needs --force."
         );
         var name = Name(command);
-        command.Examples("oml project rm shop");
+        command.Examples("oml project delete shop");
         return command.Deletes(
             DeletionKinds.Project,
             name,

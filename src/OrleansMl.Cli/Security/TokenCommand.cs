@@ -14,7 +14,7 @@ internal static class TokenCommand
             Create(),
             Rotate(),
         }.Examples(
-            "oml token issue --role predictor --model 'shop-*' --minutes 5",
+            "oml token create --role predictor --model 'shop-*' --minutes 5",
             "oml token rotate-key"
         );
 
@@ -37,7 +37,7 @@ internal static class TokenCommand
             "--minutes",
             "Token lifetime in minutes. If you omit this option, the token gets the cluster's default lifetime."
         );
-        command.Examples("oml token issue --role predictor --minutes 5");
+        command.Examples("oml token create --role predictor --minutes 5");
         return command.Runs(async session =>
         {
             var requested = session.Get(roles) ?? [];

@@ -20,7 +20,7 @@ internal static class BatchCommand
             "--job-id ID",
             "Job ID; reusing an ID with the same definition returns the same job. Default: a new ID."
         );
-        command.Examples("oml batch examples/serving/batch-scoring.yaml --follow");
+        command.Examples("oml job create examples/serving/batch-scoring.yaml --follow");
         return command.Runs(async session =>
         {
             var path = session.Get(file);

@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary><c>oml evaluate</c>: scores a served model through the same requests that applications make.</summary>
+/// <summary><c>oml model evaluate</c>: scores a served model through the same requests that applications make.</summary>
 internal static class EvaluateCommand
 {
     public static Command Build()
@@ -71,9 +71,9 @@ internal static class EvaluateCommand
         );
         var table = TableFlags.AddTo(command);
         command.Examples(
-            "oml evaluate churn --dataset churn --split test",
-            "oml evaluate churn customers.csv",
-            "oml evaluate fashion --images t10k-images-idx3-ubyte.gz --labels t10k-labels-idx1-ubyte.gz --check"
+            "oml model evaluate churn --dataset churn --split test",
+            "oml model evaluate churn customers.csv",
+            "oml model evaluate fashion --images t10k-images-idx3-ubyte.gz --labels t10k-labels-idx1-ubyte.gz --check"
         );
         command.Validates(result =>
         {

@@ -29,8 +29,8 @@ internal static class FeedbackCommand
             "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number). If the request had several rows, give the row's index in 'row' (default 0). For traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
         );
         command.Examples(
-            "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
-            "oml feedback fashion --file outcomes.json"
+            "oml model feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
+            "oml model feedback fashion --file outcomes.json"
         );
         command.Validates(result =>
         {

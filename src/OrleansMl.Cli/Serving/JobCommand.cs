@@ -54,12 +54,12 @@ internal static class JobCommand
             RemoveCommand.For(
                 DeletionKinds.Job,
                 "Move a scoring job and its results to the trash. Its output dataset is kept.",
-                "oml job rm my-job"
+                "oml job delete my-job"
             ),
         }.Examples(
             "oml job create scoring.yaml --follow",
             "oml job watch JOB",
-            "oml job result JOB response.json"
+            "oml job download JOB response.json"
         );
 
     private static Command Predict()
@@ -70,7 +70,7 @@ internal static class JobCommand
             "FILE",
             "An Open Inference Protocol request in JSON format."
         );
-        command.Examples("oml job submit fashion@champion request.json");
+        command.Examples("oml job predict fashion@champion request.json");
         return command.Runs(async session =>
         {
             var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
@@ -88,7 +88,7 @@ internal static class JobCommand
     {
         var command = new Command("list", "List jobs, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml job ls");
+        command.Examples("oml job list");
         return command.Lists(
             session => session.Client.Jobs.ListAsync(session.Get(limit), session.Stopping),
             ("job", j => j.Id),
@@ -109,7 +109,7 @@ internal static class JobCommand
             "TARGET",
             "Where to save the result. The result of a single prediction request is saved as one JSON file. The result for a dataset is saved as a folder of Parquet files."
         );
-        command.Examples("oml job result JOB response.json", "oml job result JOB scored/");
+        command.Examples("oml job download JOB response.json", "oml job download JOB scored/");
         return command.Runs(async session =>
         {
             var jobs = session.Client.Jobs;

@@ -33,7 +33,7 @@ internal static class JobText
             session.Line($"created dataset {result}");
         else if (job.Phase is InferenceJobPhase.Succeeded)
             session.Line(
-                $"download the result with: oml job result {job.Id} {(job.Result is null ? "FOLDER" : "FILE")}"
+                $"download the result with: oml job download {job.Id} {(job.Result is null ? "FOLDER" : "FILE")}"
             );
         foreach (var sentence in RowNotes.Sentences(job.Notes))
             session.Line($"note: {sentence}");

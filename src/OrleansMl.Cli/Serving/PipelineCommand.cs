@@ -21,11 +21,11 @@ internal static class PipelineCommand
             RemoveCommand.For(
                 DeletionKinds.Model,
                 "Move a pipeline or one of its versions to the trash.",
-                "oml pipeline rm ensemble"
+                "oml pipeline delete ensemble"
             ),
         }.Examples(
             "oml pipeline check examples/serving/pipeline-cascade.yaml",
-            "oml pipeline save fashion-cascade examples/serving/pipeline-cascade.yaml",
+            "oml pipeline create fashion-cascade examples/serving/pipeline-cascade.yaml",
             "oml predict fashion-cascade --images t10k-images-idx3-ubyte.gz --index 0"
         );
 
@@ -42,7 +42,7 @@ internal static class PipelineCommand
             "Save the pipeline only if it is still at this version. The value 0 means that the pipeline must not exist yet."
         );
         command.Examples(
-            "oml pipeline save fashion-cascade examples/serving/pipeline-cascade.yaml"
+            "oml pipeline create fashion-cascade examples/serving/pipeline-cascade.yaml"
         );
         return command.Runs(async session =>
         {
@@ -84,7 +84,7 @@ internal static class PipelineCommand
     private static Command List()
     {
         var command = new Command("list", "List pipelines, newest first.");
-        command.Examples("oml pipeline ls");
+        command.Examples("oml pipeline list");
         return command.Lists(
             session => session.Client.Pipelines.ListAsync(cancellationToken: session.Stopping),
             ("pipeline", p => p.Name),

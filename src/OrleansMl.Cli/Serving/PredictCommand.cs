@@ -260,7 +260,7 @@ internal static class PredictCommand
     private static void ShowPredictionId(CliSession session, PredictionResponse response)
     {
         if (response.PredictionId is { } id)
-            session.Line($"prediction ID for oml feedback: {id}");
+            session.Line($"prediction ID for oml model feedback: {id}");
     }
 
     /// <summary>Lists the predictions of a model with several targets; null if it has one. Vectors, such as logits, appear only in JSON.</summary>

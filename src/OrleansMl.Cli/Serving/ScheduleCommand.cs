@@ -39,7 +39,7 @@ internal static class ScheduleCommand
             Run(),
             Delete(),
         }.Examples(
-            $"oml schedule set {Example} examples/serving/batch-schedule.yaml",
+            $"oml schedule create {Example} examples/serving/batch-schedule.yaml",
             $"oml schedule next {Example} --count 20",
             $"oml schedule run {Example}"
         );
@@ -53,7 +53,7 @@ internal static class ScheduleCommand
             "--expected REVISION",
             "Save the schedule only if the stored schedule is still at this revision. The value 0 means that the schedule must not exist yet."
         );
-        command.Examples($"oml schedule set {Example} examples/serving/batch-schedule.yaml");
+        command.Examples($"oml schedule create {Example} examples/serving/batch-schedule.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Schedules.SetAsync(
@@ -87,7 +87,7 @@ internal static class ScheduleCommand
     {
         var command = new Command("list", "List schedules, newest first.");
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml schedule ls");
+        command.Examples("oml schedule list");
         return command.Lists(
             session => session.Client.Schedules.ListAsync(session.Get(limit), session.Stopping),
             ("schedule", s => s.Name),
@@ -144,7 +144,7 @@ internal static class ScheduleCommand
             "Move a schedule to the trash; its active jobs continue."
         );
         var name = Name(command);
-        command.Examples($"oml schedule rm {Example}");
+        command.Examples($"oml schedule delete {Example}");
         return command.Deletes(
             DeletionKinds.Schedule,
             name,

@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Diagnostics.TensorBoard;
 
 namespace OrleansMl.Cli.Training;
 
-/// <summary><c>oml runs export</c>.</summary>
+/// <summary><c>oml run export</c>.</summary>
 internal static class RunExportCommand
 {
     private const int MaxRuns = 100;
@@ -27,8 +27,8 @@ internal static class RunExportCommand
         );
         folder.Required = true;
         command.Examples(
-            "oml runs export RUN1 RUN2 --tensorboard logs",
-            "oml runs export --tensorboard logs"
+            "oml run export RUN1 RUN2 --tensorboard logs",
+            "oml run export --tensorboard logs"
         );
         return command.Runs(async session =>
         {

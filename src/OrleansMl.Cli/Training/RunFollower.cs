@@ -40,7 +40,7 @@ internal static class RunFollower
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
             session.Note(
-                $"the training run continues; watch it with 'oml runs watch {run}' or stop it with 'oml runs cancel {run}'"
+                $"the training run continues; watch it with 'oml run watch {run}' or stop it with 'oml run cancel {run}'"
             );
             return ExitCodes.Interrupted;
         }

@@ -10,7 +10,7 @@ namespace OrleansMl.Cli.Training;
 internal static class RunsCommand
 {
     private static readonly SingleResourceCommands One = new(
-        "oml runs",
+        "oml run",
         Run,
         "01jd3k8v9x2m4n6p8q0r1s2t3v"
     );
@@ -56,12 +56,12 @@ internal static class RunsCommand
             RemoveCommand.For(
                 DeletionKinds.Run,
                 "Move a training run to the trash. Its model version is kept.",
-                "oml runs rm my-run"
+                "oml run delete my-run"
             ),
         }.Examples(
-            "oml runs ls --status running",
-            "oml runs watch RUN",
-            "oml runs compare RUN1 RUN2"
+            "oml run list --status running",
+            "oml run watch RUN",
+            "oml run compare RUN1 RUN2"
         );
 
     private static Command List()
@@ -72,7 +72,7 @@ internal static class RunsCommand
             "List only runs with this status. Repeat this option to include several statuses."
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
-        command.Examples("oml runs ls", "oml runs ls --status failed --json");
+        command.Examples("oml run list", "oml run list --status failed --json");
         return command.Lists(
             session =>
                 session.Client.Runs.ListAsync(
@@ -105,7 +105,7 @@ internal static class RunsCommand
             otherwise: "test"
         );
         split.AcceptOnlyFromAmong("train", "validation", "cross_validation", "test");
-        command.Examples("oml runs compare RUN1 RUN2 RUN3 --split validation");
+        command.Examples("oml run compare RUN1 RUN2 RUN3 --split validation");
         return command.Shows(
             session =>
                 session.Client.Runs.CompareAsync(

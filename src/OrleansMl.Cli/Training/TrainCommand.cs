@@ -139,7 +139,7 @@ internal static class TrainCommand
                     );
                     RunText.Waiting(session, run);
                     RunText.Notes(session, run.Notes);
-                    session.Line($"watch it with: oml runs watch {run.Id}");
+                    session.Line($"watch it with: oml run watch {run.Id}");
                 }
             );
             return ExitCodes.Done;

@@ -13,7 +13,7 @@ namespace OrleansMl.Cli.Work;
 internal static class WorkCommand
 {
     private static readonly SingleResourceCommands One = new(
-        "oml work",
+        "oml task",
         Id,
         "import-3f9a1c0d5e7b2a4c6d8e0f12"
     );
@@ -77,9 +77,9 @@ internal static class WorkCommand
             RemoveCommand.For(
                 DeletionKinds.Task,
                 "Move a task, such as a search, to the trash with its trials and steps.",
-                "oml work rm my-search"
+                "oml task delete my-search"
             ),
-        }.Examples("oml work ls", "oml work watch WORK", "oml work cancel WORK");
+        }.Examples("oml task list", "oml task watch TASK", "oml task cancel TASK");
 
     // Training runs wait in the same queue as tasks, so their IDs are easily taken for task IDs.
     private static async Task<T> WithHintAsync<T>(Task<T> call, string verb, string id)
@@ -91,7 +91,7 @@ internal static class WorkCommand
         catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
         {
             throw new NotFoundException(
-                $"{error.Message} If '{id}' is a training run, use 'oml runs {verb} {id}'.",
+                $"{error.Message} If '{id}' is a training run, use 'oml run {verb} {id}'.",
                 error
             );
         }
@@ -106,7 +106,7 @@ internal static class WorkCommand
         );
         var limit = command.Option("--limit", "Maximum number of tasks to show.", otherwise: 50);
         var all = command.Option<bool>("--all", "Include search trials.");
-        command.Examples("oml work ls", "oml work ls --status running");
+        command.Examples("oml task list", "oml task list --status running");
         return command.Lists(
             session =>
                 session
@@ -138,7 +138,7 @@ internal static class WorkCommand
             "Watch the task until it ends. Exit with code 1 if the task does not succeed."
         );
         var id = command.Option<string?>(
-            "--work-id ID",
+            "--task-id ID",
             "The ID of the task. If you submit the same ID and file again, the existing task is returned. Default: a new ID."
         );
         var priority = command.Option<int>(
@@ -190,7 +190,7 @@ internal static class WorkCommand
         var id = Id(command);
         var file = command.Argument<string>("FILE", "The name of the task's file.");
         var target = command.Argument<string>("TARGET", "The destination path.");
-        command.Examples("oml work get WORK report.json report.json");
+        command.Examples("oml task download TASK report.json report.json");
         return command.Runs(async session =>
         {
             var path = session.Get(target);

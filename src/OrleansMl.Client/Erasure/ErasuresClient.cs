@@ -45,7 +45,7 @@ public sealed class ErasuresClient : IErasuresClient
         {
             if (task.Phase is WorkPhase.Failed or WorkPhase.Cancelled)
                 throw new ConflictException(
-                    $"Erasure '{task.Id}' did not finish ({task.Error ?? "cancelled"}). Continue it with: oml work resume {task.Id}"
+                    $"Erasure '{task.Id}' did not finish ({task.Error ?? "cancelled"}). Continue it with: oml task resume {task.Id}"
                 );
         }
         return await GetAsync(id, cancellationToken);

@@ -27,7 +27,7 @@ internal sealed class NotebookReader(IArtifactStore artifacts)
     )
     {
         var file = GetFile(work);
-        var download = $"Download it with: oml work get {work.Id} {file.Name} executed.ipynb";
+        var download = $"Download it with: oml task download {work.Id} {file.Name} executed.ipynb";
         if (file.Bytes > MaxBytes)
             throw new InvalidInputException(
                 $"The notebook's size is {DisplayFormat.Bytes(file.Bytes)}; the console shows at most {DisplayFormat.Bytes(MaxBytes)}. {download}"

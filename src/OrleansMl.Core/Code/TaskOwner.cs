@@ -87,7 +87,7 @@ public sealed record TaskOwner(
         var entry = keys.FindById(ApiKey);
         if (entry is null || entry.Key.RevokedAt is not null || entry.Key.ExpiresAt <= now)
             throw new AccessRefusedException(
-                $"The code was submitted with the API key '{Name}' ({ApiKey}), which was revoked or has expired. Submit the task again with a valid key. If the task belongs to a flow, run 'oml flow set' again with a valid key."
+                $"The code was submitted with the API key '{Name}' ({ApiKey}), which was revoked or has expired. Submit the task again with a valid key. If the task belongs to a flow, run 'oml flow create' again with a valid key."
             );
         return entry;
     }

@@ -55,7 +55,7 @@ public static class ProjectChanges
 
     /// <summary>Creates the exception for a project that does not exist.</summary>
     public static NotFoundException NotFound(string project) =>
-        new($"Project '{project}' was not found. List projects with 'oml project ls'.");
+        new($"Project '{project}' was not found. List projects with 'oml project list'.");
 
     /// <summary>Checks the name of a new project.</summary>
     /// <exception cref="InvalidInputException">The name is invalid.</exception>

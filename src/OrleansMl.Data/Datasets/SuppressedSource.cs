@@ -11,7 +11,7 @@ internal sealed class SuppressedSource(IRowSource source, IRowFilter? filter, bo
     public IEnumerable<string> Notes()
     {
         if (filter is { RemovedRows: > 0 })
-            yield return $"warning: skipped {Plurals.Count(filter.RemovedRows, "row")} with an erased value; see 'oml erasure ls'";
+            yield return $"warning: skipped {Plurals.Count(filter.RemovedRows, "row")} with an erased value; see 'oml erasure list'";
         if (filter is { RedactedCells: > 0 })
             yield return $"warning: replaced an erased value with {ErasedValues.Placeholder} in {Plurals.Count(filter.RedactedCells, "cell")}";
     }
@@ -44,7 +44,7 @@ internal sealed class SuppressedSource(IRowSource source, IRowFilter? filter, bo
 
         if (rows == 0 && eraser.RemovedRows > 0 && !allowsEmpty)
             throw new InvalidInputException(
-                "Expected at least one row to import, but every row has an erased value. See 'oml erasure ls'."
+                "Expected at least one row to import, but every row has an erased value. See 'oml erasure list'."
             );
     }
 }

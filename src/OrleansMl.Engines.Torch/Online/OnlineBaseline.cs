@@ -106,7 +106,7 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
                 ? $"The model predicts '{plan.Name}' better than {comparison}. However, the difference is not statistically significant."
                 : $"The model predicts '{plan.Name}' no better than {comparison}. Either the model needs more events, or the inputs have no predictive signal.";
         return ClassImbalance.MisleadsAccuracy(sums.Classes) || plan.ClassWeights.Count > 0
-            ? $"{verdict} With imbalanced or weighted classes, accuracy says little; run 'oml evaluate' on labeled rows to see roc_auc."
+            ? $"{verdict} With imbalanced or weighted classes, accuracy says little; run 'oml model evaluate' on labeled rows to see roc_auc."
             : verdict;
     }
 }

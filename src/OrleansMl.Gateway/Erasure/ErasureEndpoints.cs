@@ -112,7 +112,7 @@ internal static class ErasureEndpoints
             { Phase: < WorkPhase.Succeeded }
         )
             throw new ConflictException(
-                $"Erasure '{id}' is still running. Cancel it first: oml work cancel {id}"
+                $"Erasure '{id}' is still running. Cancel it first: oml task cancel {id}"
             );
 
         await store.DeleteAsync(record, context.RequestAborted);

@@ -125,7 +125,7 @@ internal sealed class ExperimentReader(HttpContext context)
                 readable.Find(each => each.Name == name)
                 ?? readable.Find(each => each.Name == _scope.FullName(name))
                 ?? throw new NotFoundException(
-                    $"Experiment '{name}' was not found. List the experiments with 'oml experiment ls'."
+                    $"Experiment '{name}' was not found. List the experiments with 'oml experiment list'."
                 );
             found[experiment.Id] = experiment.Name;
         }
@@ -172,7 +172,7 @@ internal sealed class ExperimentReader(HttpContext context)
         return page.Items switch
         {
             [] => throw new NotFoundException(
-                $"No run has the ID or name '{name}'. List the runs with 'oml experiment runs'."
+                $"No run has the ID or name '{name}'. List the runs with 'oml tracked-run list'."
             ),
             [var only] => only,
             var several => throw new InvalidInputException(

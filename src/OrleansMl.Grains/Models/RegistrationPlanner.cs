@@ -121,7 +121,7 @@ internal sealed class RegistrationPlanner(
                 Promoted = false,
                 Previous = previous,
                 Reason =
-                    $"{waiting} cannot be checked until the version's report is ready. A background task will compute the report and then decide whether to promote the version. To follow the task, run: oml work watch {task}",
+                    $"{waiting} cannot be checked until the version's report is ready. A background task will compute the report and then decide whether to promote the version. To follow the task, run: oml task watch {task}",
             },
             new DeferredPromotion
             {

@@ -33,7 +33,7 @@ public sealed class ImportProtection(
             .Select(name => $"'{name}'")
             .ToList();
         if (exposed.Count > 0)
-            yield return $"warning: earlier versions still contain the original values of {string.Join(", ", exposed)}; delete those versions, for example with: oml dataset rm {dataset!.Latest!.Id}";
+            yield return $"warning: earlier versions still contain the original values of {string.Join(", ", exposed)}; delete those versions, for example with: oml dataset delete {dataset!.Latest!.Id}";
     }
 
     /// <summary>Returns what an import does with personal data, including the key if it needs one.</summary>

@@ -303,5 +303,5 @@ internal sealed class DeletionCommands(
         new($"The {resource} was not found.");
 
     private static NotFoundException NotInTrash(ResourceRef resource) =>
-        new($"The {resource} is not in the trash. List the trash with 'oml trash ls'.");
+        new($"The {resource} is not in the trash. List the trash with 'oml trash list'.");
 }

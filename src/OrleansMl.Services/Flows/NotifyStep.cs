@@ -90,7 +90,7 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
                 throw new InvalidInputException($"{failure}: {detail}");
             if (retryAfter > MaxRetryAfter)
                 throw new InvalidInputException(
-                    $"{failure}. The receiver responded with a Retry-After of {retryAfter.TotalSeconds:N0} s, but a flow step waits at most {MaxRetryAfter.TotalSeconds:N0} s. Send the notification later with 'oml work resume RUN'."
+                    $"{failure}. The receiver responded with a Retry-After of {retryAfter.TotalSeconds:N0} s, but a flow step waits at most {MaxRetryAfter.TotalSeconds:N0} s. Send the notification later with 'oml task resume RUN'."
                 );
 
             await Task.Delay(retryAfter > pause ? retryAfter : pause, _time, stop);

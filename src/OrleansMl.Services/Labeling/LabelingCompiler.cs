@@ -185,7 +185,7 @@ public sealed class LabelingCompiler(
                 return [found with { Name = parts[1] }];
         }
         throw new NotFoundException(
-            $"use: function {reference} was not found. To list the current function versions, run 'oml label show {parts[0]}'."
+            $"use: function {reference} was not found. To list the current function versions, run 'oml labeling show {parts[0]}'."
         );
     }
 }

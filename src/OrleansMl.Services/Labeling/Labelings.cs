@@ -42,7 +42,7 @@ public sealed class Labelings(
                 .GetGrain<ILabelingGrain>(reference.Name)
                 .GetAsync(pins.Take() ?? reference.Version, cancellationToken)
             ?? throw new NotFoundException(
-                $"Labeling '{task.Labeling}' was not found. Save it with 'oml label save'."
+                $"Labeling '{task.Labeling}' was not found. Save it with 'oml labeling create'."
             );
 
         var source = task.Dataset ?? DatasetReference.Parse(labeling.Dataset);

@@ -30,7 +30,7 @@ internal static class VoteNotes
             yield return $"Only {partial.ComputedRows:N0} of {rows:N0} rows were new. For the other rows, the labeling functions' cached votes were reused.";
 
         foreach (var function in votes.Where(function => function.FailedRows > 0))
-            yield return $"Function '{function.Function.Name}' abstains on {Plurals.Count(function.FailedRows, "row")} that its model could not score. Run 'oml batch' with that model to see why.";
+            yield return $"Function '{function.Function.Name}' abstains on {Plurals.Count(function.FailedRows, "row")} that its model could not score. Run 'oml job create' with that model to see why.";
 
         var silent = votes
             .Where(function => !function.Votes.AsSpan().ContainsAnyExcept(LabelClasses.None))

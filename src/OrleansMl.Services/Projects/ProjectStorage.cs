@@ -168,7 +168,7 @@ public sealed class ProjectStorage(
         string consequence
     ) =>
         new(
-            $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Run 'oml storage' to see what uses the space. Delete and purge what is no longer needed, or ask a cluster administrator to raise the quota."
+            $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Run 'oml storage show' to see what uses the space. Delete and purge what is no longer needed, or ask a cluster administrator to raise the quota."
         );
 
     /// <summary>A project's last count, and the total of admitted bytes at that time.</summary>

@@ -47,7 +47,7 @@ internal sealed class ReportDataLoader(
         var features = SessionModel.FeaturesOf(inputs.Mapping);
         if (features.FirstOrDefault(column => column.Kind is ColumnKind.Tensor) is { } tensor)
             throw new Contracts.InvalidInputException(
-                $"Reports do not apply to models that read a tensor column, such as '{tensor.Name}'. For the model's metrics, use: oml evaluate {version.Id}"
+                $"Reports do not apply to models that read a tensor column, such as '{tensor.Name}'. For the model's metrics, use: oml model evaluate {version.Id}"
             );
 
         var weakLabels = ProbabilisticLabels.Find(dataset, target.Truth.Name);

@@ -13,7 +13,7 @@ using OrleansMl.Worker.Training;
 
 namespace OrleansMl.Worker.Simulation;
 
-/// <summary>Runs a <see cref="SimulationJob"/>. Its devices use the SDK's protocol and trainer, as those of <c>oml fl simulate</c> do.</summary>
+/// <summary>Runs a <see cref="SimulationJob"/>. Its devices use the SDK's protocol and trainer, as those of <c>oml federated-job simulate</c> do.</summary>
 internal sealed class SimulationRunner : IDisposable
 {
     /// <summary>One device uses the GPU while another prepares its batch. More would only wait, instead of going to other slots.</summary>

@@ -83,7 +83,7 @@ public sealed class AutomaticReportTests : IAsyncLifetime
             );
             Assert.False(promotion.GetProperty("promoted").GetBoolean());
 
-            var task = promotion.GetProperty("reason").GetString()!.Split("oml work watch ")[1];
+            var task = promotion.GetProperty("reason").GetString()!.Split("oml task watch ")[1];
             await WaitForAsync(http, $"/api/v1/work/{task}");
             return (await OmlAsync("work", "watch", task)).GetProperty("result");
         }

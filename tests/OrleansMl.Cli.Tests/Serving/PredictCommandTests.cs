@@ -41,7 +41,7 @@ public sealed class PredictCommandTests
 
         Assert.Equal(0, run.Code);
         Assert.Matches("0 +true +0.7500", run.Out);
-        Assert.Contains("oml feedback: 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7", run.Out);
+        Assert.Contains("oml model feedback: 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7", run.Out);
         Assert.Equal(
             """{"instances":[{"age":41,"city":"Oslo","paid":true,"zip":"0123","v":[1,2],"name":"5"}]}""",
             Assert.Single(gateway.Requests).Text

@@ -225,7 +225,7 @@ public sealed class TrainCommandTests
         var run = await CliRun.Of(gateway, "", false, interrupt.Token, "runs", "watch", "r1");
 
         Assert.Equal(130, run.Code);
-        Assert.Contains("oml runs cancel r1", run.Error);
+        Assert.Contains("oml run cancel r1", run.Error);
     }
 
     [Fact]

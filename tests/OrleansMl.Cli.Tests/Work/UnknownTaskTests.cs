@@ -17,6 +17,6 @@ public sealed class UnknownTaskTests
         var run = await CliRun.Of(gateway, "work", "cancel", "b");
 
         Assert.Equal(ExitCodes.NotFound, run.Code);
-        Assert.Contains("use 'oml runs cancel b'", run.Error);
+        Assert.Contains("use 'oml run cancel b'", run.Error);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ClusterSimulation(CliSession session)
             SimulationRun.WarnAboutJob(session, SimulationDocument.Parse(request.Simulation), job);
 
         var hint =
-            $"watch it with 'oml work watch {task.Id}' or stop it with 'oml work cancel {task.Id}'";
+            $"watch it with 'oml task watch {task.Id}' or stop it with 'oml task cancel {task.Id}'";
         if (detach)
         {
             session.Result(

@@ -38,8 +38,8 @@ internal static class SimulateCommand
             "Like --cluster, but print the task's ID and return."
         );
         command.Examples(
-            "oml train examples/federated/federated-start.yaml --follow && oml fl simulate examples/federated/simulate-fashion.yaml",
-            "oml fl simulate examples/federated/simulate-attack.yaml --devices phones.key"
+            "oml train examples/federated/federated-start.yaml --follow && oml federated-job simulate examples/federated/simulate-fashion.yaml",
+            "oml federated-job simulate examples/federated/simulate-attack.yaml --devices phones.key"
         );
         return command.Runs(async session =>
         {

@@ -141,7 +141,7 @@ internal sealed class SimulationRun(
         catch (OrleansMlException error)
         {
             session.Note(
-                $"warning: job '{name}' could not be cancelled; stop it with 'oml fl cancel {name}'. {error.Message}"
+                $"warning: job '{name}' could not be cancelled; stop it with 'oml federated-job cancel {name}'. {error.Message}"
             );
         }
     }

@@ -5,12 +5,12 @@ using OrleansMl.Contracts.Labeling.Manual;
 
 namespace OrleansMl.Cli.Labeling.Manual;
 
-/// <summary>The subcommands of <c>oml label</c> for labels from people.</summary>
+/// <summary>The subcommands of <c>oml labeling</c> for labels from people.</summary>
 internal static class ManualLabelCommands
 {
     private const string CountText = "Number of rows, 1 to 200.";
     private const string OutputText =
-        "Write the rows to a CSV file. Enter your labels in the file's 'label' column, then load the file with 'oml label import'.";
+        "Write the rows to a CSV file. Enter your labels in the file's 'label' column, then load the file with 'oml labeling import'.";
 
     public static IEnumerable<Command> All() =>
         [Next(), Set(), Review(), Progress(), Agreement(), Import(), Export()];
@@ -20,7 +20,7 @@ internal static class ManualLabelCommands
         var command = new Command(
             "next",
             "List the rows that would be most useful to label next (active learning)."
-        ).Examples("oml label next spam", "oml label next spam --count 50 --output todo.csv");
+        ).Examples("oml labeling next spam", "oml labeling next spam --count 50 --output todo.csv");
         var name = Name(command);
         var count = command.Option("--count N", CountText, otherwise: 10);
         var order = command.Option(
@@ -50,7 +50,7 @@ internal static class ManualLabelCommands
         var command = new Command(
             "set",
             "Label a row, skip it, or remove your label. Labels are recorded under your API key's name."
-        ).Examples("oml label set spam 17 ham", "oml label set spam 17 spam --decide");
+        ).Examples("oml labeling set spam 17 ham", "oml labeling set spam 17 spam --decide");
         var name = Name(command);
         var row = command.Argument<string>(
             "ROW",
@@ -105,7 +105,7 @@ internal static class ManualLabelCommands
         var command = new Command(
             "review",
             "List rows whose manual labels conflict or are probably wrong."
-        ).Examples("oml label review spam");
+        ).Examples("oml labeling review spam");
         var name = Name(command);
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
@@ -130,7 +130,7 @@ internal static class ManualLabelCommands
     private static Command Progress()
     {
         var command = new Command("progress", "Count the labels by class and by person.");
-        var name = Name(command.Examples("oml label progress spam"));
+        var name = Name(command.Examples("oml labeling progress spam"));
         return command.Shows(
             session =>
                 session.Client.ManualLabels.GetProgressAsync(session.Get(name), session.Stopping),
@@ -144,7 +144,7 @@ internal static class ManualLabelCommands
             "agreement",
             "Measure how well labelers agree, using Krippendorff's alpha overall and Cohen's kappa for each pair of labelers."
         );
-        var name = Name(command.Examples("oml label agreement spam"));
+        var name = Name(command.Examples("oml labeling agreement spam"));
         return command.Shows(
             session =>
                 session.Client.ManualLabels.GetAgreementAsync(session.Get(name), session.Stopping),
@@ -157,7 +157,7 @@ internal static class ManualLabelCommands
         var command = new Command(
             "import",
             "Import labels from a file. If any line is invalid, nothing is imported."
-        ).Examples("oml label import spam labels.csv");
+        ).Examples("oml labeling import spam labels.csv");
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
@@ -193,7 +193,7 @@ internal static class ManualLabelCommands
     private static Command Export()
     {
         var command = new Command("export", "Write the manual labels to a CSV file.").Examples(
-            "oml label export spam labels.csv"
+            "oml labeling export spam labels.csv"
         );
         var name = Name(command);
         var file = command.Argument<string>("FILE", "The file to write.");

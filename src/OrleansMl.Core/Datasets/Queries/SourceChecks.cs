@@ -55,7 +55,7 @@ public static class SourceChecks
 
         Require(
             ResourceName.IsValid(source.Connection),
-            "connection: expected the name of a connection, not an address. See 'oml connection ls'."
+            "connection: expected the name of a connection, not an address. See 'oml connection list'."
         );
         Require(
             source.Query is null != source.Prefix is null,

@@ -101,7 +101,7 @@ public static class AgreementStatistics
     private static IEnumerable<string> Notes(int rows, double? alpha, int annotators)
     {
         if (rows == 0)
-            yield return "No row has labels from two people yet. Ask a second person to label the same rows, with 'oml label next --order overlap' or the console's 'Second opinion' tab.";
+            yield return "No row has labels from two people yet. Ask a second person to label the same rows, with 'oml labeling next --order overlap' or the console's 'Second opinion' tab.";
         else if (alpha is null)
             yield return "Krippendorff's alpha is undefined, because everyone chose the same class for all of the compared rows.";
         else if (rows < MinReliableRows)

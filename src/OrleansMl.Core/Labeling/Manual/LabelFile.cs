@@ -120,7 +120,7 @@ public sealed class LabelFile
         if (key.FirstOrDefault(column => column.Shape.Count > 0 || !Has(column.Name)) is { } absent)
             throw MissingColumn(
                 $"a column '{LabelColumns.Row}', or the key column '{absent.Name}'",
-                "To get a file with the right columns, run 'oml label next --output' or 'oml label export'."
+                "To get a file with the right columns, run 'oml labeling next --output' or 'oml labeling export'."
             );
 
         _columns.AddRange(key.Select(column => new TableColumn(column.Name, column.Kind)));

@@ -40,7 +40,7 @@ public sealed class LabelValidator(
     /// <summary>Creates the error for a row that does not exist.</summary>
     public InvalidInputException UnknownRow(string text) =>
         new(
-            $"row '{RowText.Shorten(text, MaxQuoted)}' was not found in {dataset}. Expected a row ID or the row's key ({RowText.Shorten(string.Join(", ", labeling.Key), MaxQuoted)}). You can get row IDs from 'oml label next' or from an export."
+            $"row '{RowText.Shorten(text, MaxQuoted)}' was not found in {dataset}. Expected a row ID or the row's key ({RowText.Shorten(string.Join(", ", labeling.Key), MaxQuoted)}). You can get row IDs from 'oml labeling next' or from an export."
         );
 
     /// <summary>Returns the edit for a change to an existing row.</summary>

@@ -89,7 +89,7 @@ internal static class StartNotes
 
         return
         [
-            $"This run does not measure forgetting, because {start.Version} was trained on a different dataset, {start.Dataset}. To check, run 'oml evaluate' on that dataset for both versions.",
+            $"This run does not measure forgetting, because {start.Version} was trained on a different dataset, {start.Dataset}. To check, run 'oml model evaluate' on that dataset for both versions.",
         ];
     }
 

@@ -77,6 +77,6 @@ internal sealed class DeletionPlan(ResourceRef root)
 
         var cause = root.Kind == DeletionKinds.Project ? "not empty: it has" : "used by";
         var more = users.Count > MaxListed ? $" and {users.Count - MaxListed} more" : "";
-        return $"The {root} cannot be deleted because it is {cause} {string.Join(", ", users.Take(MaxListed))}{more}. To delete it anyway, run 'oml rm {root.Kind} {root.Name} --force'.";
+        return $"The {root} cannot be deleted because it is {cause} {string.Join(", ", users.Take(MaxListed))}{more}. To delete it anyway, run 'oml {root.Kind} delete {root.Name} --force'.";
     }
 }

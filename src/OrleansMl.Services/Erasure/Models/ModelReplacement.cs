@@ -99,7 +99,7 @@ internal sealed class ModelReplacement(
             == version.Version
         )
             throw new ConflictException(
-                $"It serves the model's requests. Replace it, or run: oml model rm {version} --force --purge"
+                $"It serves the model's requests. Replace it, or run: oml model delete {version} --force --purge"
             );
 
         await deletions.DeleteAsync(

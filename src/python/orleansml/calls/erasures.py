@@ -25,7 +25,7 @@ class ErasureCalls:
         erasure_id: str | None = None,
         retired_silos: Sequence[str] = (),
     ) -> ErasureReceipt:
-        """Permanently erases the rows with some identifiers, as `oml erasure run` does, and waits for the receipt.
+        """Permanently erases the rows with some identifiers, as `oml erasure create` does, and waits for the receipt.
 
         Check the receipt's `complete`: affected models stay unless you pass `retrain` and `delete_models`.
         A stopped silo keeps it incomplete until the silo returns, unless it is in `retired_silos`.

@@ -17,7 +17,7 @@ class TaskCalls:
         slots: int | None = None,
         again: bool = False,
     ) -> Task:
-        """Submits a background task of any kind, as `oml work submit` does, without waiting for it.
+        """Submits a background task of any kind, as `oml task create` does, without waiting for it.
 
         `document` is a dict, YAML text or the path of a file. Repeating a `task_id` returns the same task.
         With `again`, the task runs even if the result of an identical one exists.

@@ -69,7 +69,7 @@ class LocalModel:
     def graphs(self, purpose: str) -> Graphs:
         manifest = self._record()["manifest"]
         if manifest is None:
-            raise Declined(f"Job {self._job!r} has no graph for {purpose}. 'oml fl show' says why.")
+            raise Declined(f"Job {self._job!r} has no graph for {purpose}. 'oml federated-job show' says why.")
         if purpose not in self._graphs or self._graphs[purpose].manifest != manifest:
             provider = self._provider if purpose == "training" else Provider()
             self._graphs[purpose] = Graphs(manifest, self._files.path, self._threads, provider)
