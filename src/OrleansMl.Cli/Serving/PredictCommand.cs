@@ -31,6 +31,10 @@ internal static class PredictCommand
             "--output CSV",
             "The file to write predictions to when the input is a table. Default: standard output."
         );
+        var masks = command.Option<string?>(
+            "--masks DIR",
+            "The folder to save a segmentation model's masks in, as one PNG file for each image of --file."
+        );
         var images = command.Option<string?>(
             "--images IDX",
             "An IDX file of images, optionally gzipped."
@@ -84,11 +88,29 @@ internal static class PredictCommand
                 result.AddError("--class requires --explain.");
             if (result.GetValue(output) is not null && result.GetValue(file) is null)
                 result.AddError("--output requires --file.");
+            if (
+                result.GetValue(masks) is not null
+                && (
+                    result.GetValue(file) is null or "-"
+                    || (result.GetValue(output) ?? result.GetValue(explain)) is not null
+                )
+            )
+                result.AddError(
+                    "--masks requires --file with a path, and no --output or --explain."
+                );
         });
         return command.Runs(async session =>
         {
             var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             var client = session.Client.Model(name, reference);
+            if (session.Get(masks) is { } folder)
+                return await PredictedMasks.SaveAsync(
+                    session,
+                    client,
+                    session.Get(file)!,
+                    table(session),
+                    folder
+                );
             if (session.Get(images) is { } path)
             {
                 IReadOnlyList<int> wanted = session.Get(index) is { Length: > 0 } some ? some : [0];
@@ -237,6 +259,7 @@ internal static class PredictCommand
                         $"{i}",
                         All(p)
                             ?? p.Label
+                            ?? PredictedMasks.Describe(OnlyText(p))
                             ?? OnlyText(p)
                             ?? (
                                 p.Value is { } value

@@ -20,6 +20,8 @@ internal static class RunMetrics
         MetricNames.EntityF1,
         MetricNames.EntityPrecision,
         MetricNames.EntityRecall,
+        MetricNames.MeanIou,
+        MetricNames.PixelAccuracy,
         MetricNames.Pinball,
         MetricNames.Covered,
         MetricNames.RocAuc,

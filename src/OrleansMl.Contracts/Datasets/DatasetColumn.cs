@@ -50,4 +50,12 @@ public sealed record DatasetColumn
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Datatype { get; init; }
+
+    /// <summary>
+    /// In a dataset with several columns of image files: the sorted pixel values of this column's palette and grayscale PNG files, which may
+    /// be segmentation masks. Null if it has no such files.
+    /// </summary>
+    [Id(8)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? MaskValues { get; init; }
 }

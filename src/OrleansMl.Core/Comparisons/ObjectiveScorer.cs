@@ -9,6 +9,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.FineTuning.Inputs;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 
@@ -27,6 +28,7 @@ public sealed class ObjectiveScorer
     private readonly ObjectiveScoring _scoring;
     private readonly DatasetInputs? _inputs;
     private readonly TokenEncoder? _encoder;
+    private readonly ImageTransform? _mask;
 
     /// <summary>Reads a version's file, which must outlive the scorer.</summary>
     /// <exception cref="InvalidInputException">The dataset lacks a column.</exception>
@@ -37,6 +39,25 @@ public sealed class ObjectiveScorer
         var source = TrainableGraph.Of(StoredLoss.Restore(OnnxModel.Read(open)));
         _plan = plan.Graph!.AfterTraining();
         _scoring = ObjectiveScoring.Of(source, _plan);
+
+        if (
+            plan.Inputs
+            is [_, { Transform: ImageTransform { Mask: not null } mask, Column: var masks }]
+        )
+        {
+            (_mask, _inputs) = (mask, DatasetInputs.Of(PlanSignature.Of(plan), schema));
+            Columns =
+            [
+                _inputs.Columns[0],
+                schema.FirstOrDefault(column =>
+                    column.Name == masks && column.Kind is ColumnKind.ImageFile
+                )
+                    ?? throw new InvalidInputException(
+                        $"The model was trained on the mask column '{masks}', which the dataset lacks."
+                    ),
+            ];
+            return;
+        }
 
         if (plan.Inputs is not [{ Transform: TokenTransform { Encoding: { } encoding } tokens }])
         {
@@ -105,6 +126,12 @@ public sealed class ObjectiveScorer
         IImageFiles? images
     )
     {
+        if (_mask is not null)
+            return
+            [
+                .. _inputs!.ToTensors(columns, rows, images),
+                ReadMasks(columns, rows, images!),
+            ];
         if (!_plan.Inputs.Any(input => input.Layout is { IsRagged: true }))
             return _inputs!.ToTensors(columns, rows, images);
 
@@ -123,6 +150,22 @@ public sealed class ObjectiveScorer
                 ),
         ];
     }
+
+    private InferenceTensor ReadMasks(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        IImageFiles images
+    ) =>
+        new()
+        {
+            Name = SemanticSegmentation.MaskInput,
+            Datatype = "UINT8",
+            Shape = [rows.Length, _mask!.Height, _mask.Width],
+            Data = rows.SelectMany(row =>
+                    DatasetMasks.Read(_mask, columns, row, images, $"a mask in '{Columns[1].Name}'")
+                )
+                .ToArray(),
+        };
 
     private List<InferenceTensor> Encode(IReadOnlyList<ColumnBatch> columns, int[] rows) =>
         [

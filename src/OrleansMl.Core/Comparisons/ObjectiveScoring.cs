@@ -48,6 +48,7 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
             plan with
             {
                 Inputs = [.. plan.Inputs.Where(input => !input.IsEncoded())],
+                Objective = null,
             }
         );
 

@@ -16,7 +16,7 @@ internal static class ImageProcessorConfig
     private const int ConvNextStretchSize = 384;
 
     // A single number as the size means a square for the first group, and the shorter side for the second.
-    private static readonly string[] Stretching = ["Beit", "DeiT", "Siglip", "ViT"];
+    private static readonly string[] Stretching = ["Beit", "DeiT", "Segformer", "Siglip", "ViT"];
     private static readonly string[] Cropping =
     [
         "Bit",

@@ -19,6 +19,9 @@ internal static class ImageWrapping
         var settings =
             files.Settings.Image
             ?? ImageProcessorConfig.Read(files.Json(ImageProcessorConfig.File));
+        if (SegmenterWrapping.Applies(files))
+            settings = settings with { Resize = null, Stretch = null };
+
         var source = files.Settings.Image is null
             ? ImageProcessorConfig.File
             : "the preprocessing file";

@@ -62,7 +62,7 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
             || (chosen.Name == "logits" && !IsVector(chosen));
         return isOtherTask
             ? throw new InvalidInputException(
-                $"Expected an encoder, a classifier of texts or tokens, or a causal language model, but the graph returns {Describe(results)}. Export the model with 'optimum-cli export onnx --task feature-extraction', or import the ONNX file alone to serve its tensors."
+                $"Expected an encoder, a classifier of texts or tokens, or a causal language model, but the graph returns {Describe(results)}. Export the model with 'optimum-cli export onnx --task feature-extraction', or import the ONNX file alone to serve its tensors.{(isText ? "" : " For masks, set 'segmentation: true' in a preprocessing file.")}"
             )
             : chosen!;
     }

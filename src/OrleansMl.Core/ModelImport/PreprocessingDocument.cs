@@ -23,6 +23,13 @@ public sealed record PreprocessingDocument
     )]
     public string? Output { get; init; }
 
+    /// <summary>Whether the model segments images.</summary>
+    [Key(
+        "Whether the graph returns class scores for each position of the image, which are served as a mask. 'output' then chooses them.",
+        Unset = "true for a …ForSemanticSegmentation model"
+    )]
+    public bool? Segmentation { get; init; }
+
     /// <summary>The pooling.</summary>
     [Key(
         "How the vectors of all tokens or image positions become one embedding.",

@@ -148,6 +148,11 @@ public sealed class PretrainedImport(
                 LanguageModelWrapping.Apply(onnx, graph, files, prompt, logits, notes);
             else if (WrapTokenClassifier(graph, files, input, results, notes) is { } spans)
                 steps = steps with { Outputs = [spans] };
+            else if (SegmenterWrapping.Applies(files))
+                steps = steps with
+                {
+                    Outputs = [WrapSegmenter(graph, files, input, results, notes)],
+                };
             else
                 labels = new OutputWrapping(graph, files, input, notes).Apply(results, task);
 
@@ -194,6 +199,23 @@ public sealed class PretrainedImport(
 
         return TokenClassifierWrapping.Apply(graph, files, text, logits, notes);
     }
+
+    private MaskOutput WrapSegmenter(
+        GraphWrapper graph,
+        ModelConfiguration files,
+        WrappedInput input,
+        IReadOnlyList<InferenceTensor> results,
+        List<string> notes
+    ) =>
+        IsUpgradeOpen
+            ? throw new InvalidInputException(
+                "Silos of the previous release cannot load a segmentation model. Finish the cluster's upgrade first."
+            )
+        : Labels.Count > 0
+            ? throw new InvalidInputException(
+                "A segmentation model's classes are those of id2label in config.json, or those that a training lists. Omit the labels."
+            )
+        : SegmenterWrapping.Apply(graph, files, input, results, notes);
 
     private static IReadOnlyList<InferenceTensor> TestRun(
         IInferenceSession session,

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace OrleansMl.Core.Preprocessing;
 
-/// <summary>Reads the two facts about a file that Skia does not report.</summary>
+/// <summary>Reads the facts about a file that Skia does not report.</summary>
 internal static class ImageContainers
 {
     private const int Upright = 1;
@@ -28,21 +28,34 @@ internal static class ImageContainers
     }
 
     /// <summary>Returns the EXIF orientation of a PNG file, from 1 to 8.</summary>
-    public static int ReadPngOrientation(ReadOnlySpan<byte> file)
+    public static int ReadPngOrientation(ReadOnlySpan<byte> file) =>
+        ReadOrientation(FindPngChunk(file, "eXIf"u8));
+
+    /// <summary>Returns the data of a PNG file's first chunk of a type; empty if there is none.</summary>
+    public static ReadOnlySpan<byte> FindPngChunk(ReadOnlySpan<byte> file, ReadOnlySpan<byte> type)
+    {
+        for (var rest = file[8..]; TakePngChunk(ref rest) is [_, ..] chunk; )
+        {
+            if (chunk[4..].StartsWith(type))
+                return chunk[8..^4];
+        }
+        return [];
+    }
+
+    /// <summary>Removes the next chunk and returns it with its length, type and checksum; empty if no whole chunk is left.</summary>
+    public static ReadOnlySpan<byte> TakePngChunk(scoped ref ReadOnlySpan<byte> chunks)
     {
         const int Framing = 12;
 
-        var chunks = file[8..];
-        while (
-            BinaryPrimitives.TryReadUInt32BigEndian(chunks, out var length)
-            && length <= chunks.Length - Framing
+        if (
+            !BinaryPrimitives.TryReadUInt32BigEndian(chunks, out var length)
+            || length > chunks.Length - Framing
         )
-        {
-            if (chunks[4..].StartsWith("eXIf"u8))
-                return ReadOrientation(chunks.Slice(8, (int)length));
-            chunks = chunks[(Framing + (int)length)..];
-        }
-        return Upright;
+            return [];
+
+        var chunk = chunks[..(Framing + (int)length)];
+        chunks = chunks[chunk.Length..];
+        return chunk;
     }
 
     private static int ReadOrientation(ReadOnlySpan<byte> exif)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Updates.Images;
 using SkiaSharp;
@@ -49,18 +50,7 @@ public static class ImageDecoder
         using var pixels = ReadPixels(codec, name, header, reduction);
 
         var origin = OriginOf(codec, file);
-        var flipsY =
-            origin
-            is SKEncodedOrigin.BottomRight
-                or SKEncodedOrigin.BottomLeft
-                or SKEncodedOrigin.RightBottom
-                or SKEncodedOrigin.LeftBottom;
-        var flipsX =
-            origin
-            is SKEncodedOrigin.TopRight
-                or SKEncodedOrigin.BottomRight
-                or SKEncodedOrigin.RightTop
-                or SKEncodedOrigin.RightBottom;
+        var (flipsY, flipsX) = FlipsOf(origin);
         var y = new ResampledAxis(
             (double)header.Height / reduction,
             height,
@@ -120,6 +110,39 @@ public static class ImageDecoder
         return encoded.ToArray();
     }
 
+    /// <summary>Returns the EXIF orientation, from 1 for upright to 8. From 5 on, it swaps the height and the width.</summary>
+    public static int ReadOrientation(ReadOnlySpan<byte> file, string name)
+    {
+        using var codec = Open(file, name, out _);
+        return (int)OriginOf(codec, file);
+    }
+
+    /// <summary>Returns all upright RGBA pixels, without premultiplying them.</summary>
+    internal static uint[] DecodeExactly(
+        ReadOnlySpan<byte> file,
+        string name,
+        out ImageHeader header
+    )
+    {
+        using var codec = Open(file, name, out header);
+        using var bitmap = ReadPixels(codec, name, header, reduction: 1, SKAlphaType.Unpremul);
+        var stored = MemoryMarshal.Cast<byte, uint>(bitmap.GetPixelSpan());
+        var origin = OriginOf(codec, file);
+        if (origin is SKEncodedOrigin.TopLeft)
+            return stored.ToArray();
+
+        var (flipsY, flipsX) = FlipsOf(origin);
+        var (height, width) = (header.Height, header.Width);
+        var pixels = new uint[stored.Length];
+        for (var i = 0; i < pixels.Length; i++)
+        {
+            var (y, x) = Math.DivRem(i, width);
+            (y, x) = (flipsY ? height - 1 - y : y, flipsX ? width - 1 - x : x);
+            pixels[i] = stored[IsTransposed(origin) ? (x * height) + y : (y * width) + x];
+        }
+        return pixels;
+    }
+
     private static SKCodec Open(ReadOnlySpan<byte> file, string name, out ImageHeader header)
     {
         var format = ImageFormats.Detect(file) ?? throw Unsupported(file, name);
@@ -154,6 +177,20 @@ public static class ImageDecoder
 
     private static bool IsTransposed(SKEncodedOrigin origin) => origin >= SKEncodedOrigin.LeftTop;
 
+    private static (bool Y, bool X) FlipsOf(SKEncodedOrigin origin) =>
+        (
+            origin
+                is SKEncodedOrigin.BottomRight
+                    or SKEncodedOrigin.BottomLeft
+                    or SKEncodedOrigin.RightBottom
+                    or SKEncodedOrigin.LeftBottom,
+            origin
+                is SKEncodedOrigin.TopRight
+                    or SKEncodedOrigin.BottomRight
+                    or SKEncodedOrigin.RightTop
+                    or SKEncodedOrigin.RightBottom
+        );
+
     // With at least twice the needed resolution left, the result is nearly that of a full decode.
     private static int ChooseReduction(ImageHeader header, long height, long width)
     {
@@ -170,16 +207,12 @@ public static class ImageDecoder
         SKCodec codec,
         string name,
         ImageHeader header,
-        int reduction
+        int reduction,
+        SKAlphaType alpha = SKAlphaType.Premul
     )
     {
         var size = codec.GetScaledDimensions(1f / reduction);
-        var info = new SKImageInfo(
-            size.Width,
-            size.Height,
-            SKColorType.Rgba8888,
-            SKAlphaType.Premul
-        );
+        var info = new SKImageInfo(size.Width, size.Height, SKColorType.Rgba8888, alpha);
         var bitmap = new SKBitmap(info);
         if (codec.GetPixels(info, bitmap.GetPixels()) == SKCodecResult.Success)
             return bitmap;

@@ -8,6 +8,7 @@ namespace OrleansMl.Core.Preprocessing;
 /// <param name="Input">The preprocessed input that it refers to, which must be the model's only one.</param>
 /// <param name="Tensor">The graph's FP32 output that it replaces.</param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
+[JsonDerivedType(typeof(MaskOutput), "mask")]
 [JsonDerivedType(typeof(SpanOutput), "spans")]
 public abstract record OutputPostprocessing(string Name, string Input, string Tensor)
 {
@@ -26,6 +27,9 @@ public abstract record OutputPostprocessing(string Name, string Input, string Te
                     }
             ),
         ];
+
+    /// <summary>Returns an input's preprocessing with the changes that the step needs.</summary>
+    public virtual InputPreprocessing Adapt(InputPreprocessing input) => input;
 
     /// <summary>Returns whether the step can refer to an input and read a graph output of some shape.</summary>
     public abstract bool Fits(InputPreprocessing input, IReadOnlyList<long> shape);

@@ -8,6 +8,9 @@ namespace OrleansMl.Core.Preprocessing;
 /// <summary>Encodes images as PNG files with 8 bits per channel.</summary>
 public static class PngEncoder
 {
+    /// <summary>PNG's color type for palette indices.</summary>
+    internal const byte PaletteType = 3;
+
     /// <summary>PNG's color type for one to four channels.</summary>
     private static readonly byte[] ColorTypes = [0, 4, 2, 6];
 
@@ -33,24 +36,49 @@ public static class PngEncoder
         if (image.Pixels.Length != (long)image.Width * image.Height * image.Channels)
             return null;
 
+        return Encode(
+            image.Pixels.Span,
+            image.Height,
+            image.Width,
+            ColorTypes[image.Channels - 1],
+            []
+        );
+    }
+
+    /// <summary>Encodes one palette index per pixel. The palette has three bytes per color.</summary>
+    public static byte[] EncodeIndices(
+        ReadOnlySpan<byte> indices,
+        int height,
+        int width,
+        byte[] palette
+    ) => Encode(indices, height, width, PaletteType, Chunk("PLTE"u8, palette));
+
+    private static byte[] Encode(
+        ReadOnlySpan<byte> values,
+        int height,
+        int width,
+        byte colorType,
+        byte[] chunks
+    )
+    {
         using var pixels = new MemoryStream();
         using (var compressed = new ZLibStream(pixels, CompressionLevel.Optimal, leaveOpen: true))
         {
-            var stride = image.Width * image.Channels;
-            for (var row = 0; row < image.Height; row++)
+            var stride = values.Length / height;
+            for (var row = 0; row < height; row++)
             {
-                // Each row starts with its filter type, and 0 is none.
+                // Each row starts with its filter type, and 0 is none. The Python client reads masks only in that form.
                 compressed.WriteByte(0);
-                compressed.Write(image.Pixels.Span.Slice(row * stride, stride));
+                compressed.Write(values.Slice(row * stride, stride));
             }
         }
 
         byte[] header =
         [
-            .. BigEndian((uint)image.Width),
-            .. BigEndian((uint)image.Height),
+            .. BigEndian((uint)width),
+            .. BigEndian((uint)height),
             8,
-            ColorTypes[image.Channels - 1],
+            colorType,
             0,
             0,
             0,
@@ -60,12 +88,13 @@ public static class PngEncoder
             0x89,
             .. "PNG\r\n\u001a\n"u8,
             .. Chunk("IHDR"u8, header),
+            .. chunks,
             .. Chunk("IDAT"u8, pixels.ToArray()),
             .. Chunk("IEND"u8, []),
         ];
     }
 
-    private static byte[] Chunk(ReadOnlySpan<byte> type, byte[] data)
+    internal static byte[] Chunk(ReadOnlySpan<byte> type, byte[] data)
     {
         byte[] content = [.. type, .. data];
         return

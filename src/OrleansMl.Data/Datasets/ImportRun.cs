@@ -154,6 +154,7 @@ internal sealed class ImportRun : IDisposable
         var splitter = new RowSplitter(_request, source.Schema, schema, source.ProvidesTestSplit);
         var duplicates = new DuplicateImages(schema, splits, _known);
         var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
+        var masks = images.Masks = new MaskInventory(schema);
 
         foreach (var batch in source.ReadBatches(cancellationToken))
         {
@@ -165,6 +166,7 @@ internal sealed class ImportRun : IDisposable
             };
             duplicates.Apply(rows, areSplitsGiven: batch.GivenSplit is not null);
             statistics.Add(rows);
+            masks.AddRows(rows);
             Write(rows, schema, cancellationToken);
             _rows += batch.Rows;
             _progress?.Report(
@@ -172,12 +174,17 @@ internal sealed class ImportRun : IDisposable
             );
         }
         HandOver(cancellationToken);
-        ImageNotes = [.. images.Complete(_request.SkipBadImages), .. duplicates.Notes()];
+        ImageNotes =
+        [
+            .. images.Complete(_request.SkipBadImages),
+            .. duplicates.Notes(),
+            .. masks.Notes(),
+        ];
         if (_rows == 0 && !_request.AllowsEmpty)
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at least one row, got none in {string.Join(", ", _request.Files.Select(f => f.Name))}."
             );
-        return Result(schema, statistics, parent);
+        return Result([.. schema.Select(masks.Describe)], statistics, parent);
     }
 
     private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>) Result(

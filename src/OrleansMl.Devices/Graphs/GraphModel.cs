@@ -99,6 +99,7 @@ internal sealed class GraphModel : IDisposable
         {
             DeviceInput.TensorType => new TensorColumn(input),
             DeviceInput.ImageType => new ImageColumn(input),
+            DeviceInput.MaskType => new MaskColumn(input),
             DeviceInput.TextType when input.Encoding is not null => new TaskColumn(
                 input,
                 ReadTokenizer(input)

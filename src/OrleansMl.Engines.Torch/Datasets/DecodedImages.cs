@@ -43,6 +43,13 @@ internal sealed class DecodedImages(string path) : IDisposable
             _buffer = new byte[resize.Length()];
         var pixels = _buffer.AsSpan(0, resize.Length());
         Decode(files, hash, resize, pixels);
+        return _offsets[(hash, resize)] = _buffered = Add(pixels);
+    }
+
+    /// <summary>Stores pixels, and returns their offset.</summary>
+    /// <exception cref="IOException">The disk is full.</exception>
+    public long Add(ReadOnlySpan<byte> pixels)
+    {
         try
         {
             RandomAccess.Write(_file, pixels, _length);
@@ -55,9 +62,8 @@ internal sealed class DecodedImages(string path) : IDisposable
             );
         }
 
-        _offsets[(hash, resize)] = _buffered = _length;
         _length += pixels.Length;
-        return _buffered;
+        return _length - pixels.Length;
     }
 
     /// <summary>Returns an image's pixels, which are valid until the next call.</summary>

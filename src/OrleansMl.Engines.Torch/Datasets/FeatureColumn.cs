@@ -67,6 +67,15 @@ internal abstract record FeatureColumn
         public ReadOnlySpan<byte> Pixels(int row) =>
             Decoded is null ? Rows[row] : Decoded.Read(BitConverter.ToInt64(Rows[row]), Length);
 
+        /// <summary>Fills a row with pixels of its size.</summary>
+        public void Write(int row, ReadOnlySpan<byte> pixels)
+        {
+            if (Decoded is null)
+                pixels.CopyTo(Rows[row]);
+            else
+                MemoryMarshal.Write(Rows[row], Decoded.Add(pixels));
+        }
+
         /// <summary>Fills a row from a row of a dataset's column.</summary>
         public void Write(int row, ColumnBatch source, int sourceRow, IImageFiles? files)
         {

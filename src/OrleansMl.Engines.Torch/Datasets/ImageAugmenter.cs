@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Updates.Numbers;
@@ -6,7 +7,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>
 /// Augments training images with random flips, zero-padded crops, brightness changes and random erasing (Zhong et al. 2020). The result is a
-/// pure function of the seed and step.
+/// pure function of the seed and step. A segmentation mask only moves with its image, and its padding is ignored.
 /// </summary>
 internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform image, long seed)
 {
@@ -20,10 +21,16 @@ internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform i
     private readonly byte[] _changed = new byte[image.Height * image.Width * image.Channels];
     private SplitMix64 _random;
 
+    private bool IsMask => image.Mask is not null;
+
     /// <param name="step">The zero-based step.</param>
-    /// <param name="input">The index of the image input.</param>
+    /// <param name="input">The index of the image input. A mask repeats the draws of its image, which is the first input.</param>
     public void Begin(long step, int input) =>
-        _random = SplitMix64.For(seed, RandomPurpose.Augmentation, step + (input * StepsPerInput));
+        _random = SplitMix64.For(
+            seed,
+            RandomPurpose.Augmentation,
+            step + (IsMask ? 0 : input * StepsPerInput)
+        );
 
     /// <summary>Augments the batch's next image. The next call overwrites the result.</summary>
     /// <param name="source">Height × width × channels.</param>
@@ -34,11 +41,12 @@ internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform i
         var mirror = _random.NextDouble() < 0.5 && config.HorizontalFlip;
         var down = (int)_random.NextBelow((2 * config.CropPadding) + 1) - config.CropPadding;
         var right = (int)_random.NextBelow((2 * config.CropPadding) + 1) - config.CropPadding;
-        brightness = (float)(1 + (config.Brightness * ((2 * _random.NextDouble()) - 1)));
+        var change = config.Brightness * ((2 * _random.NextDouble()) - 1);
+        brightness = IsMask ? 1 : (float)(1 + change);
         Move(source, down, right);
         if (mirror)
             Mirror();
-        Erase(_random.NextDouble() < config.Erase);
+        Erase(_random.NextDouble() < config.Erase && !IsMask);
         return _changed;
     }
 
@@ -49,7 +57,7 @@ internal sealed class ImageAugmenter(AugmentationConfig config, ImageTransform i
         var from = Math.Max(0, right) * image.Channels;
         var to = Math.Max(0, -right) * image.Channels;
         if (down != 0 || right != 0)
-            _changed.AsSpan().Clear();
+            _changed.AsSpan().Fill(IsMask ? (byte)MaskEncoding.IgnoredClass : (byte)0);
         for (var y = 0; y < image.Height; y++)
         {
             var other = y + down;

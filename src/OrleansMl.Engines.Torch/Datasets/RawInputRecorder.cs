@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.FineTuning.Inputs;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -49,6 +50,8 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
         {
             if (columns[i].Tensors is { } cells)
                 _cells[i].Add(cells[row]);
+            else if (plan.Inputs[i].Transform is ImageTransform { Mask: not null } mask)
+                _data[i].Write(DatasetMasks.Read(mask, columns, row, images!, "A mask"));
             else
                 _data[i].Write(Bytes(plan.Inputs[i], columns[i], row));
         }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.FineTuning.Inputs;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -225,6 +226,14 @@ internal sealed class TableFiller
         {
             switch (table.Features[g])
             {
+                case FeatureColumn.Image { Transform.Mask: not null } masks:
+                    var name = $"the mask in row {_place + 1:N0} of {_dataset}";
+                    masks.Write(
+                        index,
+                        DatasetMasks.Read(masks.Transform, columns, row, Images!, name)
+                    );
+                    input++;
+                    break;
                 case FeatureColumn.Image image:
                     image.Write(index, columns[input++], row, Images);
                     break;

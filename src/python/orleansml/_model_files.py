@@ -14,6 +14,7 @@ from posixpath import basename, dirname
 from typing import Any
 from urllib.parse import quote
 
+from ._bodies import Document, document_body
 from ._hub import Hub
 from .errors import InvalidInputError, UnavailableError
 
@@ -72,8 +73,27 @@ def of_tokenizer(model: Any, tokenizer: Any) -> dict[str, bytes]:
     with tempfile.TemporaryDirectory(prefix="oml-tokenizer-") as folder:
         tokenizer.save_pretrained(folder)
         files = {file.name: file.read_bytes() for file in Path(folder).iterdir() if _CONFIGURATION.fullmatch(file.name)}
+    return files | _config_of(model)
+
+
+def of_image_processor(model: Any, processor: Any) -> dict[str, bytes]:
+    """Returns the configuration files that the folder of a model and its image processor would have."""
+    if not hasattr(processor, "to_json_string"):
+        raise InvalidInputError(
+            f"image_processor: expected an image processor of transformers, got {type(processor).__name__}."
+        )
+    return {"preprocessor_config.json": processor.to_json_string().encode()} | _config_of(model)
+
+
+def of_preprocessing(model: Any, preprocessing: Document) -> dict[str, bytes]:
+    return {"preprocessing": b"".join(document_body(preprocessing).chunks())} | _config_of(model)
+
+
+def _config_of(model: Any) -> dict[str, bytes]:
+    if not hasattr(getattr(model, "config", None), "to_json_string"):
+        return {}
     config = json.loads(model.config.to_json_string(use_diff=False)) | {"architectures": [type(model).__name__]}
-    return files | {"config.json": json.dumps(config).encode()}
+    return {"config.json": json.dumps(config).encode()}
 
 
 def _with_weights(graph: str, names: Collection[str]) -> list[str]:

@@ -7,6 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from . import _masks
 from ._transport import Json
 
 _BOOLEANS = {"false": False, "true": True}
@@ -62,6 +63,9 @@ class PredictionFrame:
         return pd.DataFrame({"prediction": labels} | {f"probability_{label}": p for label, p in probabilities})
 
     def _column(self, name: str, values: list[Any]) -> Any:
+        if _masks.is_mask(values[0]):
+            return pd.Series([_masks.decode(value) for value in values], dtype=object)
+
         # JSON does not distinguish 1.0 from 1, and has no number for NaN.
         is_float = self._outputs.get(name, {}).get("datatype", "").startswith("FP")
         dtype = float if is_float else None

@@ -12,19 +12,22 @@ public sealed record DeviceInput
     /// <summary>The <see cref="Type"/> of a column of decoded images, which the device resizes.</summary>
     public const string ImageType = "image";
 
+    /// <summary>The <see cref="Type"/> of a column of decoded segmentation masks. Requires format 3.</summary>
+    public const string MaskType = "mask";
+
     /// <summary>The column's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary><c>tensor</c>, <c>text</c> or <c>image</c>.</summary>
+    /// <summary><c>tensor</c>, <c>text</c>, <c>image</c> or <c>mask</c>.</summary>
     public required string Type { get; init; }
 
     /// <summary>The element type of the graph's inputs, such as <c>FP32</c>, <c>INT64</c>, <c>UINT8</c> or <c>BYTES</c> (strings).</summary>
     public required string Datatype { get; init; }
 
-    /// <summary>For tensors and images: the graph's input. Images are [N, height, width, channels], with values from 0 to 255.</summary>
+    /// <summary>For tensors, images and masks: the graph's input. Images are [N, height, width, channels], with values from 0 to 255.</summary>
     public string? Tensor { get; init; }
 
-    /// <summary>For tensors: one example's shape, where -1 is a variable length.</summary>
+    /// <summary>For tensors: one example's shape, where -1 is a variable length. For masks: the height and width that the graph takes.</summary>
     public IReadOnlyList<long>? Shape { get; init; }
 
     /// <summary>For tensors and text: whether the value may be missing. It then becomes NaN, <see cref="long.MinValue"/> or an empty string.</summary>
@@ -71,6 +74,9 @@ public sealed record DeviceInput
 
     /// <summary>With <see cref="Encoding"/>: the graph's input for each token's label, padded with <see cref="TokenEncoding.IgnoredLabel"/>.</summary>
     public string? Labels { get; init; }
+
+    /// <summary>For masks: the conversion to class indices.</summary>
+    public MaskEncoding? MaskEncoding { get; init; }
 
     /// <summary>True if only the loss reads the column, so that predictions do not need it. Requires format 3.</summary>
     public bool? LossOnly { get; init; }

@@ -38,7 +38,11 @@ internal sealed class DeclaredColumns
         (Signature, _labels) = (start.Graph!.Signature, start.Graph.Labels);
         if (start.Plan.Graph is null)
             AddImportedInputs(tuning.Inputs);
-        foreach (var input in start.Plan.Inputs)
+        foreach (
+            var input in start.Plan.Inputs.Where(input =>
+                input.Transform is not ImageTransform { Mask: not null }
+            )
+        )
         {
             if (input.Transform is TensorTransform tensor)
                 _sampleShapes[input.Column] =
@@ -351,11 +355,12 @@ internal sealed class DeclaredColumns
 
     private void AddObjective(DeclaredOutput output, string column)
     {
+        var kind =
+            output.Type is FeatureType.SemanticSegmentation
+                ? ColumnKind.ImageFile
+                : ColumnKind.Text;
         if (output.Type is not FeatureType.Loss)
-            _columns.TryAdd(
-                column,
-                (new DatasetColumn { Name = column, Kind = ColumnKind.Text }, [])
-            );
+            _columns.TryAdd(column, (new DatasetColumn { Name = column, Kind = kind }, []));
 
         Outputs.Add(
             new OutputFeatureConfig
@@ -364,6 +369,8 @@ internal sealed class DeclaredColumns
                 Column = column,
                 Type = output.Type,
                 Classes = output.Classes,
+                MaskValues = output.MaskValues,
+                IgnoreIndex = output.IgnoreIndex,
             }
         );
     }

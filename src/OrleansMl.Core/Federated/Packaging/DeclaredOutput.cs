@@ -9,7 +9,7 @@ public sealed record DeclaredOutput
 {
     /// <summary>The target's type.</summary>
     [Key(
-        "The type of the target. 'loss' minimizes the graph's output of this name, 'causal_lm' trains a language model on a text column, and 'token_classification' learns a column of spans."
+        "The type of the target. 'loss' minimizes the graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, and 'semantic_segmentation' a column of masks."
     )]
     [Words(
         "category",
@@ -20,7 +20,8 @@ public sealed record DeclaredOutput
         "vector",
         "loss",
         "causal_lm",
-        "token_classification"
+        "token_classification",
+        "semantic_segmentation"
     )]
     public required FeatureType Type { get; init; }
 
@@ -41,12 +42,31 @@ public sealed record DeclaredOutput
     /// <summary>The labels; none: those of the start version.</summary>
     [Key(
         "The class labels, tags or entity types. List ordinal classes from lowest to highest.",
-        For = "category ordinal tags token_classification",
+        For = "category ordinal tags token_classification semantic_segmentation",
         Unset = "the labels that the model was imported with"
     )]
     [Count(1, 10_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Classes { get; init; } = [];
+
+    /// <summary>Semantic segmentation: the mask value of each class; empty to derive them.</summary>
+    [Key(
+        "The pixel value of each class in masks and predictions, such as [0, 255].",
+        For = "semantic_segmentation",
+        Unset = "the class indices"
+    )]
+    [Count(2, 255)]
+    [Range(0, 255)]
+    public IReadOnlyList<int> MaskValues { get; init; } = [];
+
+    /// <summary>Semantic segmentation: the mask value of unlabeled pixels; null for the default.</summary>
+    [Key(
+        "The mask value of the pixels that the loss and the metrics ignore.",
+        For = "semantic_segmentation",
+        Unset = "255 with more than two classes"
+    )]
+    [Range(0, 255)]
+    public int? IgnoreIndex { get; init; }
 
     /// <summary>The dimensions of a vector target; none: those of the model's output.</summary>
     [Key(

@@ -81,6 +81,7 @@ public sealed class ExampleInputs
                 (feature, i) =>
                     feature.Transform switch
                     {
+                        ImageTransform { Mask: not null } mask => DeclareMask(feature, mask),
                         ImageTransform image => DeclarePixels(feature, image),
                         VectorTransform or TensorTransform when served.Shape.Count > 1 => Declare(
                             feature,
@@ -194,6 +195,16 @@ public sealed class ExampleInputs
                 new ImageResize(image.Height, image.Width) { Channels = image.Channels }
             )
             : Declare(feature, "UINT8", [image.Height, image.Width, image.Channels]);
+
+    private ExampleColumn DeclareMask(InputPlan feature, ImageTransform mask) =>
+        new(
+            feature,
+            Declare(feature, "UINT8", [mask.Height, mask.Width]).Input with
+            {
+                Type = DeviceInput.MaskType,
+                MaskEncoding = mask.Mask,
+            }
+        );
 
     private ExampleColumn DeclareImage(InputPlan feature, ImageResize size)
     {

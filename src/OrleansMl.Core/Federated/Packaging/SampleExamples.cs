@@ -28,6 +28,18 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
 
         return column.Feature.RowTransform() switch
         {
+            ImageTransform { Mask: { } mask } => Unscaled(
+                input.Tensor!,
+                input.Datatype,
+                input.Shape!,
+                Each(
+                    i =>
+                        i % 7 == 0
+                            ? MaskEncoding.IgnoredClass
+                            : (double)(i / 64 % mask.Values.Count),
+                    column.Feature.Width
+                )
+            ),
             ImageTransform image => Pixels(
                 input,
                 [image.Height, image.Width, image.Channels],

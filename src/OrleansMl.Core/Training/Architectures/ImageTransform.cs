@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -16,4 +18,8 @@ public sealed record ImageTransform(
 {
     /// <summary>How image files are brought to this size; null if the column holds pixels.</summary>
     public ImageResize? Resize { get; init; }
+
+    /// <summary>How the files become class indices if they are segmentation masks; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MaskEncoding? Mask { get; init; }
 }

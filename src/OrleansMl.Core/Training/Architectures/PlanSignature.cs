@@ -121,7 +121,7 @@ public static class PlanSignature
     public static TensorSignature Input(InputPlan input) =>
         input.Transform switch
         {
-            ImageTransform { Resize: not null } or TokenTransform => Tensor(
+            ImageTransform { Resize: not null, Mask: null } or TokenTransform => Tensor(
                 input.Name,
                 "BYTES",
                 -1,

@@ -124,6 +124,7 @@ public sealed record FinalLayer(
         {
             "Mul" or "Div" => node.Input.Skip(1).All(name => index.InitializerOf(name) is not null),
             "Gather" or "GatherElements" or "GatherND" or "Slice" or "Transpose" => true,
+            "Resize" or "Upsample" => true,
             "ReduceMax" or "ReduceMean" or "ReduceSum" => true,
             "AveragePool" or "GlobalAveragePool" or "GlobalMaxPool" or "MaxPool" => true,
             "Exp" or "Relu" or "Sigmoid" or "Softplus" or "Tanh" => true,

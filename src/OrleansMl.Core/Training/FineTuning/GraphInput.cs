@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -30,6 +31,9 @@ public sealed record GraphInput(
 
     /// <summary>Returns whether it takes a task's tokens and labels in training.</summary>
     public bool IsEncoded() => Preprocessing?.Labels is not null;
+
+    /// <summary>Returns whether it takes the class indices of a segmentation mask.</summary>
+    public bool IsMask() => Tensor.Name == SemanticSegmentation.MaskInput;
 
     /// <summary>Returns the names of the graph inputs that it fills.</summary>
     public IEnumerable<string> TensorNames() =>

@@ -103,6 +103,7 @@ internal static class PreprocessedInputs
 
         var kept = inputs
             .Where(input => plan.Inputs.Any(bound => bound.Tensor.Name == input.Name))
+            .Select(input => plan.Objective?.Postprocessing?.Adapt(input) ?? input)
             .ToList();
         model.SetMetadata(
             ModelPreprocessing.MetadataKey,

@@ -84,6 +84,12 @@ public static class MetricNames
     /// <summary>Token classification: the fraction of true entities that are predicted exactly, 0 to 1.</summary>
     public const string EntityRecall = "entity_recall";
 
+    /// <summary>Segmentation: the mean intersection over union of the classes that are labeled or predicted in any pixel, 0 to 1.</summary>
+    public const string MeanIou = "mean_iou";
+
+    /// <summary>Segmentation: the fraction of labeled pixels that are classified correctly, 0 to 1.</summary>
+    public const string PixelAccuracy = "pixel_accuracy";
+
     /// <summary>Fine-tuning: the drop in accuracy (r2 for regression) on the old rows relative to the base version. Lower is better.</summary>
     public const string Forgetting = "forgetting";
 
@@ -146,6 +152,7 @@ public static class MetricNames
             FeatureType.Loss => [],
             FeatureType.CausalLm => [Perplexity],
             FeatureType.TokenClassification => [EntityF1, EntityPrecision, EntityRecall],
+            FeatureType.SemanticSegmentation => [MeanIou, PixelAccuracy],
             _ => Number,
         };
 
@@ -160,6 +167,7 @@ public static class MetricNames
             FeatureType.Representation => Matched,
             FeatureType.Loss or FeatureType.CausalLm => Loss,
             FeatureType.TokenClassification => EntityF1,
+            FeatureType.SemanticSegmentation => MeanIou,
             _ => Accuracy,
         };
 

@@ -14,6 +14,7 @@ namespace OrleansMl.Core.Training.Objectives;
 [JsonDerivedType(typeof(OwnLoss), "loss")]
 [JsonDerivedType(typeof(CausalLanguageModeling), "causal_lm")]
 [JsonDerivedType(typeof(TokenClassification), "token_classification")]
+[JsonDerivedType(typeof(SemanticSegmentation), "semantic_segmentation")]
 public abstract record Objective(string Tensor)
 {
     /// <summary>Whether a row's statistics depend on the other rows of its batch, which must then run whole.</summary>
@@ -31,7 +32,11 @@ public abstract record Objective(string Tensor)
 
     /// <summary>Returns whether an output type is trained through an objective.</summary>
     public static bool Covers(FeatureType type) =>
-        type is FeatureType.Loss or FeatureType.CausalLm or FeatureType.TokenClassification;
+        type
+            is FeatureType.Loss
+                or FeatureType.CausalLm
+                or FeatureType.TokenClassification
+                or FeatureType.SemanticSegmentation;
 
     /// <summary>Returns whether a batch's loss is the mean of its parts' losses, weighted by their rows.</summary>
     public bool IsMeanOverRows() => !IsBatchLevel && !WeightsRows;

@@ -42,15 +42,16 @@ internal sealed class ObjectiveGraph
     public Symbol Labels => new(_writer, LabelsInput, DataType.Int64);
 
     /// <summary>Returns the statistics of a cross-entropy over each row's positions: its sum, and the number of labeled positions.</summary>
-    /// <param name="logits">Rows × positions × classes.</param>
+    /// <param name="logits">Rows × positions × classes, or rows × classes × positions.</param>
     /// <param name="labels">Rows × positions, with a negative value where there is no label.</param>
-    public static Symbol CrossEntropy(Symbol logits, Symbol labels)
+    /// <param name="axis">The axis of the classes.</param>
+    public static Symbol CrossEntropy(Symbol logits, Symbol labels, int axis = 2)
     {
         var isLabeled = labels.Compare("GreaterOrEqual", labels.Constant(0));
-        var classes = isLabeled.Choose(labels, labels.Constant(0)).Unsqueeze(2);
+        var classes = isLabeled.Choose(labels, labels.Constant(0)).Unsqueeze(axis);
         var picked = logits
-            .Apply("LogSoftmax", Integer("axis", 2))
-            .Apply("GatherElements", classes, Integer("axis", 2))
+            .Apply("LogSoftmax", Integer("axis", axis))
+            .Apply("GatherElements", classes, Integer("axis", axis))
             .Flatten(1);
 
         return Symbol.Concat(
@@ -58,6 +59,24 @@ internal sealed class ObjectiveGraph
             isLabeled.Choose(-picked, picked.Constant(0)).Sum(1),
             isLabeled.Cast(DataType.Float).Sum(1)
         );
+    }
+
+    /// <summary>Adds an input of bytes with the batch dimension before the given ones.</summary>
+    public Symbol AddBytes(string name, params long[] row)
+    {
+        var input = _graph.Input[0].Clone();
+        var type = input.Type.TensorType;
+        (input.Name, type.ElemType) = (name, (int)DataType.Uint8);
+        type.Shape = new()
+        {
+            Dim =
+            {
+                type.Shape.Dim[0],
+                row.Select(size => new TensorShapeProto.Types.Dimension { DimValue = size }),
+            },
+        };
+        _graph.Input.Add(input);
+        return new(_writer, name, DataType.Uint8);
     }
 
     /// <summary>Returns one of the graph's tensors as FP32.</summary>

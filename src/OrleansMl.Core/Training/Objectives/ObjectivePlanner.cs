@@ -33,6 +33,7 @@ internal static class ObjectivePlanner
         {
             FeatureType.CausalLm => CausalLanguageModeling.Plan(request),
             FeatureType.TokenClassification => TokenClassificationPlanner.Plan(request),
+            FeatureType.SemanticSegmentation => SegmentationPlanner.Plan(request),
             _ => OwnLoss.Plan(request),
         };
         if (planned is null)
@@ -114,7 +115,7 @@ internal static class ObjectivePlanner
                 $"the graph also needs {GraphText.Names(lacking)}; add an input feature of that name for each."
             );
 
-        if (request.Inputs.FindAll(input => input.IsLossOnly) is [_, ..] targets)
+        if (request.Inputs.FindAll(input => input.IsLossOnly && !input.IsMask()) is [_, ..] targets)
             request.Notes.Add(
                 $"Only the loss reads {GraphText.Names(targets.Select(input => input.Tensor.Name))}, which the new version does not take."
             );
@@ -146,7 +147,7 @@ internal static class ObjectivePlanner
         if (
             config.Trainer.Augmentation is not null
             && request.Inputs.Find(input =>
-                input.IsLossOnly && input.RowShape.Any(size => size != 1)
+                input.IsLossOnly && !input.IsMask() && input.RowShape.Any(size => size != 1)
             )
                 is { } target
         )

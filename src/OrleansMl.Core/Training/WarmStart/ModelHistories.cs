@@ -18,6 +18,7 @@ public static class ModelHistories
         MetricNames.Matched,
         MetricNames.Perplexity,
         MetricNames.EntityF1,
+        MetricNames.MeanIou,
     ];
 
     /// <param name="versions">Newest first.</param>

@@ -29,24 +29,20 @@ internal sealed class ImageCollector(
     private long _rejected;
     private bool _hasImages;
 
+    /// <summary>Receives each valid file, once the columns are known.</summary>
+    public MaskInventory? Masks { get; set; }
+
     /// <summary>Adds a file of an archive, and returns its hash, or null if it was rejected.</summary>
-    public string? Add(ArchivedFile file, string name)
+    public string? Add(ArchivedFile file, string name) =>
+        TryRead(file, name, ref _buffer)
+            ? Add(_buffer.AsSpan(0, (int)file.Entry.Length), name, $"'{name}'")
+            : null;
+
+    /// <summary>Returns a file of an archive without adding it, or null if it was rejected.</summary>
+    public byte[]? Read(ArchivedFile file, string name)
     {
-        if (!Fits(file.Entry.Length, $"'{name}'"))
-            return null;
-        var length = (int)file.Entry.Length;
-        if (_buffer.Length < length)
-            _buffer = new byte[Math.Min(2L * length, limits.MaxBytesPerValue)];
-        try
-        {
-            file.Read(_buffer.AsSpan(0, length));
-        }
-        catch (InvalidInputException error)
-        {
-            Reject(error.Message);
-            return null;
-        }
-        return Add(_buffer.AsSpan(0, length), name, $"'{name}'");
+        byte[] buffer = [];
+        return TryRead(file, name, ref buffer) ? buffer[..(int)file.Entry.Length] : null;
     }
 
     /// <summary>Adds an image, and returns its hash, or null if it was rejected.</summary>
@@ -73,6 +69,7 @@ internal sealed class ImageCollector(
             }
         }
         _hasImages = true;
+        Masks?.AddFile(file, hash, place);
         return hash;
     }
 
@@ -108,6 +105,25 @@ internal sealed class ImageCollector(
     }
 
     public void Dispose() => _writer?.Dispose();
+
+    private bool TryRead(ArchivedFile file, string name, ref byte[] buffer)
+    {
+        if (!Fits(file.Entry.Length, $"'{name}'"))
+            return false;
+        var length = (int)file.Entry.Length;
+        if (buffer.Length < length)
+            buffer = new byte[Math.Min(2L * length, limits.MaxBytesPerValue)];
+        try
+        {
+            file.Read(buffer.AsSpan(0, length));
+            return true;
+        }
+        catch (InvalidInputException error)
+        {
+            Reject(error.Message);
+            return false;
+        }
+    }
 
     private bool Fits(long bytes, string place)
     {

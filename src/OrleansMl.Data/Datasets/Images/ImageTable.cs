@@ -136,9 +136,18 @@ internal sealed class ImageTable : ITable, IImageFiles
 
     private DatasetColumn[] ReadFolders(string imageColumn)
     {
-        var layout = new FolderLayout(_archive);
-        _images.AddRange(layout.Images);
-        _notes.AddRange(layout.Notes);
+        if (MaskLayout.Find([_archive]) is { } pairs)
+        {
+            _images.AddRange(pairs.Images.SelectMany(images => images));
+            _notes.Add("skipped the files outside the image folders, such as masks");
+        }
+        else
+        {
+            var layout = new FolderLayout(_archive);
+            _images.AddRange(layout.Images);
+            _notes.AddRange(layout.Notes);
+        }
+
         if (_images.Exists(image => image.Split is DatasetSplits.Train))
             _notes.Add(
                 "warning: the images of the training folder are scored too. To score one split, pass its folder"

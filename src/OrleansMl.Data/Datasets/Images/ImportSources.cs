@@ -25,7 +25,7 @@ internal sealed class ImportSources(DataOptions options, string directory, Image
         _tables ??= FindTables(request);
         images.Restart();
         if (_tables.Count == 0)
-            return new ImageFolderSource(request, _archives, images, options);
+            return OpenFolders(request);
 
         request = request with { Files = _tables };
         var declared = FindDeclaredColumns(request);
@@ -63,6 +63,13 @@ internal sealed class ImportSources(DataOptions options, string directory, Image
     }
 
     public void Dispose() => _archives.ForEach(archive => archive.Dispose());
+
+    // In a dataset with one image per row, 'images' and 'masks' are classes.
+    private IRowSource OpenFolders(DatasetImportRequest request) =>
+        request.AppendTo?.Schema.Count(column => column.Kind is ColumnKind.ImageFile) is not 1
+        && MaskLayout.Find(_archives) is { } layout
+            ? new MaskFolderSource(request, layout, images, options)
+            : new ImageFolderSource(request, _archives, images, options);
 
     private static byte? SplitOf(string metadataPath) =>
         metadataPath.Split('/') is [.., var folder, _] && FolderLayout.IsSplitName(folder)

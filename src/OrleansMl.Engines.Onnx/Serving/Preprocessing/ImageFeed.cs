@@ -16,6 +16,10 @@ internal sealed class ImageFeed(ImageInput input, IReadOnlyDictionary<string, No
     /// <summary>The number of values in one decoded image.</summary>
     public int Length => input.Resize.Length();
 
+    /// <summary>Names one of a request's files in an error.</summary>
+    public string NameOf(int row, int rows) =>
+        rows == 1 ? $"the input '{Name}'" : $"row {row + 1} of the input '{Name}'";
+
     public InferenceTensor Decode(
         IReadOnlyList<ReadOnlyMemory<byte>> files,
         int[] rows,
@@ -25,11 +29,12 @@ internal sealed class ImageFeed(ImageInput input, IReadOnlyDictionary<string, No
         var size = input.Resize;
         var data = memory.Rent(rows.Length * Length).AsMemory(0, rows.Length * Length);
         foreach (var (i, row) in rows.Index())
-        {
-            var name =
-                files.Count == 1 ? $"the input '{Name}'" : $"row {row + 1} of the input '{Name}'";
-            ImageDecoder.Decode(files[row].Span, name, size, data.Span.Slice(i * Length, Length));
-        }
+            ImageDecoder.Decode(
+                files[row].Span,
+                NameOf(row, files.Count),
+                size,
+                data.Span.Slice(i * Length, Length)
+            );
 
         if (_datatype == "FP32")
         {

@@ -60,7 +60,7 @@ internal sealed class Preprocessor
         var steps = preprocessing.Outputs ?? [];
         _decoders = steps.ToDictionary(
             step => step.Name,
-            step => (step, (IOutputDecoder)CreateDecoder(step)),
+            step => (step, CreateDecoder(step)),
             StringComparer.Ordinal
         );
         Scores =
@@ -107,10 +107,11 @@ internal sealed class Preprocessor
         ];
     }
 
-    private SpanDecoder CreateDecoder(OutputPostprocessing step) =>
+    private IOutputDecoder CreateDecoder(OutputPostprocessing step) =>
         step switch
         {
             SpanOutput spans => new SpanDecoder(spans, _texts[0], roundsUp: _deviceRows > 0),
+            MaskOutput mask => new MaskDecoder(mask, _images[0]),
             _ => throw new NotSupportedException($"The output '{step.Name}' has no decoder."),
         };
 

@@ -34,6 +34,8 @@ class DeploymentCalls(ModelCalls):
         dynamic_length: bool | None = None,
         check_training: bool = True,
         tokenizer: Any = None,
+        image_processor: Any = None,
+        preprocessing: Document | None = None,
     ) -> ModelVersion:
         """Registers a fitted scikit-learn, LightGBM, XGBoost, CatBoost or PyTorch model as the next version of `name`.
 
@@ -57,9 +59,13 @@ class DeploymentCalls(ModelCalls):
         A scalar that the module returns, such as the loss of a `transformers` model whose sample has `labels`, is kept
         for training with `type: loss`. The version serves the other outputs, and does not take `labels`.
         With the `tokenizer` of a `transformers` model, the version takes plain text, as after `import_model`.
+        With its `image_processor`, or with `preprocessing` as for `import_model`, the version takes image files.
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
+        files = {} if tokenizer is None else _model_files.of_tokenizer(model, tokenizer)
+        files |= {} if image_processor is None else _model_files.of_image_processor(model, image_processor)
+        files |= {} if preprocessing is None else _model_files.of_preprocessing(model, preprocessing)
         converted = _convert(model, sample, target or "prediction", classes, dynamic_length)
 
         fields = given(labels=converted.labels or None, sample={"instances": _instances.of(converted.inputs)})
@@ -84,9 +90,8 @@ class DeploymentCalls(ModelCalls):
         ):
             warn(problem, DeploymentWarning)
 
-        if tokenizer is not None:
-            files = given(labels=converted.labels or None) | _model_files.of_tokenizer(model, tokenizer)
-            body = multipart(files, {"model.onnx": converted.onnx})
+        if files:
+            body = multipart(given(labels=converted.labels or None) | files, {"model.onnx": converted.onnx})
         registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
         version = ModelVersion(self._transport, registered, " ".join([summary, *converted.remarks]))
         if alias is not None:

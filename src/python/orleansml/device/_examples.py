@@ -13,7 +13,7 @@ import pandas as pd
 from .._bodies import plain_time
 from .._transport import Json
 from ..errors import InvalidInputError
-from ._images import resize_image
+from ._images import resize_image, resize_mask
 from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError
 from ._text import TextTokenizer
 from ._training import Array, Tensors
@@ -68,9 +68,7 @@ class ExampleEncoder:
                     )
 
             try:
-                tensors |= (
-                    self._encode_task(column, example) if encoding else self._encode(column, example[column["name"]])
-                )
+                tensors |= self._encode_task(column, example) if encoding else self._encode(column, example)
             except InvalidInputError as error:
                 name = error.column if isinstance(error, InvalidColumnError) else column["name"]
                 received = _describe(example[name])
@@ -109,7 +107,8 @@ class ExampleEncoder:
             for group in groups.values()
         ]
 
-    def _encode(self, column: Json, value: Any) -> Tensors:
+    def _encode(self, column: Json, example: Mapping[str, Any]) -> Tensors:
+        value = example[column["name"]]
         if column.get("classes"):
             return {column["tensor"]: _label(self._classes[column["tensor"]], value)}
 
@@ -121,6 +120,8 @@ class ExampleEncoder:
             value = _microseconds(value)
         if column["type"] == "text":
             return self._tokenize(column, value, dtype)
+        if column["type"] == "mask":
+            return {column["tensor"]: resize_mask(value, example[column["maskEncoding"]["image"]], column)}
         if column["type"] == "image":
             return {column["tensor"]: resize_image(value, column["resize"]).astype(dtype)}
         return {column["tensor"]: _tensor(value, dtype, column["shape"], column.get("optional", False))}

@@ -1,5 +1,6 @@
-"""Resizes and crops decoded images as the cluster does."""
+"""Resizes and crops decoded images and masks as the cluster does."""
 
+import reprlib
 from typing import Any
 
 import numpy as np
@@ -8,6 +9,8 @@ from PIL import Image, ImageOps
 from .._transport import Json
 from ..errors import InvalidInputError
 from ._training import Array
+
+_IGNORED_CLASS = 255
 
 
 def resize_image(value: Any, resize: Json) -> Array:
@@ -27,6 +30,48 @@ def resize_image(value: Any, resize: Json) -> Array:
     method = Image.Resampling[(resize.get("filter") or "bilinear").upper()]
     image = image.resize(size.tolist(), method, (left, top, right, bottom))
     return np.atleast_3d(np.asarray(image.convert("L") if resize.get("channels") == 1 else image))
+
+
+def resize_mask(value: Any, image: Any, column: Json) -> Array:
+    """Returns the class indices of a segmentation mask at the graph's size."""
+    values, encoding = _mask_values(value), column["maskEncoding"]
+    width, height = _as_image(image).size
+    if values.shape != (height, width):
+        raise InvalidInputError(f"expected a mask of its upright image's {width} × {height} pixels")
+
+    known, ignored = encoding["values"], encoding.get("ignoreIndex")
+    for unknown in sorted(set(np.unique(values).tolist()) - {*known, ignored}):
+        allowed = reprlib.repr(known) + ("" if ignored is None else f" or the ignored {ignored}")
+        raise InvalidInputError(f"expected the job's mask_values {allowed}, but not {unknown}")
+
+    indices = np.full(256, _IGNORED_CLASS, np.uint8)
+    indices[known] = range(len(known))
+    rows, columns = (
+        (2 * np.arange(size) + 1) * source // (2 * size)
+        for source, size in zip(values.shape, column["shape"], strict=True)
+    )
+    return indices[values[np.ix_(rows, columns)].astype(np.uint8)]
+
+
+def _mask_values(value: Any) -> Array:
+    """Returns palette indices or gray values."""
+    if isinstance(value, Image.Image):
+        if value.format in ("JPEG", "MPO"):
+            raise InvalidInputError("expected a lossless mask, because JPEG changes the class values along edges")
+        value = ImageOps.exif_transpose(value)
+
+    expected = InvalidInputError("expected a mask with one integer class value per pixel, without RGB colors")
+    try:
+        pixels = np.asarray(value)
+    except ValueError:
+        raise expected from None
+    if pixels.ndim < 2 or pixels.shape[2:] not in ((), (1,), (3,), (4,)) or pixels.dtype.kind not in "biu":
+        raise expected
+
+    pixels = np.atleast_3d(pixels)
+    if (pixels[..., :3] != pixels[..., :1]).any() or (pixels[..., 3:] != 255).any():
+        raise expected
+    return pixels[..., 0]
 
 
 def _as_image(value: Any) -> Image.Image:

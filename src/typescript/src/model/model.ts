@@ -5,6 +5,7 @@ import type { FileCache } from "../storage/file-cache.js";
 import { Tokenizer } from "../text/tokenizer.js";
 import { type Example, readTarget, readTensor, type Value } from "./examples.js";
 import { readImage, resizeImage } from "./images.js";
+import { resizeMask } from "./masks.js";
 import type { Provider } from "./provider.js";
 import { RowCache } from "./row-cache.js";
 import { type SessionOptions, Sessions } from "./sessions.js";
@@ -86,6 +87,11 @@ async function createReader(input: Manifest["inputs"][number], files: FileCache)
     return (cellOf) => {
         const { value, reject } = cellOf(input.name);
         if (input.type === "tensor") return new Map([[input.tensor, readTensor(input, value, reject)]]);
+        if (input.type === "mask") {
+            const image = cellOf(input.maskEncoding.image);
+            const classes = resizeMask(readImage(value, reject), readImage(image.value, image.reject), input, reject);
+            return new Map([[input.tensor, createTensor(input.datatype, input.shape, classes)]]);
+        }
 
         const { height, width, channels } = input.resize;
         const pixels = resizeImage(readImage(value, reject), input.resize);

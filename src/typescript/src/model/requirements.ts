@@ -37,7 +37,7 @@ export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
     }
 
     for (const { name, type, datatype } of manifest.inputs) {
-        if (!["tensor", "text", "image"].includes(type) || !(datatype in DATATYPES)) {
+        if (!["tensor", "text", "image", "mask"].includes(type) || !(datatype in DATATYPES)) {
             throw new DeclinedError(
                 `The input '${name}' is a ${type} of ${datatype}, which @orleansml/device does not support.`,
             );

@@ -135,6 +135,17 @@ export interface ImageInput {
     resize: ImageResize;
 }
 
+export interface MaskInput {
+    type: "mask";
+    name: string;
+    datatype: string;
+    tensor: string;
+    /** The height and width that the graph takes. */
+    shape: number[];
+    /** The column with the mask's image, the mask value of each class, and that of unlabeled pixels. */
+    maskEncoding: { image: string; values: number[]; ignoreIndex?: number | null };
+}
+
 export interface ImageResize {
     height: number;
     width: number;
@@ -163,7 +174,7 @@ export interface Manifest {
     parameters: string[];
     statistics: string[];
     /** With `lossOnly`, predictions do not need the column. */
-    inputs: ((TensorInput | TextInput | ImageInput) & { lossOnly?: boolean })[];
+    inputs: ((TensorInput | TextInput | ImageInput | MaskInput) & { lossOnly?: boolean })[];
     /** Whether a batch's loss is not the mean of its parts' losses, so that each batch must run whole. */
     batchLoss?: boolean;
     targets: Target[];

@@ -149,6 +149,9 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         DeviceTarget? target
     )
     {
+        foreach (var masks in model.Columns.OfType<MaskColumn>())
+            await EncodeMasksAsync(masks, columns[masks.Name], columns[masks.Image]);
+
         foreach (
             var images in model.Columns.OfType<ImageColumn>().GroupBy(image => columns[image.Name])
         )
@@ -200,6 +203,42 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
         return example;
     }
 
+    /// <summary>Replaces each mask's hash with its class indices, while its image is still a file whose size can be compared.</summary>
+    private Task EncodeMasksAsync(MaskColumn masks, int column, int images)
+    {
+        if (
+            source.Columns[column].Kind is not ColumnKind.ImageFile
+            || source.Columns[images].Kind is not ColumnKind.ImageFile
+        )
+            return Task.CompletedTask;
+
+        CheckMemory(masks.Length, "masks");
+        return Parallel.ForEachAsync(
+            source.Rows,
+            host.Stopping,
+            async (row, token) =>
+            {
+                if ((row.Values[column], row.Values[images]) is not (string mask, string image))
+                    return;
+
+                var name = $"the mask of example {row.Number}";
+                var (file, photo) = (
+                    await host.ReadImage(mask, token),
+                    await host.ReadImage(image, token)
+                );
+                row.Values[column] = masks.Encode(MaskFiles.Decode(file, name, photo), name);
+            }
+        );
+    }
+
+    private void CheckMemory(long bytesPerRow, string what)
+    {
+        if (bytesPerRow * source.Rows.Count > MaxPhotoBytes)
+            throw new InvalidInputException(
+                $"data: {source.Rows.Count:N0} {what} exceed a simulation's limit of {MaxPhotoBytes >> 30} GiB. Set data.most to at most {MaxPhotoBytes / bytesPerRow}."
+            );
+    }
+
     /// <summary>Replaces each file's hash with its pixels at the model's size.</summary>
     private Task DecodeAsync(int column, ImageColumn image, bool isShared)
     {
@@ -208,10 +247,7 @@ internal sealed class GraphSimulation(SimulationHost host, SimulationSource sour
             throw new InvalidInputException(
                 $"data.inputs: the model reads the image files of '{image.Name}' twice, which a simulation does not support."
             );
-        if ((long)size.Length() * source.Rows.Count > MaxPhotoBytes)
-            throw new InvalidInputException(
-                $"data: {source.Rows.Count:N0} images of {size.Width} × {size.Height} pixels exceed a simulation's limit of {MaxPhotoBytes >> 30} GiB. Set data.most to at most {MaxPhotoBytes / size.Length()}."
-            );
+        CheckMemory(size.Length(), $"images of {size.Width} × {size.Height} pixels");
 
         return Parallel.ForEachAsync(
             source.Rows,

@@ -43,4 +43,7 @@ public enum FeatureType
 
     /// <summary>The labeled spans of a text, such as named entities. Outputs only.</summary>
     TokenClassification,
+
+    /// <summary>The class of each pixel of an image. Outputs only.</summary>
+    SemanticSegmentation,
 }

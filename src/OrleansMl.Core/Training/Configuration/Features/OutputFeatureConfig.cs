@@ -10,7 +10,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, and 'token_classification' learns a column of spans."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, and 'semantic_segmentation' a column of masks."
     )]
     [Words(
         "category",
@@ -22,7 +22,8 @@ public sealed record OutputFeatureConfig
         "representation",
         "loss",
         "causal_lm",
-        "token_classification"
+        "token_classification",
+        "semantic_segmentation"
     )]
     public required FeatureType Type { get; init; }
 
@@ -56,15 +57,34 @@ public sealed record OutputFeatureConfig
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
 
-    /// <summary>Token classification: the entity types; empty for those in the dataset.</summary>
+    /// <summary>A named task's entity types or classes; empty for those in the dataset.</summary>
     [Key(
-        "The entity types.",
-        For = "token_classification",
-        Unset = "the labels of the column's spans"
+        "The entity types, or the names of a mask's classes.",
+        For = "token_classification semantic_segmentation",
+        Unset = "the labels of the column's spans, or the values of its masks"
     )]
     [Count(1, 1_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Classes { get; init; } = [];
+
+    /// <summary>Semantic segmentation: the mask value of each class; empty to derive them.</summary>
+    [Key(
+        "The pixel value of each class in masks and predictions, such as [0, 255].",
+        For = "semantic_segmentation",
+        Unset = "the class indices, or 0 and 255 if the masks have no other values"
+    )]
+    [Count(2, 255)]
+    [Range(0, 255)]
+    public IReadOnlyList<int> MaskValues { get; init; } = [];
+
+    /// <summary>Semantic segmentation: the mask value of unlabeled pixels; null for the default.</summary>
+    [Key(
+        "The mask value of the pixels that the loss and the metrics ignore.",
+        For = "semantic_segmentation",
+        Unset = "255, unless that is a class"
+    )]
+    [Range(0, 255)]
+    public int? IgnoreIndex { get; init; }
 
     /// <summary>The output's positive weight in the total loss.</summary>
     [Key("Weight of this output's loss in the total loss.")]

@@ -1,0 +1,174 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Updates.Images;
+
+namespace OrleansMl.Core.Training.Objectives;
+
+/// <summary>Plans <see cref="SemanticSegmentation"/>: it keeps a model's final layer if that has the masks' classes, and otherwise adds one.</summary>
+internal static class SegmentationPlanner
+{
+    /// <summary>Returns null when errors were reported.</summary>
+    public static PlannedObjective? Plan(ObjectiveRequest request)
+    {
+        var own = PreprocessedInputs
+            .StepsOf(request.Graph.Source.Model)
+            ?.Outputs?.OfType<MaskOutput>()
+            .FirstOrDefault();
+        if (
+            request.Features is not [{ Transform: ImageTransform { Resize: { } size } } image]
+            || SegmentationLayer.Find(request.Graph.Source, own) is not { } layer
+        )
+            return request.Reject(
+                "type",
+                $"{request.Start.Version} does not take image files and compute a map of the shape [batch, channels, height, width]. Import a segmentation model or a convolutional encoder with its preprocessing, or deploy it with image_processor= or preprocessing=."
+            );
+
+        var (name, input) = (request.Output.Name, request.Inputs[0].Tensor.Name);
+        if (name == input || name == image.Name)
+            return request.Reject(
+                "name",
+                $"'{name}' is the name of the model's input; give the output another name."
+            );
+        if (
+            FindMasks(request) is not { } column
+            || FindClasses(request, column, own, layer) is not { } classes
+        )
+            return null;
+
+        // Only a worker can measure the map. A silo plans with any size.
+        var tensor = classes.KeepsLayer ? layer.Logits! : layer.Features;
+        if (
+            (request.Graph.Measure?.Invoke(request.Inputs, tensor) ?? [1, 1, 1])
+            is not [var channels, var height, var width]
+        )
+            return request.Reject(
+                "type",
+                $"the graph's tensor '{tensor}' does not have the shape [batch, channels, height, width]."
+            );
+
+        var mask = new MaskOutput(name, input, MaskOutput.Logits, classes.Names, classes.Values)
+        {
+            IgnoreIndex = classes.IgnoreIndex,
+        };
+        var objective = new SemanticSegmentation(tensor, mask, size.Height, size.Width)
+        {
+            Layer = classes.KeepsLayer
+                ? null
+                : new LinearLayer((int)channels, classes.Values.Count),
+            HasOneLogit = classes.KeepsLayer && layer.Channels == 1,
+        };
+        request.Notes.Add(Describe(objective, column.Name));
+        AddMask(request, column, classes);
+
+        var logits = new TensorSignature
+        {
+            Name = mask.Tensor,
+            Datatype = "FP32",
+            Shape = [-1, objective.HasOneLogit ? 1 : classes.Values.Count, height, width],
+        };
+        return new PlannedObjective(objective, [logits])
+        {
+            Scores = classes.KeepsLayer ? tensor : null,
+            NewHead = objective.Layer,
+        };
+    }
+
+    private static DatasetColumn? FindMasks(ObjectiveRequest request)
+    {
+        if (request.FindTarget(FeatureType.Image)?.Column is not { } column)
+            return null;
+        if (column.MaskValues is not null || !request.Columns.HasRows)
+            return column;
+
+        request.Reject(
+            "column",
+            $"'{column.Name}' holds no masks: expected palette or grayscale PNG files with one class value per pixel. RGB colors do not say which class they mean, and JPEG changes the values along edges. Convert such masks, and import the dataset again; that is also needed if an earlier release imported it."
+        );
+        return null;
+    }
+
+    private static MaskClasses? FindClasses(
+        ObjectiveRequest request,
+        DatasetColumn column,
+        MaskOutput? own,
+        SegmentationLayer layer
+    )
+    {
+        var found = column.MaskValues ?? [];
+        var isFineTuned = request.Start.Plan.Graph?.Objective is SemanticSegmentation;
+        var classes = MaskClasses.Choose(request.Output, found, own, layer.Channels, isFineTuned);
+        if (classes.FindProblem(request.Output) is var (key, message))
+            request.Reject(key, message);
+        else if (SegmentationMask.FindUnknown(found, EncodingOf(request, classes)) is { } problem)
+            request.Reject("column", $"a mask in '{column.Name}' {problem}");
+        else
+            return classes;
+
+        return null;
+    }
+
+    private static MaskEncoding EncodingOf(ObjectiveRequest request, MaskClasses classes) =>
+        new()
+        {
+            Image = request.Features[0].Column,
+            Values = classes.Values,
+            IgnoreIndex = classes.IgnoreIndex,
+        };
+
+    /// <summary>Adds the mask as the second input, and gives it and the image the same geometry.</summary>
+    private static void AddMask(ObjectiveRequest request, DatasetColumn column, MaskClasses classes)
+    {
+        var pixels = (ImageTransform)request.Features[0].Transform;
+        var size = MaskOutput.WithoutCrop(pixels.Resize!);
+        if (size != pixels.Resize)
+            request.Notes.Add(
+                $"{request.Start.Version} crops images. The fine-tuned version stretches them instead, so that its masks cover all of them."
+            );
+        request.Features[0] = request.Features[0] with
+        {
+            Transform = pixels with { Resize = size },
+        };
+
+        var (unscaled, width) = GraphInputPlanner.TransformOf(
+            column with
+            {
+                Shape = [size.Height, size.Width, 1],
+            }
+        );
+        var transform = (ImageTransform)unscaled with
+        {
+            Resize = size with { Channels = 1 },
+            Mask = EncodingOf(request, classes),
+        };
+        var tensor = new TensorSignature
+        {
+            Name = SemanticSegmentation.MaskInput,
+            Datatype = "UINT8",
+            Shape = [-1, size.Height, size.Width],
+        };
+        request.Features.Add(
+            new InputPlan(request.Output.Name, column.Name, transform, [], width)
+            {
+                Source = column,
+            }
+        );
+        request.Inputs.Add(
+            new GraphInput(tensor, 1, [size.Height, size.Width], IsChannelsFirst: false)
+        );
+    }
+
+    private static string Describe(SemanticSegmentation task, string column)
+    {
+        var layer = task.Layer is null
+            ? "The model's own layer"
+            : $"A new layer on '{task.Tensor}'";
+        var ignored = task.Mask.IgnoreIndex is { } value ? $", and {value} is ignored" : "";
+        return $"{layer} classifies pixels as {GraphText.Names(task.Mask.Classes)}. In '{column}', these have the values {SegmentationMask.Describe(task.Mask.Values)}{ignored}. Training and its metrics see images and masks at {task.ImageWidth} × {task.ImageHeight} pixels.";
+    }
+}
