@@ -45,11 +45,11 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxFiles { get; set; } = 10_000;
 
-    /// <summary>Maximum number of objects under an imported S3 prefix. The listing is held in memory. Default 500,000.</summary>
+    /// <summary>Maximum number of objects under a bucket's imported prefix. The listing is held in memory. Default 500,000.</summary>
     [Range(1, 10_000_000)]
     public int MaxBucketObjects { get; set; } = 500_000;
 
-    /// <summary>Maximum bytes that one import or sync downloads from S3 to <c>TemporaryDirectory</c>. Default 20 GiB.</summary>
+    /// <summary>Maximum bytes that one import or sync downloads from a bucket to <c>TemporaryDirectory</c>. Default 20 GiB.</summary>
     [Range(1, 1L << 50)]
     public long MaxBucketBytes { get; set; } = 20L << 30;
 

@@ -1,4 +1,8 @@
+using Azure.Core;
+using Azure.Storage.Blobs;
+using Npgsql;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Storage;
 
 namespace OrleansMl.Hosting;
 
@@ -25,4 +29,41 @@ public sealed class OrleansMlOptions
 
     /// <summary>All other settings, such as <c>Security:ApiKeys</c>. Default: the application's section <c>OrleansMl</c>.</summary>
     public IConfiguration? Configuration { get; set; }
+
+    internal StorageClients Clients { get; private set; } = new();
+
+    internal string? BlobContainer { get; private set; }
+
+    /// <summary>
+    /// Uses the PostgreSQL database of your data source, instead of <see cref="ConnectionString"/>. OrleansMl opens its own connections
+    /// with the data source's connection string, password provider and TLS callback. It never uses your pool or connection initializer.
+    /// </summary>
+    /// <param name="dataSource">Returns the data source, for example from the application's services. You keep owning it.</param>
+    public void UsePostgreSql(Func<IServiceProvider, NpgsqlDataSource> dataSource)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        Clients = Clients with { DataSource = dataSource };
+    }
+
+    /// <summary>Stores artifacts in Azure Blob Storage, with your client's credential, retries and timeouts. Connections never use it.</summary>
+    /// <param name="client">Returns the client, for example from the application's services.</param>
+    /// <param name="container">The name of an existing container.</param>
+    public void UseBlobStorage(Func<IServiceProvider, BlobServiceClient> client, string container)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        ArgumentException.ThrowIfNullOrWhiteSpace(container);
+        Clients = Clients with { BlobService = client };
+        BlobContainer = container;
+    }
+
+    /// <summary>
+    /// Makes your credential the silo's Microsoft Entra identity, instead of <c>Storage:Entra:Credential</c>. It is used only where the
+    /// settings ask for that identity, such as <c>Storage:Database:UseEntra</c>.
+    /// </summary>
+    /// <param name="credential">Returns the credential, for example from the application's services.</param>
+    public void UseEntraCredential(Func<IServiceProvider, TokenCredential> credential)
+    {
+        ArgumentNullException.ThrowIfNull(credential);
+        Clients = Clients with { Credential = credential };
+    }
 }

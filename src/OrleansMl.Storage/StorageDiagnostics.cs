@@ -6,6 +6,8 @@ using Npgsql;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Blobs;
+using OrleansMl.Storage.Entra;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage;
@@ -16,6 +18,13 @@ namespace OrleansMl.Storage;
 /// </summary>
 public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time)
 {
+    private readonly EntraIdentities _identities = new(
+        options.Entra,
+        hostCredential: null,
+        time,
+        NullLogger<EntraIdentities>.Instance
+    );
+
     /// <summary>Checks that this user can write to a folder, or create it.</summary>
     /// <exception cref="IOException">The folder is not writable.</exception>
     public static string CheckFolder(string folder)
@@ -87,11 +96,14 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         }
         catch (DbException e)
         {
-            throw new UnavailableException($"{name} cannot be read: {e.Message}", e);
+            throw new UnavailableException(
+                $"{name} cannot be read: {PostgreSqlLogin.Describe(e)}",
+                e
+            );
         }
     }
 
-    /// <summary>Checks the artifact store. In S3 it writes, reads and deletes one object of random bytes.</summary>
+    /// <summary>Checks the artifact store. In S3 and Blob Storage it writes, reads and deletes one object of random bytes.</summary>
     /// <param name="scratch">A temporary folder.</param>
     public async Task<string> CheckArtifactsAsync(
         string scratch,
@@ -103,12 +115,26 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             return CheckFolder(artifacts.Path);
 
         var cache = CheckFolder(artifacts.CachePath);
-        var store =
-            artifacts.Kind == ArtifactKind.S3
-                ? await CheckS3Async(scratch, cancellationToken)
-                : await CheckPostgreSqlAsync(cancellationToken);
+        var store = artifacts.Kind switch
+        {
+            ArtifactKind.S3 => await CheckS3Async(scratch, cancellationToken),
+            ArtifactKind.AzureBlob => await CheckObjectsAsync(
+                BlobArtifactStore.Open(
+                    artifacts.AzureBlob,
+                    hostClient: null,
+                    _identities,
+                    Stage(scratch)
+                ),
+                $"the container '{artifacts.AzureBlob.Container}'",
+                cancellationToken
+            ),
+            _ => await CheckPostgreSqlAsync(cancellationToken),
+        };
         return $"{store}; the cache {cache}";
     }
+
+    private LocalArtifactStore Stage(string scratch) =>
+        new(scratch, time, NullLogger<LocalArtifactStore>.Instance);
 
     private async Task<string> CheckS3Async(string scratch, CancellationToken cancellationToken)
     {
@@ -116,10 +142,18 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         using var store = new S3ArtifactStore(
             S3Clients.Create(s3, null, time),
             s3,
-            new LocalArtifactStore(scratch, time, NullLogger<LocalArtifactStore>.Instance),
+            Stage(scratch),
             NullLogger<S3ArtifactStore>.Instance
         );
+        return await CheckObjectsAsync(store, $"the bucket '{s3.Bucket}'", cancellationToken);
+    }
 
+    private static async Task<string> CheckObjectsAsync(
+        ObjectArtifactStore store,
+        string place,
+        CancellationToken cancellationToken
+    )
+    {
         using var content = new MemoryStream(RandomNumberGenerator.GetBytes(1024));
         var artifact = await store.PutAsync(content, cancellationToken);
         try
@@ -136,7 +170,7 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         {
             await store.DeleteAsync(artifact.Id, cancellationToken);
         }
-        return $"wrote, read and deleted a test object in the bucket '{s3.Bucket}'";
+        return $"wrote, read and deleted a test object in {place}";
     }
 
     private async Task<string> CheckPostgreSqlAsync(CancellationToken cancellationToken)
@@ -164,7 +198,7 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
         );
         if (settings.Provider != DatabaseProvider.Sqlite)
             return new PostgreSqlDatabase(
-                settings.ConnectionString,
+                PostgreSqlLogin.From(settings, _identities.GetClusterTokenAsync),
                 TimeSpan.FromSeconds(settings.IdleTransactionSeconds),
                 retry,
                 settings.Schema

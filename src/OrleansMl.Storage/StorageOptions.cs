@@ -1,3 +1,4 @@
+using OrleansMl.Core.Connections;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
@@ -17,11 +18,20 @@ public sealed class StorageOptions
     /// <summary>The artifact store.</summary>
     public ArtifactOptions Artifacts { get; set; } = new();
 
+    /// <summary>The silo's Microsoft Entra identity.</summary>
+    public EntraOptions Entra { get; set; } = new();
+
     /// <summary>The tables of federated jobs.</summary>
     public FederatedStorageOptions Federated { get; set; } = new();
 
     /// <summary>The tables of experiment tracking.</summary>
     public TrackingStorageOptions Tracking { get; set; } = new();
+
+    // Not public, because every public property is a configuration key.
+    internal StorageClients Clients { get; private set; } = new();
+
+    /// <summary>Uses a host's clients in place of the settings that would create them.</summary>
+    public void Use(StorageClients clients) => Clients = clients;
 
     /// <summary>Returns the validation errors, each naming its key; empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate() => [.. StorageOptionsCheck.Errors(this)];

@@ -2,9 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Npgsql;
 using Orleans.Runtime;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Erasure;
@@ -23,9 +25,11 @@ using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Training;
 using OrleansMl.Storage.Artifacts;
+using OrleansMl.Storage.Artifacts.Blobs;
 using OrleansMl.Storage.Artifacts.Splitting;
 using OrleansMl.Storage.Buckets;
 using OrleansMl.Storage.Deletion;
+using OrleansMl.Storage.Entra;
 using OrleansMl.Storage.Erasure;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Features;
@@ -62,7 +66,7 @@ public static class StorageServiceCollectionExtensions
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton(Options.Create(options.Database));
         services.AddSingleton(Options.Create(options.Artifacts));
-        services.AddSingleton(provider => CreateDatabase(provider, options.Database));
+        services.AddSingleton(provider => CreateDatabase(provider, options));
         services.AddSingleton<IOrleansDatabase>(provider => new OrleansDatabase(
             provider.GetRequiredService<Database>(),
             CreateRetry(provider, options.Database.OrleansRetrySeconds)
@@ -77,7 +81,7 @@ public static class StorageServiceCollectionExtensions
                 (PostgreSqlDatabase)provider.GetRequiredService<Database>(),
                 TimeSpan.FromSeconds(options.Database.HealthTimeoutSeconds)
             ));
-        services.AddSingleton<IBuckets, S3Buckets>();
+        services.AddConnections(options);
         services.AddSingleton<ICatalog, SqlCatalog>();
         services.AddSingleton<IMirrorQueue, SqlMirrorQueue>();
         services.AddSingleton<IResourceRows, SqlResourceRows>();
@@ -104,7 +108,19 @@ public static class StorageServiceCollectionExtensions
         services.AddMaintenance(options.Database.Provider);
         services.AddTracking(options.Tracking);
         services.AddFederated(options.Federated);
-        return services.AddArtifacts(options.Artifacts, options.Database.Provider);
+        return services.AddArtifacts(options);
+    }
+
+    private static void AddConnections(this IServiceCollection services, StorageOptions options)
+    {
+        services.AddSingleton(provider => new EntraIdentities(
+            options.Entra,
+            options.Clients.Credential is { } credential ? () => credential(provider) : null,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<EntraIdentities>>()
+        ));
+        services.AddAlias<IDatabaseTokens, EntraIdentities>();
+        services.AddSingleton<IBuckets, ConnectionBuckets>();
     }
 
     private static void AddMaintenance(this IServiceCollection services, DatabaseProvider database)
@@ -175,15 +191,15 @@ public static class StorageServiceCollectionExtensions
 
     private static IServiceCollection AddArtifacts(
         this IServiceCollection services,
-        ArtifactOptions options,
-        DatabaseProvider database
+        StorageOptions storage
     )
     {
+        var options = storage.Artifacts;
         // A silo on SQLite is always alone, so it needs no access to other silos' files.
         var isIsolated =
             options.Kind == ArtifactKind.Local
             && options.Peers.Secret.Length == 0
-            && database == DatabaseProvider.PostgreSql;
+            && storage.Database.Provider == DatabaseProvider.PostgreSql;
         if (isIsolated)
             services.AddHostedService<IsolatedStoreWarning>();
         services.AddSingleton(options.Peers);
@@ -202,7 +218,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton(provider =>
             ActivatorUtilities.CreateInstance<SplitArtifactStore>(
                 provider,
-                CreateStore(provider, options)
+                CreateStore(provider, storage)
             )
         );
         services.AddAlias<IArtifactStore, SplitArtifactStore>();
@@ -221,8 +237,9 @@ public static class StorageServiceCollectionExtensions
             provider.GetRequiredService<SplitArtifactStore>().Inner
         );
 
-    private static IArtifactStore CreateStore(IServiceProvider provider, ArtifactOptions options)
+    private static IArtifactStore CreateStore(IServiceProvider provider, StorageOptions storage)
     {
+        var options = storage.Artifacts;
         var local = provider.GetRequiredService<LocalArtifactStore>();
         var time = provider.GetRequiredService<TimeProvider>();
         return options.Kind switch
@@ -236,6 +253,14 @@ public static class StorageServiceCollectionExtensions
                     options.S3,
                     local,
                     provider.GetRequiredService<ILogger<S3ArtifactStore>>()
+                )
+            ),
+            ArtifactKind.AzureBlob => Cached(
+                BlobArtifactStore.Open(
+                    options.AzureBlob,
+                    storage.Clients.BlobService?.Invoke(provider),
+                    provider.GetRequiredService<EntraIdentities>(),
+                    local
                 )
             ),
             _ when options.Peers.Secret.Length > 0
@@ -260,19 +285,28 @@ public static class StorageServiceCollectionExtensions
             );
     }
 
-    private static Database CreateDatabase(IServiceProvider provider, DatabaseOptions options)
+    private static Database CreateDatabase(IServiceProvider provider, StorageOptions storage)
     {
+        var options = storage.Database;
         var retry = CreateRetry(provider, options.RetrySeconds);
         return options.Provider == DatabaseProvider.Sqlite
             ? new SqliteDatabase(options.ConnectionString, retry)
             : new PostgreSqlDatabase(
-                options.ConnectionString,
+                CreateLogin(provider, storage),
                 TimeSpan.FromSeconds(options.IdleTransactionSeconds),
                 retry,
                 options.Schema,
                 provider.GetService<ILocalSiloDetails>()?.SiloAddress.ToParsableString()
             );
     }
+
+    private static PostgreSqlLogin CreateLogin(IServiceProvider provider, StorageOptions storage) =>
+        storage.Clients.DataSource is { } source
+            ? PostgreSqlLogin.Like((NpgsqlDataSource)source(provider))
+            : PostgreSqlLogin.From(
+                storage.Database,
+                provider.GetRequiredService<EntraIdentities>().GetClusterTokenAsync
+            );
 
     private static DatabaseRetry CreateRetry(IServiceProvider provider, int seconds) =>
         new(

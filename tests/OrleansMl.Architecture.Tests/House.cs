@@ -130,7 +130,9 @@ internal static class House
             ["Grpc"] = ["OrleansMl.Gateway", "OrleansMl.Client"],
             ["Microsoft.ML.OnnxRuntime"] = ["OrleansMl.Engines.Onnx", "OrleansMl.Devices"],
             ["ParquetSharp"] = ["OrleansMl.Data"],
-            ["Npgsql"] = ["OrleansMl.Storage", "OrleansMl.Connectors"],
+            // Hosting only names the types of the clients that an application can pass.
+            ["Npgsql"] = ["OrleansMl.Storage", "OrleansMl.Connectors", "OrleansMl.Hosting"],
+            ["Azure"] = ["OrleansMl.Storage", "OrleansMl.Hosting"],
             ["MySqlConnector"] = ["OrleansMl.Connectors"],
             ["Microsoft.Data.SqlClient"] = ["OrleansMl.Connectors"],
             ["Microsoft.Data.Sqlite"] = ["OrleansMl.Storage"],

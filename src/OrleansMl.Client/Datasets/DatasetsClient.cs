@@ -64,7 +64,7 @@ public sealed class DatasetsClient : IDatasetsClient
         return await upload.RunAsync(cancellationToken);
     }
 
-    /// <summary>Imports a SQL query or an S3 prefix as a new version. The cluster reads the source directly.</summary>
+    /// <summary>Imports a SQL query or a bucket's prefix as a new version. The cluster reads the source directly.</summary>
     /// <exception cref="OrleansMlException">The query is invalid (<c>invalid_input</c>), or the connection is unknown (<c>not_found</c>) or failed (<c>conflict</c>).</exception>
     public async Task<DatasetManifest> ImportSourceAsync(
         string name,

@@ -9,7 +9,7 @@ namespace OrleansMl.Client.Grains;
 /// </summary>
 public static class DatasetSourceGrainExtensions
 {
-    /// <summary>Imports a SQL query or an S3 prefix, and returns the new version once it is durable.</summary>
+    /// <summary>Imports a SQL query or a bucket's prefix, and returns the new version once it is durable.</summary>
     public static async Task<DatasetManifest> ImportAsync(
         this IDatasetSourceGrain dataset,
         DatasetSource source,

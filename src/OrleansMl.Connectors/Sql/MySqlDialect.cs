@@ -26,6 +26,9 @@ internal sealed class MySqlDialect : SqlDialect
         return new MySqlConnection(settings.ConnectionString);
     }
 
+    public override DbConnection CreateWithToken(string connectionString, string token) =>
+        Create($"SSL Mode=VerifyFull;{connectionString}", token);
+
     public override async Task OpenAsync(DbConnection session, CancellationToken cancellationToken)
     {
         await session.OpenAsync(cancellationToken);

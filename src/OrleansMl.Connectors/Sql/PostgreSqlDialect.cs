@@ -31,6 +31,18 @@ internal sealed class PostgreSqlDialect : SqlDialect
         return new NpgsqlConnection(settings.ConnectionString);
     }
 
+    public override DbConnection CreateWithToken(string connectionString, string token)
+    {
+        var session = (NpgsqlConnection)Create(
+            $"SSL Mode=VerifyFull;{connectionString}",
+            password: null
+        );
+#pragma warning disable CS0618 // Npgsql keeps the type catalog of every connection string forever, so tokens must not be part of it.
+        session.ProvidePasswordCallback = (_, _, _, _) => token;
+#pragma warning restore CS0618
+        return session;
+    }
+
     public override bool IsLoginFailure(Exception error) =>
         error
             is PostgresException

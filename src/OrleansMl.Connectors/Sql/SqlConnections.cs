@@ -8,7 +8,7 @@ using OrleansMl.Core.Connections;
 namespace OrleansMl.Connectors.Sql;
 
 /// <summary>Opens database connections, and turns the drivers' exceptions into errors without secrets or addresses.</summary>
-internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
+internal sealed partial class SqlConnections(IDatabaseTokens tokens, ILogger<SqlConnections> logger)
 {
     private const int MaxMessageLength = 1_000;
 
@@ -19,7 +19,11 @@ internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
     )
     {
         var dialect = SqlDialect.Of(connection.Type);
-        var session = Create(dialect, connection);
+        var session = Create(
+            dialect,
+            connection,
+            await GetTokenAsync(connection, cancellationToken)
+        );
         try
         {
             await dialect.OpenAsync(session, cancellationToken);
@@ -51,10 +55,34 @@ internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
     private static Exception AllowRetry(SqlDialect dialect, Exception error, Exception failure) =>
         dialect.IsTransient(error) ? new UnavailableException(failure.Message) : failure;
 
-    private static DbConnection Create(SqlDialect dialect, ResolvedConnection connection)
+    private async Task<string?> GetTokenAsync(
+        ResolvedConnection connection,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
+            return connection.Options.Entra.Credential is null
+                ? null
+                : await tokens.GetAsync(connection, cancellationToken);
+        }
+        catch (AccessTokenException error)
+        {
+            throw Fail(connection, "its Entra identity got no token", error);
+        }
+    }
+
+    private static DbConnection Create(
+        SqlDialect dialect,
+        ResolvedConnection connection,
+        string? token
+    )
+    {
+        try
+        {
+            if (token is not null)
+                return dialect.CreateWithToken(connection.Options.ConnectionString!, token);
+
             return connection.Options.ConnectionString is { Length: > 0 } settings
                 ? dialect.Create(settings, connection.RevealSecret())
                 : dialect.Create(connection.RevealSecret()!, password: null);
@@ -92,12 +120,9 @@ internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
     // Not an UnavailableException, which clients would retry for minutes before they show it.
     private ConflictException Fail(ResolvedConnection connection, string reason, Exception error)
     {
-        var detail = $"{error.Message} {error.InnerException?.Message}";
         LogFailure(
             connection.Name,
-            connection.RevealSecret() is { } secret
-                ? detail.Replace(secret, "***", StringComparison.Ordinal)
-                : detail
+            connection.Redact($"{error.Message} {error.InnerException?.Message}")
         );
         return new ConflictException(
             $"Connection '{connection}' failed: {reason}. The silo's log has the details."

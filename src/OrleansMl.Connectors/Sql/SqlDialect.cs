@@ -21,6 +21,12 @@ internal abstract class SqlDialect
 
     public abstract DbConnection Create(string connectionString, string? password);
 
+    /// <summary>
+    /// Creates a session that signs in with an Entra token. Whoever receives the token can use it elsewhere, so the server's certificate
+    /// is verified unless the connection string says otherwise.
+    /// </summary>
+    public abstract DbConnection CreateWithToken(string connectionString, string token);
+
     public virtual Task OpenAsync(DbConnection session, CancellationToken cancellationToken) =>
         session.OpenAsync(cancellationToken);
 

@@ -26,9 +26,17 @@ internal sealed class SqlServerDialect : SqlDialect
             Pooling = false,
             Enlist = false,
         };
+        RejectAmbientIdentity(settings.Authentication);
         if (password is not null)
             settings.Password = password;
         return new SqlConnection(settings.ConnectionString);
+    }
+
+    public override DbConnection CreateWithToken(string connectionString, string token)
+    {
+        var session = (SqlConnection)Create(connectionString, password: null);
+        session.AccessToken = token;
+        return session;
     }
 
     public override bool IsLoginFailure(Exception error) =>
@@ -133,6 +141,24 @@ internal sealed class SqlServerDialect : SqlDialect
 
         // The type datetime counts in 1/300 s, which the driver has rounded to milliseconds.
         return column.TypeName == "datetime" ? $"CAST({literal} AS datetime)" : literal;
+    }
+
+    // In a host that references the driver's Azure extension, the other methods would sign in as the silo.
+    private static void RejectAmbientIdentity(SqlAuthenticationMethod method)
+    {
+        // By name, because ActiveDirectoryPassword is obsolete.
+        if (
+            method.ToString()
+            is not (
+                "NotSpecified"
+                or "SqlPassword"
+                or "ActiveDirectoryPassword"
+                or "ActiveDirectoryServicePrincipal"
+            )
+        )
+            throw new ConflictException(
+                $"A SQL Server connection cannot use Authentication={method}, which can sign in as the silo. Ask an administrator to remove it, and to set the connection's Entra:Credential."
+            );
     }
 
     private static void RequireCultures()

@@ -16,4 +16,7 @@ public enum ConnectionType
 
     /// <summary>A bucket of Amazon S3 or a compatible server.</summary>
     S3 = 3,
+
+    /// <summary>A container of Azure Blob Storage.</summary>
+    AzureBlob = 4,
 }

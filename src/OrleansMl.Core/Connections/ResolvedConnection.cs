@@ -14,5 +14,9 @@ public sealed class ResolvedConnection(string name, ConnectionOptions options, s
     /// <summary>A method, so that no serializer picks up the secret.</summary>
     public string? RevealSecret() => secret;
 
+    /// <summary>Masks the secret in a text for the log.</summary>
+    public string Redact(string text) =>
+        secret is null ? text : text.Replace(secret, "***", StringComparison.Ordinal);
+
     public override string ToString() => name;
 }

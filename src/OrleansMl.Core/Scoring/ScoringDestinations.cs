@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 
 namespace OrleansMl.Core.Scoring;
@@ -17,7 +18,7 @@ public static class ScoringDestinations
     /// <exception cref="InvalidInputException">The destination does not fit the type of its connection.</exception>
     public static void Check(ScoringDestination destination, ConnectionType type)
     {
-        if (type is ConnectionType.S3)
+        if (type.IsBucket())
         {
             if (destination is not { Prefix: { } prefix, Table: null, Key: [], KeepLast: false })
                 throw new InvalidInputException(

@@ -11,7 +11,7 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
 {
     private readonly DataOptions _limits = options.Value;
 
-    public bool Supports(ConnectionType type) => type is ConnectionType.S3;
+    public bool Supports(ConnectionType type) => type.IsBucket();
 
     public async Task TestAsync(ResolvedConnection connection, CancellationToken cancellationToken)
     {

@@ -8,10 +8,10 @@ using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Data.Buckets;
 
-/// <summary>Writes a job's results as a single object, because S3 cannot replace several objects atomically.</summary>
+/// <summary>Writes a job's results as a single object, because a bucket cannot replace several objects atomically.</summary>
 internal sealed class BucketScoreWriter(IBuckets buckets, IDatasetExporter exporter) : IScoreWriter
 {
-    public bool Supports(ConnectionType type) => type is ConnectionType.S3;
+    public bool Supports(ConnectionType type) => type.IsBucket();
 
     public async Task WriteAsync(
         ResolvedConnection connection,

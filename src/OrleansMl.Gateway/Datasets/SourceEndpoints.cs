@@ -24,7 +24,7 @@ internal static class SourceEndpoints
             .MapPost("/{name}/import-source", ImportAsync)
             .Needs(Permission.Train)
             .Audited("dataset.import-source", "dataset", "name")
-            .WithSummary("Import a SQL query or an S3 prefix through a connection")
+            .WithSummary("Import a SQL query or a bucket's prefix through a connection")
             .WithName("importDatasetSource")
             .Accepts<SourceImportRequest>("application/json")
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
@@ -32,7 +32,9 @@ internal static class SourceEndpoints
             .MapPost("/{name}/sync", SyncAsync)
             .Needs(Permission.Train)
             .Audited("dataset.sync", "dataset", "name")
-            .WithSummary("Append the new rows of a SQL query or the new objects of an S3 prefix")
+            .WithSummary(
+                "Append the new rows of a SQL query or the new objects of a bucket's prefix"
+            )
             .WithName("syncDataset")
             .Accepts<DatasetSyncRequest>("application/json")
             .Produces<DatasetSyncResult>();

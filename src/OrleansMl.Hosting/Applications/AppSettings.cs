@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Hosting.Applications;
@@ -67,9 +68,14 @@ internal sealed record AppSettings(
                 values["Storage:Database:ConnectionString"] = connection;
             }
 
+            SelectClients(options, values);
             locked = AddDefaults(values);
             var root = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
-            return new(SiloConfiguration.Read(root, pod: null, file: null), publicUrl, locked);
+            return new(
+                SiloConfiguration.Read(root, pod: null, file: null, options.Clients),
+                publicUrl,
+                locked
+            );
         }
         catch (ConfigurationException error)
         {
@@ -102,6 +108,22 @@ internal sealed record AppSettings(
                 values[nested.Contains(key.Split(':')[0]) ? $"{Section}:{key}" : key] = value;
         }
         return values;
+    }
+
+    private static void SelectClients(OrleansMlOptions options, Dictionary<string, string?> values)
+    {
+        if (options is { Clients.DataSource: not null, ConnectionString: not null })
+            throw new ConfigurationException([
+                $"{nameof(options.ConnectionString)}: expected either this or {nameof(options.UsePostgreSql)}, got both.",
+            ]);
+
+        if (options.Clients.DataSource is not null)
+            values[ProviderKey] = PostgreSql;
+        if (options.BlobContainer is { } container)
+        {
+            values["Storage:Artifacts:Kind"] = nameof(ArtifactKind.AzureBlob);
+            values["Storage:Artifacts:AzureBlob:Container"] = container;
+        }
     }
 
     private static string WithoutSection(string error) =>

@@ -66,7 +66,12 @@ internal sealed class SiloConfiguration
     public required IConfiguration Root { get; init; }
 
     /// <exception cref="ConfigurationException">The configuration is invalid; every error names its key.</exception>
-    public static SiloConfiguration Read(IConfigurationRoot root, string? pod, string? file)
+    public static SiloConfiguration Read(
+        IConfigurationRoot root,
+        string? pod,
+        string? file,
+        StorageClients? clients = null
+    )
     {
         var reader = new ConfigurationReader(root);
         var silo = reader.Fill(SiloOptions.Section, new SiloOptions());
@@ -74,6 +79,7 @@ internal sealed class SiloConfiguration
         if (silo.Kubernetes && pod is not null)
             silo.Name = pod;
         var storage = DefaultStorage(silo);
+        storage.Use(clients ?? new());
         var gateway = new GatewayOptions { SpoolDirectory = DefaultSpool(silo) };
         var configuration = new SiloConfiguration
         {

@@ -14,6 +14,19 @@ internal sealed partial class WorkerLauncher(
     ILogger<WorkerLauncher> logger
 ) : IWorkerLauncher
 {
+    // IDENTITY_ and MSI_ hold the address and the secret of Azure's managed identity service.
+    private static readonly string[] SecretPrefixes =
+    [
+        "OML_",
+        "OrleansMl_",
+        "ConnectionStrings_",
+        "AWS_",
+        "AZURE_",
+        "IDENTITY_",
+        "MSI_",
+        "OTEL_",
+    ];
+
     /// <inheritdoc/>
     public bool IsInstalled =>
         options.Value.Path is not null || WorkerLocation.IsInstalled(AppContext.BaseDirectory);
@@ -63,11 +76,9 @@ internal sealed partial class WorkerLauncher(
         foreach (var name in environment.Keys.ToArray())
         {
             if (
-                name.StartsWith("OML_", StringComparison.OrdinalIgnoreCase)
-                || name.StartsWith("OrleansMl_", StringComparison.OrdinalIgnoreCase)
-                || name.StartsWith("ConnectionStrings_", StringComparison.OrdinalIgnoreCase)
-                || name.StartsWith("AWS_", StringComparison.OrdinalIgnoreCase)
-                || name.StartsWith("OTEL_", StringComparison.OrdinalIgnoreCase)
+                SecretPrefixes.Any(prefix =>
+                    name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+                )
             )
                 environment.Remove(name);
         }

@@ -15,7 +15,7 @@ internal static class ErasureReceipts
         "The databases and buckets of connections, including the tables and prefixes that scoring jobs wrote to, and the encrypted object keys that a synced dataset remembers until its versions are deleted.",
         "Files that users' code wrote outside the cluster's storage, and the temporary files of running work.",
         "Log files and telemetry, whose error messages can quote a cell.",
-        "Disks of silos that the cluster no longer lists, until they start again; old object versions in S3, and freed disk blocks.",
+        "Disks of silos that the cluster no longer lists, until they start again; old object versions in S3 or Blob Storage, and freed disk blocks.",
         "Values that are misspelled or in an unusual format, part of a longer identifier, in a numeric cell of someone else's row, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, such as weights, and compression other than one level of gzip, ZIP or Parquet.",
         "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and records that carry no identifier, such as logged outcomes, monitoring's examples of outliers, and requests without a key.",
         "The state of stateful models and cached responses, until they expire; manual labels of a labeling in the trash.",

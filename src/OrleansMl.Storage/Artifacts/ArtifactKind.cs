@@ -11,4 +11,7 @@ public enum ArtifactKind
 
     /// <summary>An S3 bucket or S3-compatible server.</summary>
     S3,
+
+    /// <summary>A container of Azure Blob Storage.</summary>
+    AzureBlob,
 }

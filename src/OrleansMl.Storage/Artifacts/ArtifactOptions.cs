@@ -1,3 +1,5 @@
+using OrleansMl.Storage.Artifacts.Blobs;
+
 namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>Storage for datasets, checkpoints and models.</summary>
@@ -13,7 +15,7 @@ public sealed class ArtifactOptions
     public string Path { get; set; } = "artifacts/store";
 
     /// <summary>
-    /// The folder in which artifacts from PostgreSQL or S3 are cached. Each silo process needs its own cache folder. By default, the cache
+    /// The folder in which artifacts from PostgreSQL, S3 or Blob Storage are cached. Each silo process needs its own cache folder. By default, the cache
     /// is inside the silo's data folder. When the artifact store is used without a silo, the default is <c>artifacts/cache</c>.
     /// </summary>
     public string CachePath { get; set; } = "artifacts/cache";
@@ -26,6 +28,9 @@ public sealed class ArtifactOptions
 
     /// <summary>The bucket, for <see cref="ArtifactKind.S3"/>.</summary>
     public S3ArtifactOptions S3 { get; set; } = new();
+
+    /// <summary>The container, for <see cref="ArtifactKind.AzureBlob"/>.</summary>
+    public BlobArtifactOptions AzureBlob { get; set; } = new();
 
     /// <summary>How silos fetch artifacts from each other when the storage kind is <see cref="ArtifactKind.Local"/>.</summary>
     public PeerArtifactOptions Peers { get; set; } = new();

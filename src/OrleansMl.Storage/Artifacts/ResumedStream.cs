@@ -4,10 +4,12 @@ namespace OrleansMl.Storage.Artifacts;
 
 /// <summary>A network stream that resumes from its current position after an interruption.</summary>
 /// <param name="open">Opens the source at an offset.</param>
+/// <param name="isInterruption">Returns whether a read with that token failed in a way that another attempt may not.</param>
 /// <param name="failed">Creates the exception after several attempts without progress.</param>
 internal sealed class ResumedStream(
     Func<long, CancellationToken, Task<Stream>> open,
     long length,
+    Func<Exception, CancellationToken, bool> isInterruption,
     Func<Exception, Exception> failed
 ) : ForwardStream
 {
@@ -49,7 +51,7 @@ internal sealed class ResumedStream(
                 _failures = 0;
                 return read;
             }
-            catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
+            catch (Exception e) when (isInterruption(e, cancellationToken))
             {
                 await _current.DisposeAsync();
                 _current = null;

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using OrleansMl.Contracts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Operations;
@@ -86,22 +85,10 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         };
         try
         {
-            using var part = new MemoryStream();
-            await foreach (var chunk in content.WithCancellation(cancellationToken))
-            {
-                if (part.Length >= PartBytes && !chunk.IsEmpty)
-                    upload.PartETags.Add(
-                        await CallAsync(
-                            action,
-                            () => FlushPartAsync(upload, part, cancellationToken)
-                        )
-                    );
-                await part.WriteAsync(chunk, cancellationToken);
-            }
-
-            upload.PartETags.Add(
-                await CallAsync(action, () => FlushPartAsync(upload, part, cancellationToken))
-            );
+            await foreach (var part in UploadPart.JoinAsync(content, PartBytes, cancellationToken))
+                upload.PartETags.Add(
+                    await CallAsync(action, () => SendPartAsync(upload, part, cancellationToken))
+                );
             await CallAsync(
                 action,
                 () => client.CompleteMultipartUploadAsync(upload, cancellationToken)
@@ -123,13 +110,13 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
 
     public void Dispose() => client.Dispose();
 
-    private async Task<PartETag> FlushPartAsync(
+    private async Task<PartETag> SendPartAsync(
         CompleteMultipartUploadRequest upload,
-        MemoryStream part,
+        UploadPart part,
         CancellationToken cancellationToken
     )
     {
-        using var content = new MemoryStream(part.GetBuffer(), 0, (int)part.Length);
+        using var content = part.OpenRead();
         var number = upload.PartETags.Count + 1;
         var request = new UploadPartRequest
         {
@@ -143,7 +130,6 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         };
 
         var response = await client.UploadPartAsync(request, cancellationToken);
-        part.SetLength(0);
         return new PartETag(number, response.ETag);
     }
 
@@ -168,30 +154,18 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         }
     }
 
-    // The SDK's messages quote addresses and access key IDs, so only its error codes are passed on.
-    // An outage is not an UnavailableException, which clients would retry for minutes before they show it.
     private static Exception Translate(string failure, Exception error) =>
         error switch
         {
             AmazonServiceException { StatusCode: HttpStatusCode.PreconditionFailed }
-            or AmazonServiceException { ErrorCode: "NoSuchKey" } => new UnavailableException(
-                $"{failure}: the object was changed or deleted during the import. Try again."
-            ),
-            AmazonServiceException
-            {
-                StatusCode: >= HttpStatusCode.Ambiguous
-                    and < HttpStatusCode.InternalServerError
-                    and not HttpStatusCode.TooManyRequests,
-                ErrorCode: not "RequestTimeout"
-            } rejected => new InvalidInputException(
-                $"{failure}: the server returned {(int)rejected.StatusCode} {rejected.ErrorCode}. Ask an administrator to check the connection's bucket, region, access key and permissions."
-            ),
-            AmazonServiceException { StatusCode: >= HttpStatusCode.BadRequest } failed =>
-                new ConflictException(
-                    $"{failure}: the server returned {(int)failed.StatusCode} {failed.ErrorCode}."
+            or AmazonServiceException { ErrorCode: "NoSuchKey" } => BucketErrors.Changed(failure),
+            AmazonServiceException { StatusCode: >= HttpStatusCode.Ambiguous } failed =>
+                BucketErrors.FromStatus(
+                    failure,
+                    (int)failed.StatusCode,
+                    failed.ErrorCode,
+                    "bucket, region, access key and permissions"
                 ),
-            _ => new ConflictException(
-                $"{failure}: the server is unreachable or sent no valid response ({(error as HttpRequestException)?.HttpRequestError.ToString() ?? error.GetType().Name})."
-            ),
+            _ => BucketErrors.Unreachable(failure, error),
         };
 }

@@ -34,7 +34,7 @@ internal sealed partial class EventListener(
             }
             catch (Exception e) when (e is DbException or SocketException or IOException)
             {
-                LogBroken(e.Message);
+                LogBroken(PostgreSqlLogin.Describe(e));
                 await Task.Delay(RetryAfter, time, stoppingToken);
             }
         }

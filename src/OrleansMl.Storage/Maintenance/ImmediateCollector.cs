@@ -21,8 +21,8 @@ internal sealed class ImmediateCollector(
     private const int BatchSize = 5_000;
     private const int FilesPerClaim = 100;
 
-    // A later write must get a later timestamp, and S3 has a resolution of one second.
-    private static readonly TimeSpan S3Resolution = TimeSpan.FromMilliseconds(1_100);
+    // A later write must get a later timestamp, and object stores have a resolution of one second.
+    private static readonly TimeSpan ObjectResolution = TimeSpan.FromMilliseconds(1_100);
 
     private readonly IArtifactStore _origin = (store as CachedArtifactStore)?.Remote ?? local;
 
@@ -51,8 +51,8 @@ internal sealed class ImmediateCollector(
             if (unreferenced.Count == 0)
                 continue;
 
-            if (_origin is S3ArtifactStore && !dryRun)
-                await Task.Delay(S3Resolution, time, cancellationToken);
+            if (_origin is ObjectArtifactStore && !dryRun)
+                await Task.Delay(ObjectResolution, time, cancellationToken);
             foreach (
                 var candidates in batch
                     .Where(file => unreferenced.Contains(file.Id))

@@ -25,7 +25,7 @@ internal sealed class DatabaseHealth(
         }
         catch (DbException e)
         {
-            return Away(e.Message);
+            return Away(PostgreSqlLogin.Describe(e));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

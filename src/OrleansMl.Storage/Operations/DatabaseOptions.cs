@@ -16,6 +16,12 @@ public sealed class DatabaseOptions
     public string ConnectionString { get; set; } = "";
 
     /// <summary>
+    /// Whether the silo signs in to PostgreSQL with tokens of its identity (<c>Storage:Entra</c>) instead of a password. <c>SSL Mode</c>
+    /// then defaults to <c>VerifyFull</c>. Default false.
+    /// </summary>
+    public bool UseEntra { get; set; }
+
+    /// <summary>
     /// The PostgreSQL schema for all tables, which is created if necessary. It replaces the connection's search path. Default:
     /// <c>orleansml</c> in your own silo, otherwise empty, which keeps the search path.
     /// </summary>

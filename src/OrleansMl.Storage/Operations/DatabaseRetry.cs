@@ -39,7 +39,7 @@ internal sealed partial class DatabaseRetry(
                         LogRetry(
                             args.Context.OperationKey ?? "",
                             args.AttemptNumber + 1,
-                            args.Outcome.Exception?.Message ?? ""
+                            PostgreSqlLogin.Describe(args.Outcome.Exception!)
                         );
                         return default;
                     },
@@ -112,7 +112,7 @@ internal sealed partial class DatabaseRetry(
         catch (DbException e) when (IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {e.Message} Check that the database is running and that the connection string is correct.",
+                $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {PostgreSqlLogin.Describe(e)} Check that the database is running and that the connection string is correct.",
                 e
             )
             {

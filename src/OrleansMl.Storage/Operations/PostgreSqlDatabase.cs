@@ -30,19 +30,21 @@ internal sealed class PostgreSqlDatabase : Database
     private readonly NpgsqlDataSource _dataSource;
     private readonly Lazy<PostgreSqlDatabase> _reserved;
     private readonly string? _limitIdle;
-    private readonly string? _password;
+    private readonly PostgreSqlLogin _login;
+    private readonly NpgsqlConnectionStringBuilder _settings;
     private readonly string? _quotedSchema;
 
     public PostgreSqlDatabase(
-        string connectionString,
+        PostgreSqlLogin login,
         TimeSpan idleTransaction,
         DatabaseRetry retry,
         string schema = "",
-        string? silo = null
+        string? silo = null,
+        bool isReserved = false
     )
         : base(retry)
     {
-        var builder = new NpgsqlConnectionStringBuilder(connectionString);
+        var builder = new NpgsqlConnectionStringBuilder(login.ConnectionString);
         if (schema.Length > 0)
             builder.SearchPath = _quotedSchema =
                 $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
@@ -55,13 +57,10 @@ internal sealed class PostgreSqlDatabase : Database
             }.ContainsKey("Maximum Pool Size")
         )
             builder.MaxPoolSize = Math.Max(DefaultPoolSize, builder.MinPoolSize);
+        if (isReserved)
+            (builder.MinPoolSize, builder.MaxPoolSize) = (0, ReservedPoolSize);
         PoolSize = builder.MaxPoolSize;
-        var reserved = new NpgsqlConnectionStringBuilder(connectionString)
-        {
-            MinPoolSize = 0,
-            MaxPoolSize = ReservedPoolSize,
-        };
-        _reserved = new(() => new(reserved.ConnectionString, idleTransaction, retry, schema, silo));
+        _reserved = new(() => new(login, idleTransaction, retry, schema, silo, isReserved: true));
 
         if (silo is not null)
         {
@@ -76,9 +75,8 @@ internal sealed class PostgreSqlDatabase : Database
             ? null
             : $"{IdleLimit} = {idleTransaction.TotalMilliseconds:F0}";
         Location = $"{builder.Host}:{builder.Port}/{builder.Database}";
-        // The data source does not expose its password.
-        _password = builder.Password;
-        var source = new NpgsqlDataSourceBuilder(builder.ConnectionString);
+        (_login, _settings) = (login, builder);
+        var source = login.CreateBuilder(builder);
         if (_limitIdle is not null)
             source.UsePhysicalConnectionInitializer(
                 connection =>
@@ -150,16 +148,15 @@ internal sealed class PostgreSqlDatabase : Database
             ("topic", topic)
         );
 
-    /// <summary>Creates a closed connection outside the pool.</summary>
-    public NpgsqlConnection CreateDedicatedConnection(Action<NpgsqlConnectionStringBuilder> adjust)
+    /// <summary>Creates a source of connections outside the pool. The caller disposes it.</summary>
+    public NpgsqlDataSource CreateUnpooledSource(Action<NpgsqlConnectionStringBuilder> adjust)
     {
-        var settings = new NpgsqlConnectionStringBuilder(_dataSource.ConnectionString)
+        var settings = new NpgsqlConnectionStringBuilder(_settings.ConnectionString)
         {
             Pooling = false,
-            Password = _password,
         };
         adjust(settings);
-        return new NpgsqlConnection(settings.ConnectionString);
+        return _login.CreateBuilder(settings).Build();
     }
 
     public override async Task ListenAsync(
@@ -169,10 +166,10 @@ internal sealed class PostgreSqlDatabase : Database
     )
     {
         // Use a dedicated keep-alive connection. A pooled one would deliver notifications to its next user.
-        await using var connection = CreateDedicatedConnection(settings =>
+        await using var source = CreateUnpooledSource(settings =>
             settings.KeepAlive = KeepAliveSeconds
         );
-        await connection.OpenAsync(cancellationToken);
+        await using var connection = await source.OpenConnectionAsync(cancellationToken);
         connection.Notification += (_, notification) => heard(notification.Payload);
         if (IsShared = await IsSharedAsync(connection, cancellationToken))
             throw new NotSupportedException(

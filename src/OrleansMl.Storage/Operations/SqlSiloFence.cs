@@ -26,6 +26,9 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
 
     private const string Tags = "json_array_elements_text(@tags::json) AS tag";
 
+    private readonly NpgsqlDataSource _probes = database.CreateUnpooledSource(settings =>
+        settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
+    );
     private NpgsqlConnection? _probe;
 
     /// <summary>Adds the trigger to each table that lacks it, so that no migration can forget it.</summary>
@@ -95,15 +98,16 @@ internal sealed class SqlSiloFence(PostgreSqlDatabase database, TimeSpan probeTi
         return await TryProbeAsync(cancellationToken);
     }
 
-    public ValueTask DisposeAsync() => _probe?.DisposeAsync() ?? default;
+    public async ValueTask DisposeAsync()
+    {
+        if (_probe is not null)
+            await _probe.DisposeAsync();
+        await _probes.DisposeAsync();
+    }
 
     private async Task<bool?> TryProbeAsync(CancellationToken cancellationToken)
     {
-        var connection =
-            _probe
-            ?? database.CreateDedicatedConnection(settings =>
-                settings.Timeout = settings.CommandTimeout = (int)probeTimeout.TotalSeconds
-            );
+        var connection = _probe ?? _probes.CreateConnection();
         _probe = null;
 
         // The driver's own cancellation needs the broken link, so a slow probe is abandoned instead.

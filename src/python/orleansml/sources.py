@@ -26,7 +26,7 @@ class SqlQuery:
 
 @dataclass(frozen=True)
 class S3Prefix:
-    """The objects whose keys begin with a prefix."""
+    """The objects whose keys begin with a prefix, in S3 or Azure Blob Storage."""
 
     connection: str
     prefix: str

@@ -10,7 +10,7 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Storage.Tests.Artifacts;
 
-public sealed class SplitArtifactStoreTests(PostgresServer postgres)
+public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServer azurite)
 {
     private const int BaseBytes = 4 << 20;
     private const int HeadBytes = 100_000;
@@ -20,6 +20,7 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres)
     [Theory]
     [InlineData(DatabaseProvider.Sqlite, ArtifactKind.Local)]
     [InlineData(DatabaseProvider.PostgreSql, ArtifactKind.PostgreSql)]
+    [InlineData(DatabaseProvider.PostgreSql, ArtifactKind.AzureBlob)]
     public async Task A_base_is_stored_once_and_kept_while_a_file_that_needs_it_is_pending_or_referenced(
         DatabaseProvider provider,
         ArtifactKind kind
@@ -27,6 +28,12 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres)
     {
         await using var db = await TestDatabase.CreateAsync(provider, postgres);
         db.Options.Artifacts.Kind = kind;
+        if (kind == ArtifactKind.AzureBlob)
+        {
+            var account = await azurite.ConnectAsync(TimeSpan.FromHours(1));
+            db.Options.Artifacts.AzureBlob.Container = (await azurite.CreateContainerAsync()).Name;
+            db.Options.Use(new StorageClients { BlobService = _ => account });
+        }
         await using var silo = db.Build();
         var store = silo.GetRequiredService<IArtifactStore>();
         var references = silo.GetRequiredService<IArtifactReferences>();

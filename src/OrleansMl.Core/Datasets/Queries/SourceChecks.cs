@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
+using OrleansMl.Core.Connections;
 
 namespace OrleansMl.Core.Datasets.Queries;
 
@@ -17,7 +18,7 @@ public static class SourceChecks
         ConnectionType type
     )
     {
-        if (type is ConnectionType.S3)
+        if (type.IsBucket())
         {
             Require(
                 source.Query is null,
