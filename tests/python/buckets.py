@@ -1,7 +1,9 @@
-"""A private SeaweedFS server on loopback, which the tests fill and inspect with pyarrow's S3 client."""
+"""Private SeaweedFS and Azurite servers on loopback, which the tests fill and inspect with pyarrow's clients."""
 
+import base64
 import contextlib
 import json
+import os
 import secrets
 import socket
 import subprocess
@@ -12,11 +14,23 @@ import pytest
 from silos import ROOT
 
 ACCESS_KEY_ID = "oml-test-access-key"
+ACCOUNT = "omltest"
 NO_INSTALLER = 3
 
 
-class Bucket:
-    """`files` is the folder `lake/team`, to which the connection is confined."""
+class Store:
+    """`files` is the folder `lake/team`, to which the connection is confined. No error may show a text of `private`."""
+
+    def put(self, key, content):
+        with self.files.open_output_stream(key, compression=None) as file:
+            file.write(content)
+
+    def read(self, key):
+        return pytest.importorskip("pyarrow.parquet").read_table(key, filesystem=self.files)
+
+
+class Bucket(Store):
+    connection, denied = "lake", "403 SignatureDoesNotMatch"
 
     def __init__(self, folder):
         fs = pytest.importorskip("pyarrow.fs")
@@ -34,6 +48,7 @@ class Bucket:
 
         self._ports = ports = _choose_ports()
         self.endpoint = f"http://127.0.0.1:{ports['s3.port']}"
+        self.private = [ACCESS_KEY_ID, self.endpoint]
         options = {
             **ports,
             "ip": "127.0.0.1",
@@ -93,12 +108,51 @@ class Bucket:
             "Secret": f"file:{self.folder / 'secret'}",
         }
 
-    def put(self, key, content):
-        with self.files.open_output_stream(key, compression=None) as file:
-            file.write(content)
+    def secret_with(self, key):
+        return key
 
-    def read(self, key):
-        return pytest.importorskip("pyarrow.parquet").read_table(key, filesystem=self.files)
+
+class Container(Store):
+    connection, denied = "blobs", "403 Authorization"
+
+    def __init__(self, folder, endpoint, key):
+        fs = pytest.importorskip("pyarrow.fs")
+        self._endpoint, self.private = endpoint, [endpoint, key]
+        (folder / "secret").write_text(self.secret_with(key))
+        self.options = {
+            "Type": "AzureBlob",
+            "Container": "lake",
+            "Prefix": "team",
+            "Secret": f"file:{folder / 'secret'}",
+        }
+
+        # With a key and both addresses, the client has nothing to look up elsewhere.
+        host = endpoint.split("/")[2]
+        addresses = {"blob_storage_authority": host, "dfs_storage_authority": host}
+        account = fs.AzureFileSystem(
+            ACCOUNT, account_key=key, **addresses, blob_storage_scheme="http", dfs_storage_scheme="http"
+        )
+        account.create_dir("lake")
+        self.files = fs.SubTreeFileSystem("lake/team", account)
+
+    def secret_with(self, key):
+        return f"BlobEndpoint={self._endpoint};AccountName={ACCOUNT};AccountKey={key}"
+
+
+@contextlib.contextmanager
+def azurite(folder, *options, key="unused00"):
+    """Runs Microsoft's Blob Storage emulator, and returns its account's address."""
+    script = subprocess.check_output([ROOT / "scripts/azurite"], text=True).strip()
+    fixed = "--disableTelemetry --silent --skipApiVersionCheck --inMemoryPersistence --blobHost 127.0.0.1 --blobPort 0"
+    command, variables = (
+        ["node", script, *fixed.split(), *options],
+        {**os.environ, "AZURITE_ACCOUNTS": f"{ACCOUNT}:{key}"},
+    )
+    with subprocess.Popen(command, cwd=folder, env=variables, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            yield next(f"{line.split()[-1]}/{ACCOUNT}" for line in server.stdout if "listens on" in line)
+        finally:
+            server.kill()
 
 
 def _choose_ports():
@@ -122,3 +176,19 @@ def bucket(connections, tmp_path_factory):
         yield server
     finally:
         server.stop()
+
+
+@pytest.fixture(scope="session")
+def container(connections, tmp_path_factory):
+    """Its connection is `blobs`, and allows writes."""
+    folder, key = tmp_path_factory.mktemp("container"), base64.b64encode(secrets.token_bytes(32)).decode()
+    with azurite(folder, key=key) as endpoint:
+        server = Container(folder, endpoint, key)
+        connections.add("blobs", **server.options, AllowWrites=True)
+        yield server
+
+
+@pytest.fixture(params=["bucket", "container"])
+def store(request):
+    """S3 and Blob Storage in turn."""
+    return request.getfixturevalue(request.param)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from silos import ROOT, Silo
 
-pytest_plugins = ["buckets", "clusters", "databases", "time_limit"]
+pytest_plugins = ["buckets", "clusters", "databases", "entra", "time_limit"]
 
 PACKAGE = str(ROOT / "src/python")
 

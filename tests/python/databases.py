@@ -8,14 +8,18 @@ import json
 import os
 import shutil
 import socket
+import socketserver
+import struct
 import subprocess
 import tempfile
+import threading
 from dataclasses import dataclass
 
 import pytest
 from silos import ROOT, Silo
 
 PASSWORD = "s3cret;pass=word"
+PRELOGIN, RESPONSE = 0x12, 0x04
 
 
 @dataclass(frozen=True)
@@ -127,6 +131,37 @@ def mysql(connections):
             SET GLOBAL time_zone = '+05:30', GLOBAL sql_require_primary_key = ON""")
         connections.add("mysql", server, AllowWrites=True)
         yield server
+
+
+class RejectingSqlServer(socketserver.StreamRequestHandler):
+    """Answers every login with the server's `error_number`, following [MS-TDS] 2.2.6.5, 2.2.7.6 and 2.2.7.10."""
+
+    def handle(self):
+        while header := self.rfile.read(8):
+            kind, _, length = struct.unpack(">BBH", header[:4])
+            self.server.login = self.rfile.read(length - 8)
+            body = self.without_encryption() if kind == PRELOGIN else self.reject()
+            self.wfile.write(struct.pack(">BBHHBB", RESPONSE, 1, 8 + len(body), 0, 1, 0) + body)
+
+    def without_encryption(self):
+        return struct.pack(">BHHBHHB", 0, 11, 6, 1, 17, 1, 0xFF) + bytes([16, 0, 0, 0, 0, 0, 2])
+
+    def reject(self):
+        self.server.logins += 1
+        error = struct.pack("<IBBH", self.server.error_number, 1, 17, 2) + "no".encode("utf-16-le") + bytes(6)
+        return struct.pack("<BH", 0xAA, len(error)) + error + struct.pack("<BHHQ", 0xFD, 2, 0, 0)
+
+
+@pytest.fixture
+def sql_server(monkeypatch):
+    """`login` is the last packet. Silos that start afterwards have the culture data that the driver needs."""
+    monkeypatch.setenv("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "false")
+    monkeypatch.setenv("LC_ALL", "C.UTF-8")
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), RejectingSqlServer) as server:
+        server.daemon_threads, server.error_number, server.logins = True, 18456, 0
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
 
 
 @pytest.fixture(params=["postgres", "mariadb"])

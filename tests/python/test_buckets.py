@@ -1,4 +1,4 @@
-"""Imports and syncs from a real S3 server, compared with what pyarrow wrote."""
+"""Imports and syncs from a real S3 server and from Azurite, compared with what pyarrow wrote."""
 
 import datetime
 import io
@@ -7,17 +7,16 @@ from decimal import Decimal
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
-from buckets import ACCESS_KEY_ID
 from PIL import Image
 from silos import ROOT
 from test_manual import run
 
 
 @pytest.fixture
-def sync(source_silo, bucket):
-    def call(dataset, *options, prefix=None, connection="lake", fails=False):
+def sync(source_silo, store):
+    def call(dataset, *options, prefix=None, connection=store.connection, fails=False):
         source = ["--connection", connection, "--prefix", prefix] if prefix else []
-        done = source_silo.oml("dataset", "sync", dataset, *source, *options, check=not fails)
+        done = source_silo.oml("dataset", "sync", f"{store.connection}-{dataset}", *source, *options, check=not fails)
         assert bool(done.returncode) == fails, done.stdout
         return " ".join((done.stdout + done.stderr).split())
 
@@ -25,14 +24,19 @@ def sync(source_silo, bucket):
 
 
 @pytest.fixture
-def rows(source_silo, tmp_path):
-    def export(dataset):
+def export(source_silo, tmp_path):
+    def call(dataset):
         file = tmp_path / "rows.parquet"
         file.unlink(missing_ok=True)
         source_silo.oml("dataset", "export", dataset, file)
         return pq.read_table(file).to_pylist()
 
-    return export
+    return call
+
+
+@pytest.fixture
+def rows(export, store):
+    return lambda dataset: export(f"{store.connection}-{dataset}")
 
 
 def orders(numbers):
@@ -49,71 +53,72 @@ def orders(numbers):
     ]
 
 
-def test_partitioned_parquet_is_synced_once_whatever_the_order_of_its_keys(bucket, sync, rows):
+def test_partitioned_parquet_is_synced_once_whatever_the_order_of_its_keys(store, sync, rows):
     def write(numbers):
         table = pa.Table.from_pylist(orders(numbers))
-        pq.write_to_dataset(table, "orders", ["week", "shop", "zip", "opened"], filesystem=bucket.files)
+        pq.write_to_dataset(table, "orders", ["week", "shop", "zip", "opened"], filesystem=store.files)
 
     write(range(15, 30))
     for clutter in ["orders/_SUCCESS", "orders/_temporary/0/part-0.parquet", "orders-old/part-0.parquet"]:
-        bucket.put(clutter, b"not a table")
-    assert "skipped 2 objects" in sync("lake-orders", prefix="orders")
+        store.put(clutter, b"not a table")
+    assert "skipped 2 objects" in sync("orders", prefix="orders")
 
     write(range(15))
-    sync("lake-orders")
-    assert sorted(rows("lake-orders"), key=lambda row: row["id"]) == orders(range(30))
+    sync("orders")
+    assert sorted(rows("orders"), key=lambda row: row["id"]) == orders(range(30))
 
-    bucket.files.delete_dir("orders/week=2")
+    store.files.delete_dir("orders/week=2")
     write(range(20, 30))
-    assert "would duplicate rows" in sync("lake-orders", fails=True)
+    assert "would duplicate rows" in sync("orders", fails=True)
 
 
-def test_changed_and_deleted_objects_are_reported_and_a_full_sync_applies_them(bucket, sync, rows):
-    bucket.put("visits/month=01/a.csv", b"id,page\n1,home\n")
-    bucket.put("visits/month=02/b.csv", b"id,page\n2,cart\n")
-    sync("lake-visits", prefix="visits/")
+def test_changed_and_deleted_objects_are_reported_and_a_full_sync_applies_them(store, sync, rows):
+    store.put("visits/month=01/a.csv", b"id,page\n1,home\n")
+    store.put("visits/month=02/b.csv", b"id,page\n2,cart\n")
+    sync("visits", prefix="visits/")
 
-    bucket.put("visits/month=01/a.csv", b"id,page\n1,help\n")
-    bucket.files.delete_file("visits/month=02/b.csv")
-    report = sync("lake-visits")
-    sync("lake-visits", "--full")
+    store.put("visits/month=01/a.csv", b"id,page\n1,help\n")
+    store.files.delete_file("visits/month=02/b.csv")
+    report = sync("visits")
+    sync("visits", "--full")
 
     assert "changed after being imported: 'month=01/a.csv'" in report
     assert "deleted after being imported: 'month=02/b.csv'" in report
-    assert rows("lake-visits@2") == [{"id": 1, "page": "help", "month": 1}]
+    assert rows("visits@2") == [{"id": 1, "page": "help", "month": 1}]
 
 
-def test_a_new_image_gets_its_class_from_the_layout_of_the_entire_prefix(bucket, sync, rows):
+def test_a_new_image_gets_its_class_from_the_layout_of_the_entire_prefix(store, sync, rows):
     classes = {}
 
     def put(key):
         file = io.BytesIO()
         Image.new("L", (8, 8), len(classes)).save(file, "PNG")
         classes[file.getvalue()] = key.split("/")[0]
-        bucket.put(f"pets/{key}", file.getvalue())
+        store.put(f"pets/{key}", file.getvalue())
 
     for key in ["cat/_DSC1.png", "cat/2.png", "dog/1.png"]:
         put(key)
-    sync("lake-pets", prefix="pets")
+    sync("pets", prefix="pets")
     put("dog/puppies/1.png")
-    sync("lake-pets")
+    sync("pets")
 
-    assert sorted((row["image"]["bytes"], row["label"]) for row in rows("lake-pets")) == sorted(classes.items())
-
-
-def test_unusable_prefixes_and_connections_are_explained_without_credentials(bucket, connections, sync):
-    bucket.put("delta/_delta_log/0.json", b"{}")
-    connections.add("wrong-secret", **bucket.options | {"Secret": f"file:{connections.secret}"})
-
-    denied = sync("lake-bad", prefix="delta", connection="wrong-secret", fails=True)
-
-    assert "403 SignatureDoesNotMatch" in denied
-    assert not any(text in denied for text in [ACCESS_KEY_ID, bucket.endpoint])
-    assert "Delta Lake" in sync("lake-bad", prefix="delta", fails=True)
-    assert "'..'" in sync("lake-bad", prefix="../team-other", fails=True)
+    assert sorted((row["image"]["bytes"], row["label"]) for row in rows("pets")) == sorted(classes.items())
 
 
-def test_the_guide_works_as_printed_and_decimals_keep_their_digits(source_silo, bucket, rows, tmp_path):
+def test_unusable_prefixes_and_connections_are_explained_without_credentials(store, connections, sync, tmp_path):
+    store.put("delta/_delta_log/0.json", b"{}")
+    (tmp_path / "secret").write_text(store.secret_with("wrongkey"))
+    connections.add("wrong-secret", **store.options | {"Secret": f"file:{tmp_path / 'secret'}"})
+
+    denied = sync("bad", prefix="delta", connection="wrong-secret", fails=True)
+
+    assert store.denied in denied
+    assert not any(text in denied for text in store.private)
+    assert "Delta Lake" in sync("bad", prefix="delta", fails=True)
+    assert "'..'" in sync("bad", prefix="../team-other", fails=True)
+
+
+def test_the_guide_works_as_printed_and_decimals_keep_their_digits(source_silo, bucket, export, tmp_path):
     wide = ["-0.05", "12345678901234567890.12"]
     for n, value in enumerate(wide):
         price = pa.array([Decimal("19.99")], pa.decimal128(38, 18))
@@ -123,4 +128,4 @@ def test_the_guide_works_as_printed_and_decimals_keep_their_digits(source_silo, 
     code, printed = run(ROOT / "docs/guides/data/s3.md", tmp_path, source_silo.environment())
 
     assert code == 0, printed
-    assert rows("clicks") == [{"wide": value, "price": 19.99} for value in wide]
+    assert export("clicks") == [{"wide": value, "price": 19.99} for value in wide]

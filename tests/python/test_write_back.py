@@ -1,4 +1,4 @@
-"""Scoring into real tables and a real bucket. The databases themselves compare the results with the source rows."""
+"""Scoring into real tables and real buckets. The databases themselves compare the results with the source rows."""
 
 import json
 
@@ -115,16 +115,16 @@ def test_a_write_that_would_lose_rows_or_digits_changes_nothing(silo, database):
     assert database.run("SELECT score FROM narrow") == [["4.5"]]
 
 
-def test_a_schedule_replaces_the_object_under_its_prefix(silo, bucket, tmp_path):
-    bucket.put("scores/predictions.parquet", b"older results")
-    batch = definition(keep=["name"], connection="lake", prefix="scores")
+def test_a_schedule_replaces_the_object_under_its_prefix(silo, store, tmp_path):
+    store.put("scores/predictions.parquet", b"older results")
+    batch = definition(keep=["name"], connection=store.connection, prefix="scores")
     (tmp_path / "schedule.json").write_text(json.dumps({"cron": "0 3 29 2 *", "batch": batch}))
-    silo.oml("schedule", "set", "to-lake", tmp_path / "schedule.json")
+    silo.oml("schedule", "set", f"to-{store.connection}", tmp_path / "schedule.json")
 
-    job = json.loads(silo.oml("schedule", "run", "to-lake", "--json").stdout)["job"]
+    job = json.loads(silo.oml("schedule", "run", f"to-{store.connection}", "--json").stdout)["job"]
 
     assert wait(silo, silo.http("GET", f"/api/v1/jobs/{job}")[1]) is None
-    assert bucket.read("scores/predictions.parquet").to_pylist() == [
+    assert store.read("scores/predictions.parquet").to_pylist() == [
         {"name": name, "score": 2 * n + 0.5, "pair": [n + 0.25, 2 * n + 0.5]} for n, name in enumerate(NAMES)
     ]
 
