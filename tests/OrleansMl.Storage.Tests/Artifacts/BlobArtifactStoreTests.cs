@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Azure.Storage.Blobs;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Contracts.Artifacts;
@@ -57,6 +59,24 @@ public sealed class BlobArtifactStoreTests(AzuriteServer azurite) : ArtifactStor
 
         Assert.Contains(BlobClients.Role, error.Message, StringComparison.Ordinal);
         Assert.Empty(await ListAsync());
+    }
+
+    [Fact]
+    public async Task A_silent_server_fails_the_call_without_showing_the_signature()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var account = BlobClients.TryCreate(
+            $"BlobEndpoint=http://{silent.LocalEndpoint}/account;SharedAccessSignature=sv=2025-11-05&sig=hidden",
+            seconds: 1
+        )!;
+
+        var error = await Assert.ThrowsAsync<IOException>(() =>
+            Open(account.GetBlobContainerClient("ml")).FindAsync(ArtifactId.Of([1]), Token)
+        );
+
+        Assert.Contains("timeout of 0:00:01", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", error.ToString(), StringComparison.Ordinal);
     }
 
     protected override async Task<IArtifactStore> CreateAsync()
