@@ -59,7 +59,7 @@ internal static class SegmenterWrapping
 
         graph.AddOutput(MaskOutput.Logits, logits, row);
         notes.Add(
-            $"'{MaskOutput.Mask}' is a PNG file of the image's size with each pixel's class index, chosen from the scores in '{result.Name}'. Images are never cropped, so that it covers all of them."
+            $"'{MaskOutput.Mask}' is a PNG file of the image's size with each pixel's class index, chosen from the scores in '{result.Name}'. Images are never cropped, so that the mask covers every pixel."
         );
         return new MaskOutput(
             MaskOutput.Mask,

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -13,6 +14,9 @@ internal static class GraphDefaults
 
     private const int MaxBatchSize = 32;
     private const int EvaluationBatchSize = 64;
+
+    /// <summary>A row of a segmentation model has a logit for each pixel and class, which can take hundreds of megabytes.</summary>
+    private const int SegmentationBatchSize = 4;
 
     /// <summary>The steps that a pretrained model usually needs on a small dataset.</summary>
     private const int Steps = 300;
@@ -48,7 +52,9 @@ internal static class GraphDefaults
             EvaluationBatchSize = choices.Choose(
                 "evaluation_batch_size",
                 trainer.EvaluationBatchSize,
-                Math.Min(EvaluationBatchSize, Math.Max(2 * batchSize, 16))
+                Segments(config)
+                    ? batchSize
+                    : Math.Min(EvaluationBatchSize, Math.Max(2 * batchSize, 16))
             ),
             Epochs = config.Online is null
                 ? choices.Choose(
@@ -129,8 +135,14 @@ internal static class GraphDefaults
         {
             { Online: not null } => 1,
             { Privacy: not null } => Math.Max(1, StepDefaults.PrivateBatchSize(rows)),
-            _ => Math.Min(MaxBatchSize, StepDefaults.BatchSize(rows)),
+            _ => Math.Min(
+                Segments(config) ? SegmentationBatchSize : MaxBatchSize,
+                StepDefaults.BatchSize(rows)
+            ),
         };
+
+    private static bool Segments(TrainingConfig config) =>
+        config.Outputs is [{ Type: FeatureType.SemanticSegmentation }];
 
     private static int EpochsOf(TrainingConfig config, long rows, int batchSize, bool isLarge)
     {

@@ -24,6 +24,9 @@ internal sealed record MaskClasses(
     /// <summary>Values that are further apart are gray levels, among which white is a class.</summary>
     private const int LargestLikelyGap = 20;
 
+    /// <summary>Whether the values were taken from the masks, but do not look like class indices.</summary>
+    private bool IsDoubtful { get; init; }
+
     /// <summary>Combines the configuration, the data and the model.</summary>
     /// <param name="output">The output feature.</param>
     /// <param name="found">The sorted values of the masks; empty for a federated job, which has no rows.</param>
@@ -59,7 +62,17 @@ internal sealed record MaskClasses(
             values,
             output.IgnoreIndex ?? (ignoresWhite ? White : null),
             keepsLayer
-        );
+        )
+        {
+            IsDoubtful =
+                output is { Classes: [], MaskValues: [] }
+                && values is [.., var largest] and not [0, White]
+                && largest
+                    > Math.Min(
+                        LargestLikelyGap * values.Count,
+                        keepsLayer ? White : LargestLikelyIndex
+                    ),
+        };
     }
 
     /// <summary>Returns the key and the message of an error, or null if the classes are usable.</summary>
@@ -87,13 +100,7 @@ internal sealed record MaskClasses(
         )
             return ("classes", "a class is listed twice.");
 
-        var isDoubtful =
-            Values[^1] > LargestLikelyIndex || Values[^1] > LargestLikelyGap * Values.Count;
-        return
-            output is { Classes: [], MaskValues: [] }
-            && !KeepsLayer
-            && isDoubtful
-            && Values is not [0, White]
+        return IsDoubtful
             ? (
                 "mask_values",
                 $"the masks have the values {values}, which do not look like class indices. If each is a class, list them here. Otherwise the masks have soft edges; threshold them, and resize them by nearest neighbor."

@@ -26,17 +26,24 @@ internal sealed record SegmentationLayer(string Features, string? Logits, int Ch
             return null;
 
         var logits = FinalLayer.LogitsOf(index, map);
-        var last = logits;
-        while (
-            index.ProducerOf(last)
-                is { OpType: "Identity" or "Cast" or "Resize" or "Upsample" or "Transpose" } step
-        )
-            last = step.Input[0];
+        var last = Skip(
+            index,
+            logits,
+            "Identity",
+            "Cast",
+            "Reshape",
+            "Resize",
+            "Upsample",
+            "Transpose"
+        );
 
         var convolution = index.ProducerOf(last) is { OpType: "Conv" or "ConvTranspose" } node
             ? node
             : null;
-        var features = convolution?.Input[0] ?? FeaturesOfLinear(index, last) ?? map;
+        var features =
+            convolution?.Input[0]
+            ?? FeaturesOfLinear(index, last)
+            ?? Skip(index, map, "Identity", "Cast");
         if (own is not null)
             return new(features, logits, (int)index.DeclarationOf(map)!.Shape()![1]);
 
@@ -45,6 +52,16 @@ internal sealed record SegmentationLayer(string Features, string? Logits, int Ch
             && index.InitializerOf(convolution.Input[1]) is { } weights
             ? new(features, logits, (int)weights.Dims[0])
             : new(features, Logits: null, Channels: 0);
+    }
+
+    private static string Skip(GraphIndex index, string tensor, params string[] operators)
+    {
+        while (
+            index.ProducerOf(tensor) is { } node
+            && operators.Contains(node.OpType, StringComparer.Ordinal)
+        )
+            tensor = node.Input[0];
+        return tensor;
     }
 
     /// <summary>Recognizes the layer that <see cref="SemanticSegmentation"/> adds.</summary>

@@ -128,7 +128,7 @@ internal static class SegmentationPlanner
         var size = MaskOutput.WithoutCrop(pixels.Resize!);
         if (size != pixels.Resize)
             request.Notes.Add(
-                $"{request.Start.Version} crops images. The fine-tuned version stretches them instead, so that its masks cover all of them."
+                $"{request.Start.Version} crops images. The fine-tuned version stretches them instead, so that its masks cover every pixel."
             );
         request.Features[0] = request.Features[0] with
         {

@@ -12,9 +12,9 @@ namespace OrleansMl.Engines.Onnx.Serving.Postprocessing;
 /// <summary>Implements <see cref="MaskOutput"/>. As in <c>transformers</c>, the logits are resized bilinearly before each pixel's class is chosen.</summary>
 internal sealed class MaskDecoder(MaskOutput output, ImageFeed feed) : IOutputDecoder
 {
-    private static readonly byte[] Palette =
+    private readonly byte[] _palette =
     [
-        .. Enumerable.Range(0, 3 * 256).Select(i => ColorOf(i / 3, i % 3)),
+        .. Enumerable.Range(0, 3 * (output.Values.Max() + 1)).Select(i => ColorOf(i / 3, i % 3)),
     ];
 
     public IEnumerable<byte[]> Decode(
@@ -51,7 +51,7 @@ internal sealed class MaskDecoder(MaskOutput output, ImageFeed feed) : IOutputDe
                     (int)logits.Shape[3],
                     size
                 );
-                var file = PngEncoder.EncodeIndices(values, size.Height, size.Width, Palette);
+                var file = PngEncoder.EncodeIndices(values, size.Height, size.Width, _palette);
                 masks[bucket[i]] = Encoding.ASCII.GetBytes(
                     MaskOutput.Prefix + Convert.ToBase64String(file)
                 );
