@@ -227,7 +227,8 @@ def test_every_kind_of_png_mask_is_read_and_moves_with_its_image(client, lookup,
     random = np.random.default_rng(2)
     pairs = [(image, kind(mask)) for kind in kinds * 4 for image, mask in [scene(random)]]
     write_pairs(tmp_path, pairs)
-    client.import_dataset("masks-kinds", tmp_path, validation=0, test=0)
+    with pytest.warns(orleansml.DataWarning, match="palette .* differs"):
+        client.import_dataset("masks-kinds", tmp_path, validation=0, test=0)
 
     def training_loss(name, **augmentation):
         moves = {"horizontal_flip": True, "crop_padding": 5, "brightness": 0.1}
@@ -237,7 +238,8 @@ def test_every_kind_of_png_mask_is_read_and_moves_with_its_image(client, lookup,
         return run.history().query("series == 'step'").loss.max()
 
     # Erased pixels keep their labels, which shows that augmentation is applied.
-    assert training_loss("masks-moved") < 1e-4 < 0.05 < training_loss("masks-erased", erase=1)
+    assert training_loss("masks-moved") < 1e-4
+    assert training_loss("masks-erased", erase=1) > 0.05
 
 
 def test_a_cropping_encoder_learns_binary_masks_and_continues_on_devices(silo, client, tmp_path):
@@ -256,7 +258,8 @@ def test_a_cropping_encoder_learns_binary_masks_and_continues_on_devices(silo, c
     version = client.get_model(train(client, "masks-new", "masks-binary", "masks-encoder", trainer).model)
     image, mask = scenes[-1]
 
-    assert scores(version, "test")["baseline"]["mean_iou"] < 0.6 < 0.85 < scores(version, "test")["metrics"]["mean_iou"]
+    assert scores(version, "test")["baseline"]["mean_iou"] < 0.6
+    assert scores(version, "test")["metrics"]["mean_iou"] > 0.85
     assert (version.predict([image])["prediction"][0] == 255 * mask).mean() > 0.93
 
     job = {"name": "masks-fl", "model": {"start": version.id, "register_as": "masks-fl"}, "stop": {"rounds": 1}}
@@ -266,6 +269,16 @@ def test_a_cropping_encoder_learns_binary_masks_and_continues_on_devices(silo, c
     (tmp_path / "simulation.yaml").write_text(json.dumps({"job": "job.yaml", "devices": 2, "data": data}))
     silo.oml("fl", "simulate", tmp_path / "simulation.yaml")
     assert scores(client.get_model("masks-fl@1"), "test")["metrics"]["mean_iou"] > 0.85
+
+
+def test_other_classes_replace_the_final_layer(client, task):
+    version, layer = task.start, task.module.decode_head.classifier
+    for name, classes in [("masks-four", [*CLASSES, "car"]), ("masks-five", [*CLASSES, "car", "bus"])]:
+        version = train(client, name, task.dataset, version, {"epochs": 1}, classes=classes).model
+        with pytest.warns(orleansml.DeploymentWarning, match="new head"):
+            heads = client.load_weights(version, copy.deepcopy(task.module)).heads
+
+        assert heads["heads.mask.0.weight"].shape == (len(classes), layer.in_channels)
 
 
 def test_an_import_names_each_unusable_pair(client, tmp_path):
