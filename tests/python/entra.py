@@ -50,7 +50,8 @@ class _TokenService(BaseHTTPRequestHandler):
             self._reply(200, {"token_type": "Bearer", "access_token": storage_token(), "expires_in": 3600})
         else:
             # Too short to be cached, so that the test need not wait for its end.
-            self._reply(200, {"token_type": "Bearer", "access_token": entra.database_token, "expires_in": 30})
+            with entra.issuing:
+                self._reply(200, {"token_type": "Bearer", "access_token": entra.database_token, "expires_in": 30})
 
     def do_GET(self):
         self.server.entra.strays.append(self.path)
@@ -76,6 +77,7 @@ class Entra:
     def __init__(self, authority_file):
         self.secrets, self.requests, self.strays = {}, [], []
         self.database_token = self.authority = self.account = ""
+        self.issuing = threading.Lock()
         self._tls = ssl.create_default_context(cafile=authority_file)
 
     def identity(self, credential, client):

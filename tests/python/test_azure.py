@@ -1,6 +1,5 @@
 """Silos and connections that sign in with Entra tokens: to Azurite, and to real databases whose password is the token."""
 
-import json
 import os
 import signal
 from pathlib import Path
@@ -69,9 +68,10 @@ def test_a_cluster_on_azure_survives_a_kill_and_an_expired_token(
 
     until(lambda: len(listeners()) == 2, "two listeners")
     old = listeners()
-    entra.database_token = "second"
-    server.run("""ALTER USER silo PASSWORD 'second';
-        SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'silo'""")
+    with entra.issuing:
+        server.run("ALTER USER silo PASSWORD 'second'")
+        entra.database_token = "second"
+    server.run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'silo'")
     until(lambda: len(listeners() - old) == 2, "two new listeners")
     import_encoder(first, "words", tmp_path, seed=1)
 
@@ -100,12 +100,12 @@ def test_connections_sign_in_with_their_own_identities(
     connections.add("entra-lake", **lake, **own)
     connections.add("entra-wrong", **lake, **own | {"Secret": f"file:{connections.secret}"})
     connections.add("entra-lent", **lake, Entra={"Credential": "Silo"})
-    for server in (postgres, mariadb):
+    for server, mode in [(postgres, "Disable"), (mariadb, "None")]:
         address = f"Host=127.0.0.1;Port={server.port};Database=oml;Username=entra"
         connections.add(
             f"entra-{server.name}",
             server,
-            ConnectionString=f"{address};SslMode=Prefer{'red' * (server is mariadb)}",
+            ConnectionString=f"{address};SslMode={mode}",
             **own,
         )
         connections.add(f"strict-{server.name}", server, ConnectionString=address, **own)
@@ -124,9 +124,10 @@ def test_connections_sign_in_with_their_own_identities(
         status, body = silo.http("POST", f"/api/v1/connections/{name}/test")
         return "" if status == 200 else body["error"]
 
-    imported = silo.oml("dataset", "import", "blobs", "--connection", "entra-lake", "--prefix", "rows", "--json")
-    assert json.loads(imported.stdout)
+    client = orleansml.Client(silo.url, silo.key)
+    assert client.import_dataset("blobs", orleansml.S3Prefix("entra-lake", "rows")).to_pandas()["n"].tolist() == [1, 2]
     assert "got no token" in connect("entra-wrong")
+    until(lambda: any("The secret is wrong." in log.read_text() for log in silo.data.rglob("*.log")), "the reason")
     assert connect("entra-postgres") == connect("entra-mariadb") == ""
     assert "failed" in connect("strict-postgres")
     assert "failed" in connect("strict-mariadb")
@@ -140,7 +141,7 @@ def test_connections_sign_in_with_their_own_identities(
     assert "second".encode("utf-16-le") in sql_server.login
     assert "can sign in as the silo" in connect("ambient")
 
-    assert {client for client, _ in entra.requests} == {"shop"}
+    assert {name for name, _ in entra.requests} == {"shop"}
     assert {OPEN_SOURCE_SCOPE, "https://database.windows.net/.default"} < {scope for _, scope in entra.requests}
     assert connect("entra-lent") == ""
     assert entra.requests[-1][0] == "silo"

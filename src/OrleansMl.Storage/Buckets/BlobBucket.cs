@@ -172,7 +172,7 @@ internal sealed partial class BlobBucket(
         ILogger logger
     )
     {
-        LogFailure(logger, connection.Name, connection.Redact(error.Message));
+        LogFailure(logger, connection.Name, connection.Redact(EntraCredentials.Describe(error)));
         return new ConflictException(
             $"Connection '{connection}' failed: its Entra identity got no token. The silo's log has the details."
         );

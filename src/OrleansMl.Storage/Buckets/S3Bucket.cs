@@ -116,7 +116,7 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         CancellationToken cancellationToken
     )
     {
-        using var content = part.OpenRead();
+        await using var content = part.OpenRead();
         var number = upload.PartETags.Count + 1;
         var request = new UploadPartRequest
         {

@@ -36,6 +36,13 @@ internal static class EntraCredentials
         }
     }
 
+    /// <summary>Says why a credential failed. Entra's own explanation is often only in the inner exception.</summary>
+    public static string Describe(Exception error) =>
+        error.InnerException?.Message is { } cause
+        && !error.Message.Contains(cause, StringComparison.Ordinal)
+            ? $"{error.Message.TrimEnd()} {cause}"
+            : error.Message;
+
     // Instance discovery asks the public cloud about a configured authority, and an isolated cloud cannot reach it.
     private static bool SkipsDiscovery(EntraOptions options) => options.AuthorityHost is not null;
 

@@ -63,7 +63,7 @@ internal sealed partial class RenewedToken(
         {
             var reason = deadline.IsCancellationRequested
                 ? $"no response within {RequestTimeout.TotalSeconds:0} s."
-                : error.Message;
+                : EntraCredentials.Describe(error);
             LogNotRenewed(scope, reason);
             throw new AccessTokenException(
                 $"Microsoft Entra ID issued no token for {scope}: {reason}",

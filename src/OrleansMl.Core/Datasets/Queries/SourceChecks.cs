@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Sources;
-using OrleansMl.Core.Connections;
 
 namespace OrleansMl.Core.Datasets.Queries;
 
@@ -18,7 +17,7 @@ public static class SourceChecks
         ConnectionType type
     )
     {
-        if (type.IsBucket())
+        if (type is ConnectionType.S3 or ConnectionType.AzureBlob)
         {
             Require(
                 source.Query is null,

@@ -157,7 +157,7 @@ internal sealed class BlobArtifactStore(
         BlobClients.Unwrap(error) switch
         {
             AuthenticationFailedException failed =>
-                $"Microsoft Entra ID issued no token: {failed.Message} Check Storage:Entra.",
+                $"Microsoft Entra ID issued no token: {EntraCredentials.Describe(failed)} Check Storage:Entra.",
             RequestFailedException { Status: 401 or 403 } denied =>
                 $"the server returned {denied.Status} {denied.ErrorCode}. Check the credentials and the account's firewall. An Entra identity needs the role {BlobClients.Role}.",
             RequestFailedException { Status: > 0 } failed =>

@@ -18,7 +18,7 @@ internal sealed class BlockUpload(BlockBlobClient blob)
 
     public async Task SendAsync(UploadPart part, CancellationToken cancellationToken)
     {
-        using var content = part.OpenRead();
+        await using var content = part.OpenRead();
         if (part.IsLast && _blocks.Count == 0)
         {
             await blob.UploadAsync(
