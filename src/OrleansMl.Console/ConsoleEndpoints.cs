@@ -79,6 +79,8 @@ public static class ConsoleEndpoints
         Pipelines.PipelinePages.Map(pages);
         Keys.KeyPages.Map(pages);
         Deletion.TrashPages.Map(pages);
+        Maintenance.StoragePages.Map(pages);
+        Erasure.ErasurePages.Map(pages);
         Audit.AuditPages.Map(pages);
         ConsoleAssets.Map(pages);
         // The live components' connection is authenticated like any request, and each component rechecks its viewer.

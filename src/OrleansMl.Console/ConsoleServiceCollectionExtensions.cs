@@ -51,6 +51,7 @@ public static class ConsoleServiceCollectionExtensions
         AddDatasets(services);
         services.AddSingleton<ConsoleAssets>();
         services.AddSingleton<SiteMap>();
+        services.AddSingleton<ActionForms.ApiCalls>();
         services.AddSingleton<LiveViewSlots>();
         services.AddSingleton<LiveClock>();
         AddOverview(services);
@@ -92,6 +93,7 @@ public static class ConsoleServiceCollectionExtensions
     private static void AddDatasets(IServiceCollection services)
     {
         services.AddSingleton<DatasetRows>();
+        services.AddSingleton<Services.Comparisons.ConfusionRows>();
         services.AddSingleton<DatasetProfiler>();
         services.AddSingleton<DatasetReader>();
         services.AddSingleton<ImportDryRun>();

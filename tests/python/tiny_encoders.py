@@ -30,6 +30,14 @@ def color_encoder():
     return _build(graph, {"type": "image", "name": "image", "tensor": "pixels", "resize": {"height": 8, "width": 8}})
 
 
+def exported_color_encoder():
+    """Returns an image's mean color, from a graph without preprocessing, as Hugging Face exports it."""
+    graph = """vision (float[N, 3, 8, 8] pixel_values) => (float[N, 3] pooler_output) {
+        pooler_output = ReduceMean<axes = [2, 3], keepdims = 0>(pixel_values)
+    }"""
+    return _parse(graph).SerializeToString()
+
+
 def text_encoder():
     """Returns the sum of the tokens' rows in VECTORS."""
     graph = """words (int64[N, T] ids, float[N, T] mask) => (float[N, 3] embedding)
@@ -45,8 +53,12 @@ def text_encoder():
     return _build(graph, step)
 
 
+def _parse(graph):
+    return onnx.parser.parse_model('<ir_version: 8, opset_import: ["": 17]>' + graph)
+
+
 def _build(graph, step):
-    model = onnx.parser.parse_model('<ir_version: 8, opset_import: ["": 17]>' + graph)
+    model = _parse(graph)
     onnx.helper.set_model_props(model, {"orleansml.preprocessing": json.dumps({"inputs": [step]})})
     return model.SerializeToString()
 
@@ -56,3 +68,4 @@ if __name__ == "__main__":
     folder.mkdir(exist_ok=True)
     (folder / "colors.onnx").write_bytes(color_classifier())
     (folder / "words.onnx").write_bytes(text_encoder())
+    (ROOT / "tests/OrleansMl.Console.Tests/ActionForms/color-encoder.onnx").write_bytes(exported_color_encoder())

@@ -33,6 +33,10 @@
             replace("train-columns");
         shownTarget = target;
 
+        // Excluding a column can change which kinds of encoders apply.
+        const encodersOf = (root) => [...root.querySelectorAll("#train-encoders option")].map((option) => option.value).join();
+        if (encodersOf(page) !== encodersOf(document)) replace("train-encoders");
+
         // DOMParser parses the contents of noscript as elements.
         page.querySelectorAll("noscript").forEach((element) => element.remove());
         replace("train-preview");

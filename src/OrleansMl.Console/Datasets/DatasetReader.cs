@@ -50,6 +50,32 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
         );
     }
 
+    /// <summary>Reads the rows at these positions, which must be in ascending order.</summary>
+    public Task<IReadOnlyList<ShownRow>> ReadRowsAsync(
+        DatasetManifest version,
+        IReadOnlyList<DatasetColumn> columns,
+        IReadOnlyList<long> positions,
+        CancellationToken cancellationToken
+    ) =>
+        ScanAsync(
+            () =>
+                rows.ReadAsync(
+                    version.Shards,
+                    version.ImagePacks,
+                    columns,
+                    positions,
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+
+    /// <summary>Runs another reader of rows within the same limit.</summary>
+    public async Task<T> ScanAsync<T>(Func<Task<T>> scan, CancellationToken cancellationToken)
+    {
+        using var slot = await _slots.TakeAsync(cancellationToken);
+        return await scan();
+    }
+
     public Task<IReadOnlyList<ColumnProfile>> DescribeAsync(
         DatasetManifest version,
         IReadOnlyList<DatasetColumn> columns,

@@ -37,11 +37,7 @@ internal static class TrashPages
     private static async Task ListAsync(HttpContext context) =>
         await Page.WriteAsync<TrashList>(
             context,
-            new()
-            {
-                [nameof(TrashList.Entries)] = await DeletionEndpoints.ListAsync(context),
-                [nameof(TrashList.Settings)] = await RetentionEndpoints.ListAsync(context),
-            }
+            new() { [nameof(TrashList.Entries)] = await DeletionEndpoints.ListAsync(context) }
         );
 
     private static async Task ConfirmAsync(string kind, string name, HttpContext context)

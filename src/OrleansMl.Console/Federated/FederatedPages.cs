@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using OrleansMl.Console.ActionForms;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Trust;
@@ -21,6 +22,12 @@ internal static class FederatedPages
             )
             .Needs(OperationAccess.ReadFederatedJob)
             .On(ResourceKind.FederatedJob, "job");
+        pages.MapAction(
+            "/new-federated-job",
+            OperationAccess.ControlFederatedJob,
+            FederatedForms.StartAsync
+        );
+        pages.MapAction("/enroll-devices", OperationAccess.EnrollDevices, FederatedForms.Enroll);
         foreach (var command in Enum.GetValues<JobCommand>())
             MapCommand(pages, command);
     }

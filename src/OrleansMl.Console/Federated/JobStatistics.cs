@@ -1,8 +1,10 @@
 using OrleansMl.Console.Charts;
 using OrleansMl.Console.Layout;
+using OrleansMl.Console.Models;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Console.Federated;
 
@@ -101,6 +103,37 @@ internal static class JobStatistics
                 Series = series,
                 Values = values,
             };
+    }
+
+    /// <summary>Returns the main score of the latest evaluated round: on the central dataset, or else as the devices report it.</summary>
+    public static (int Round, MainScore Score)? FindLatestScore(IReadOnlyList<RoundRecord> rounds)
+    {
+        return Find(result => MainScore.Of(result.Evaluations, MetricNames.Accuracy))
+            ?? Find(result => OfDevices(result.DeviceMetrics));
+
+        (int, MainScore)? Find(Func<CombinedRound, MainScore?> scoreOf)
+        {
+            foreach (var round in rounds.Reverse())
+            {
+                if (round.Result is { } result && scoreOf(result) is { } score)
+                    return (round.Round, score);
+            }
+
+            return null;
+        }
+
+        static MainScore? OfDevices(IReadOnlyDictionary<string, double> metrics) =>
+            metrics.Keys.MinBy(MetricCatalog.RankOf) is { } metric
+                ? new(
+                    metric,
+                    new()
+                    {
+                        Split = "devices'",
+                        Examples = 0,
+                        Metrics = metrics,
+                    }
+                )
+                : null;
     }
 
     /// <summary>Builds per-round series of the selected devices' outcomes.</summary>

@@ -41,7 +41,14 @@ internal sealed class SiteMap(EndpointDataSource routes, AccessPolicy policy, IP
             "Keys",
             "M5 8a3 3 0 100 6 3 3 0 000-6zM7.2 8.8L13.5 2.5M11.5 4.5l2 2"
         ),
+        new(Administration, "storage", "Storage", "M2 3h12v4H2zM2 9h12v4H2zM4.5 5h.1M4.5 11h.1"),
         new(Administration, "trash", "Trash", "M2.5 4h11M6 4V2h4v2M4 4l.5 10h7L12 4"),
+        new(
+            Administration,
+            "erasures",
+            "Erasures",
+            "M9 2.5L14 7.5 8 13.5H5L2 10zM5.5 6.5l5 4.5M8 13.5h6"
+        ),
         new(Administration, "audit", "Audit log", "M3 2h10v12H3zM6 5.5h4M6 8h4M6 10.5h2"),
     ];
 
@@ -59,8 +66,10 @@ internal sealed class SiteMap(EndpointDataSource routes, AccessPolicy policy, IP
     public IEnumerable<Place> VisibleTo(Caller viewer) =>
         Places.Where(place => MayOpen(viewer, place.Path));
 
-    /// <summary>Checks whether a viewer may open a page whose route has no parameters, such as <c>runs</c>.</summary>
-    public bool MayOpen(Caller viewer, string path)
+    /// <summary>Checks whether a viewer may open a page.</summary>
+    /// <param name="path">The page's route, such as <c>runs</c> or <c>models/{model}/promote</c>.</param>
+    /// <param name="name">The resource that the route names, if any.</param>
+    public bool MayOpen(Caller viewer, string path, string name = "")
     {
         if (path == "projects" && !projects.Any)
             return false;
@@ -70,8 +79,12 @@ internal sealed class SiteMap(EndpointDataSource routes, AccessPolicy policy, IP
         // The policy throws while the projects are out of date, and the page that reports this has a navigation too.
         if (rule.Target == AccessTarget.Cluster && !projects.IsCurrent)
             return viewer.Grant.HasEverywhere(rule.Any);
-        return policy.Denial(viewer.Grant, rule, name: "") is null;
+        return policy.Denial(viewer.Grant, rule, name) is null;
     }
+
+    /// <summary>Returns why a viewer may not open a page; null if the viewer may.</summary>
+    public string? FindDenial(Caller viewer, string path, string name) =>
+        policy.Denial(viewer.Grant, Rules[$"{ConsoleEndpoints.Root}/{path}"], name);
 
     private static string PathOf(RouteEndpoint route) =>
         route.RoutePattern.RawText?.TrimEnd('/') ?? "";

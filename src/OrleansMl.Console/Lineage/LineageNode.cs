@@ -1,16 +1,17 @@
+using System.Globalization;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Console.Lineage;
 
-/// <summary>A box of the lineage graph.</summary>
+/// <summary>A resource or one of its versions in the lineage graph.</summary>
 /// <param name="Id">Its name in the lineage.</param>
 /// <param name="Title">The name to show.</param>
 /// <param name="Caption">Its kind, and the operation that produced it.</param>
 /// <param name="Href">Its page; null if it has none.</param>
 /// <param name="Inputs">The nodes that it was made from.</param>
-internal sealed record LineageNode(
+public sealed record LineageNode(
     string Id,
     string Title,
     string Caption,
@@ -23,8 +24,44 @@ internal sealed record LineageNode(
 
     private const string FilePrefix = "file/";
 
+    /// <summary>Its version number; null if it has none, or if the viewer may not read it.</summary>
+    public int? Version =>
+        Title != Hidden
+        && !IsFile(Id)
+        && int.TryParse(
+            Id.Split('@') is [_, var number] ? number : null,
+            CultureInfo.InvariantCulture,
+            out var version
+        )
+            ? version
+            : null;
+
+    /// <summary>Nodes with the same key share a box: the versions of a resource, all files, and tasks of one kind.</summary>
+    internal string Group =>
+        this switch
+        {
+            { Title: Hidden } => $"{Hidden} {Caption}",
+            { Version: not null } => Id.Split('@')[0],
+            _ when IsFile(Id) => FilePrefix,
+            _ when Id.StartsWith("work/", StringComparison.Ordinal) => Caption,
+            _ => Id,
+        };
+
+    /// <summary>The name of its box when that has several nodes.</summary>
+    internal string GroupTitle =>
+        this switch
+        {
+            { Version: not null } => Title.Split('@')[0],
+            _ when IsFile(Id) => "Imported files",
+            _ when Title != Hidden && Id.StartsWith("work/", StringComparison.Ordinal) => "Tasks",
+            _ => Title,
+        };
+
     /// <summary>Returns the nodes of some steps. A step's files become one node, and resources that the viewer may not read have no name.</summary>
-    public static List<LineageNode> Of(IReadOnlyList<Derivation> steps, Func<string, bool> mayRead)
+    internal static List<LineageNode> Of(
+        IReadOnlyList<Derivation> steps,
+        Func<string, bool> mayRead
+    )
     {
         var nodes = new Dictionary<string, LineageNode>();
         foreach (var step in steps)

@@ -27,14 +27,22 @@ public sealed record MainScore(string Metric, Evaluation Evaluation)
             : Evaluation.BeatsBaseline.Values.All(beats => beats);
 
     /// <summary>The split and the metric in words, such as "test ROC AUC".</summary>
-    public string Title => $"{Evaluation.Split.Replace('_', '-')} {NameOf(Metric)}";
+    public string Title => $"{Evaluation.Split.Replace('_', '-')} {MetricCatalog.WordsOf(Metric)}";
 
     /// <summary>Returns the score on the best held-out split; null if the version has no scores.</summary>
     public static MainScore? Of(ModelVersionSnapshot version)
     {
         ArgumentNullException.ThrowIfNull(version);
+        return Of(version.Evaluations, ModelHistories.Of(version.Id.Name, [version]).Metric);
+    }
+
+    /// <summary>Returns the score on the best held-out split; null if there are no scores.</summary>
+    /// <param name="evaluations">The scores by split.</param>
+    /// <param name="usual">The metric that usually stands for such a model.</param>
+    public static MainScore? Of(IReadOnlyList<Evaluation> evaluations, string usual)
+    {
         var evaluation = Splits
-            .SelectMany(split => version.Evaluations.Where(each => each.Split == split))
+            .SelectMany(split => evaluations.Where(each => each.Split == split))
             .FirstOrDefault(each => each.Metrics.Count > 0);
         if (evaluation is null)
             return null;
@@ -50,26 +58,11 @@ public sealed record MainScore(string Metric, Evaluation Evaluation)
         [
             MetricNames.MicroF1,
             MetricNames.Pinball,
-            ModelHistories.Of(version.Id.Name, [version]).Metric,
-            .. evaluation.Metrics.Keys.OrderBy(metric => metric == MetricNames.Loss),
+            usual,
+            .. evaluation
+                .Metrics.Keys.OrderBy(metric => metric == MetricNames.Loss)
+                .ThenBy(MetricCatalog.RankOf),
         ];
         return new(preferred.First(evaluation.Metrics.ContainsKey), evaluation);
-    }
-
-    /// <summary>Returns a metric's name as people write it.</summary>
-    public static string NameOf(string metric)
-    {
-        ArgumentNullException.ThrowIfNull(metric);
-        var words = metric
-            .Split('_')
-            .Select(word =>
-                word switch
-                {
-                    "r2" => "R²",
-                    "roc" or "auc" or "pr" or "f1" or "mae" or "rmse" => word.ToUpperInvariant(),
-                    _ => word,
-                }
-            );
-        return string.Join(' ', words);
     }
 }

@@ -140,6 +140,20 @@ internal sealed class ModelReader(
         }
     }
 
+    /// <summary>Returns a model's serving policy and its canary. The caller has checked <see cref="RequireOwner"/>.</summary>
+    public async Task<(ServingPolicy Policy, CanaryStatus? Canary)> ReadRoutingAsync(
+        string model,
+        CancellationToken cancellationToken
+    )
+    {
+        var serving = await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken);
+        if (serving.Policy.Traffic?.Canary is null)
+            return (serving.Policy, null);
+
+        var traffic = await grains.GetGrain<IModelTrafficGrain>(model).GetAsync(cancellationToken);
+        return (serving.Policy, traffic.Canary);
+    }
+
     /// <summary>Returns a model's current traffic. The caller has checked <see cref="RequireOwner"/>.</summary>
     public async Task<ModelMetricsSample> ReadAsync(
         string name,

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using OrleansMl.Console.ActionForms;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Training;
@@ -46,6 +47,7 @@ internal static class TrainPages
             .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
             .Audited("work.submit", "work");
+        pages.MapAction("/train/editor", OperationAccess.SubmitRun, TrainEditorForm.DescribeAsync);
     }
 
     /// <summary>Checks a form as its submission would, and describes the run or the search's first trial.</summary>
@@ -63,7 +65,7 @@ internal static class TrainPages
 
         var config =
             form.Type is FormModelType.AutoMl
-                ? SearchForm.WriteFirstTrial(yaml, form.Dataset, form.UsedEncoders)
+                ? SearchForm.WriteFirstTrial(yaml, form.Dataset, form.Encoders)
                 : yaml;
         await Submissions.AuthorizeAsync(context, "check", RunSubmission.GetUses(config));
         return await submission.CheckAsync(
@@ -73,12 +75,19 @@ internal static class TrainPages
         );
     }
 
+    /// <summary>Returns the ID of a model's new run or search.</summary>
+    public static string IdOf(string model, string suffix) =>
+        QueryReading.Name(
+            $"{model[..Math.Min(model.Length, MaxNameLength)]}-{suffix}",
+            "training run"
+        );
+
     private static async Task StartRunAsync(RunSubmission submission, HttpContext context)
     {
         var (form, suffix) = await ReadAsync(context);
         var yaml = form.ToYaml();
         var uses = RunSubmission.GetUses(yaml).ToList();
-        var id = await Submissions.AuthorizeAsync(context, IdOf(form, suffix), uses);
+        var id = await Submissions.AuthorizeAsync(context, IdOf(form.GetModelName(), suffix), uses);
 
         var run = await submission.SubmitAsync(
             yaml,
@@ -112,7 +121,7 @@ internal static class TrainPages
             .ToList();
         var id = await Submissions.AuthorizeAsync(
             context,
-            IdOf(form, $"{spec.Kind}-{suffix}"),
+            IdOf(form.GetModelName(), $"{spec.Kind}-{suffix}"),
             uses
         );
 
@@ -131,14 +140,5 @@ internal static class TrainPages
             );
 
         return (await TrainQuery.ReadAsync(context), suffix);
-    }
-
-    private static string IdOf(TrainingForm form, string suffix)
-    {
-        var model = form.GetModelName();
-        return QueryReading.Name(
-            $"{model[..Math.Min(model.Length, MaxNameLength)]}-{suffix}",
-            "training run"
-        );
     }
 }

@@ -38,7 +38,7 @@ internal static class LearningCurves
                 .GroupBy(sample => sample.Metric)
                 .OrderBy(metric => metric.Key != MetricNames.Loss)
                 .ThenByDescending(metric => metric.DistinctBy(sample => sample.Series).Count())
-                .ThenBy(metric => RunMetrics.RankOf(metric.Key))
+                .ThenBy(metric => MetricCatalog.RankOf(metric.Key))
                 .ThenBy(metric => metric.Key, StringComparer.Ordinal)
                 .Select(metric => new RunChart(
                     metric.Key,

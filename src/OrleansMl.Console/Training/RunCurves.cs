@@ -1,21 +1,12 @@
 using OrleansMl.Console.Charts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Console.Training;
 
 /// <summary>Groups a run's metric points into one chart per metric and one curve per series.</summary>
 internal sealed class RunCurves
 {
-    private static readonly string[] First =
-    [
-        "loss",
-        "accuracy",
-        "macro_f1",
-        "roc_auc",
-        "rmse",
-        "mae",
-        "r2",
-    ];
     private static readonly string[] SeriesOrder =
     [
         "step",
@@ -52,7 +43,8 @@ internal sealed class RunCurves
     public IReadOnlyList<(string Metric, IReadOnlyList<ChartSeries> Series)> Charts() =>
         [
             .. _metrics
-                .OrderBy(metric => Rank(First, metric.Key))
+                .OrderBy(metric => metric.Key != MetricNames.Loss)
+                .ThenBy(metric => MetricCatalog.RankOf(metric.Key))
                 .ThenBy(metric => metric.Key, StringComparer.Ordinal)
                 .Select(metric =>
                     (

@@ -5,44 +5,10 @@ using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Console.Training;
 
-/// <summary>Decides which of a run's scores come first, and what they are called.</summary>
+/// <summary>Decides which of a run's scores come first.</summary>
 internal static class RunMetrics
 {
     private const int MaxHeadlines = 4;
-
-    private static readonly string[] Order =
-    [
-        MetricNames.MicroF1,
-        MetricNames.MicroPrecision,
-        MetricNames.MicroRecall,
-        MetricNames.Matched,
-        MetricNames.Perplexity,
-        MetricNames.EntityF1,
-        MetricNames.EntityPrecision,
-        MetricNames.EntityRecall,
-        MetricNames.MeanIou,
-        MetricNames.PixelAccuracy,
-        MetricNames.Pinball,
-        MetricNames.Covered,
-        MetricNames.RocAuc,
-        MetricNames.Accuracy,
-        MetricNames.F1,
-        MetricNames.MacroF1,
-        MetricNames.LogLoss,
-        MetricNames.PrAuc,
-        MetricNames.RootMeanSquaredError,
-        MetricNames.MeanAbsoluteError,
-        MetricNames.R2,
-        MetricNames.Precision,
-        MetricNames.Recall,
-        MetricNames.MacroPrecision,
-        MetricNames.MacroRecall,
-        MetricNames.Loss,
-    ];
-
-    /// <summary>Returns a metric's position among the most informative ones; those of single outputs or tags come last.</summary>
-    public static int RankOf(string metric) =>
-        Array.IndexOf(Order, metric) is >= 0 and var rank ? rank : Order.Length;
 
     /// <summary>Returns the evaluation that says most about new rows; null if there is none. As in a search, cross-validation comes first.</summary>
     public static Evaluation? MainOf(IReadOnlyList<Evaluation> evaluations) =>
@@ -64,32 +30,19 @@ internal static class RunMetrics
             .Take(MaxHeadlines);
 
         IEnumerable<string> Present(string prefix) =>
-            Order
-                .Where(metric => metric != MetricNames.Loss)
-                .Select(metric => prefix + metric)
-                .Where(evaluation.Metrics.ContainsKey);
+            evaluation
+                .Metrics.Keys.Where(metric => metric.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(metric =>
+                    (Name: metric, Rank: MetricCatalog.RankOf(metric[prefix.Length..]))
+                )
+                .Where(metric => metric.Rank < MetricCatalog.RankOf(MetricNames.Forgetting))
+                .OrderBy(metric => metric.Rank)
+                .Select(metric => metric.Name);
     }
 
     /// <summary>Whether the model has one output that is not a list of tags.</summary>
     public static bool HasOneHead(TrainingConfig config) =>
         config.Outputs is [{ Type: not FeatureType.Tags }];
-
-    /// <summary>Returns a metric's name for a heading.</summary>
-    public static string Title(string metric) =>
-        metric switch
-        {
-            MetricNames.R2 => "R²",
-            _ => string.Join(
-                ' ',
-                metric
-                    .Split('_')
-                    .Select(word =>
-                        word is "roc" or "auc" or "pr" or "f1" or "rmse" or "mae"
-                            ? word.ToUpperInvariant()
-                            : word
-                    )
-            ),
-        };
 
     /// <summary>Returns a split's name for a sentence.</summary>
     public static string SplitName(string split) => split.Replace('_', '-');

@@ -14,7 +14,14 @@ public sealed class ChartScale
     /// <param name="from">The coordinate of the lowest value.</param>
     /// <param name="to">The coordinate of the highest value.</param>
     /// <param name="marks">The approximate number of ticks.</param>
-    public ChartScale(IEnumerable<double> values, double from, double to, int marks)
+    /// <param name="range">The values that are possible, which the axis does not exceed. It has no effect if a value lies outside it.</param>
+    public ChartScale(
+        IEnumerable<double> values,
+        double from,
+        double to,
+        int marks,
+        (double Min, double Max)? range = null
+    )
     {
         (_from, _to) = (from, to);
         var (low, high) = (double.PositiveInfinity, double.NegativeInfinity);
@@ -22,17 +29,29 @@ public sealed class ChartScale
             (low, high) = (Math.Min(low, value), Math.Max(high, value));
         if (low > high)
             (low, high) = (0, 1);
+        var (min, max) =
+            range is { } possible && low >= possible.Min && high <= possible.Max
+                ? possible
+                : (double.NegativeInfinity, double.PositiveInfinity);
+
         // Center a flat curve.
         if (high - low <= Math.Abs(low) * 1e-12)
         {
             var around = low == 0 ? 1 : Math.Abs(low) * 0.1;
-            (low, high) = (low - around, high + around);
+            (low, high) = (Math.Max(min, low - around), Math.Min(max, high + around));
         }
         Step = Round((high - low) / marks);
-        _low = Math.Floor(low / Step) * Step;
-        _high = Math.Ceiling(high / Step) * Step;
-        var count = (int)Math.Round((_high - _low) / Step);
-        Marks = [.. Enumerable.Range(0, count + 1).Select(at => _low + (at * Step))];
+        var first = Math.Floor(low / Step) * Step;
+        var last = Math.Ceiling(high / Step) * Step;
+        (_low, _high) = (Math.Max(min, first), Math.Min(max, last));
+        var count = (int)Math.Round((last - first) / Step);
+        Marks =
+        [
+            .. Enumerable
+                .Range(0, count + 1)
+                .Select(at => Math.Clamp(first + (at * Step), min, max))
+                .DistinctBy(mark => Math.Round(mark / Step, 6)),
+        ];
     }
 
     /// <summary>The tick spacing: 1, 2 or 5 times a power of ten.</summary>

@@ -12,9 +12,15 @@ public sealed record NumberAxis(
 {
     private const int MaxLogMarks = 7;
 
-    public static NumberAxis Linear(IEnumerable<double> values, double from, double to, int marks)
+    public static NumberAxis Linear(
+        IEnumerable<double> values,
+        double from,
+        double to,
+        int marks,
+        (double Min, double Max)? range = null
+    )
     {
-        var scale = new ChartScale(values, from, to, marks);
+        var scale = new ChartScale(values, from, to, marks, range);
         return Of(scale, scale.Marks, scale.Label);
     }
 

@@ -120,12 +120,9 @@ internal sealed record ComparedOutput(
                 TensorColumns.CellOf(Truth, truths, row)
             );
         if (prediction.Label is not null)
-        {
-            var label =
-                CategoryText.Of(Truth, truths, row)
-                ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
-            return label is null ? null : ScoreClass(prediction, NormalizeLabel(label, prediction));
-        }
+            return ReadLabel(prediction, truths, row) is { } label
+                ? ScoreClass(prediction, label)
+                : null;
 
         var groundTruth = NumberOf(truths, row);
         if (QualityCounters.Of(prediction, null, groundTruth) is not { } tally)
@@ -135,6 +132,15 @@ internal sealed record ComparedOutput(
         {
             Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, groundTruth),
         };
+    }
+
+    /// <summary>Returns a row's true class as the model spells it; null if it is missing.</summary>
+    public string? ReadLabel(PredictedValue prediction, ColumnBatch truths, int row)
+    {
+        var label =
+            CategoryText.Of(Truth, truths, row)
+            ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
+        return label is null ? null : NormalizeLabel(label, prediction);
     }
 
     /// <summary>Reads a row's number or time; null when it is missing.</summary>

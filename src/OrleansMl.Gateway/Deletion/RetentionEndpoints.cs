@@ -36,7 +36,7 @@ internal static class RetentionEndpoints
             .WithSummary("Remove a retention policy")
             .WithName("removeRetention");
         api.MapPost("/retention/apply", (Delegate)ApplyAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ApplyRetention)
             .FiltersByProject()
             .Audited("retention.apply", "retention")
             .WithSummary(

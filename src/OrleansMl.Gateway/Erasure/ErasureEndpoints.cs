@@ -22,7 +22,7 @@ internal static class ErasureEndpoints
         var erasures = routes
             .MapGroup("/api/v1/erasures")
             .InArea("Erasure")
-            .Needs(Permission.Administer, ModelScope.All)
+            .Needs(OperationAccess.Erase)
             .On(ResourceKind.Task, "id");
 
         erasures

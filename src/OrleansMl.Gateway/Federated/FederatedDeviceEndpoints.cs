@@ -36,6 +36,7 @@ internal static class FederatedDeviceEndpoints
                 "/enrolments",
                 (DeviceOperations devices, HttpContext context) => devices.EnrolAsync(context)
             )
+            .Needs(OperationAccess.EnrollDevices)
             .Audited("federated.enrolment.issue", "federated-enrolment")
             .WithSummary("Issue an enrolment token that registers devices with the given labels")
             .Accepts<EnrolmentRequest>("application/json")

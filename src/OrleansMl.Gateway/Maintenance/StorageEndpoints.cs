@@ -27,7 +27,7 @@ internal static class StorageEndpoints
             .ClusterWide();
         storage
             .MapGet("/", ReadAsync)
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadStorage)
             .FiltersByProject()
             .WithSummary("Show storage usage by project, kind and name, and the reclaimable bytes")
             .WithName("getStorageUsage")

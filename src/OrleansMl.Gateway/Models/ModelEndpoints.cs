@@ -77,7 +77,7 @@ internal static class ModelEndpoints
             .TakesQuery("reason", "The reason, recorded in the alias history.");
         models
             .MapPost("/{model}/import", ImportAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.ImportModel)
             .Audited("model.import", "model", "model")
             .WithSummary(
                 "Register an ONNX model, in one or several files, as the model's next version"

@@ -36,7 +36,8 @@ internal sealed class AccessMiddleware(
                 : await authenticator.ValidateAsync(token, context.RequestAborted)
         );
 
-    private Task AuthorizeAsync(HttpContext context, Caller caller)
+    /// <summary>Authorizes and audits a request whose caller is known, and runs it.</summary>
+    public Task AuthorizeAsync(HttpContext context, Caller caller)
     {
         context.SetFeature(caller);
 

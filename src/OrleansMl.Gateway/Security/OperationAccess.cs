@@ -21,11 +21,15 @@ internal static class OperationAccess
     public static readonly AccessRequirement ReadExperiments = new(Read, ModelScope.All);
     public static readonly AccessRequirement ReadFederatedJob = new(Read, ModelScope.Checked);
     public static readonly AccessRequirement ControlFederatedJob = new(Train, ModelScope.Checked);
+    public static readonly AccessRequirement EnrollDevices = new(Operate, ModelScope.All);
 
     public static readonly AccessRequirement ReadModel = new(Read, ModelScope.Route);
     public static readonly AccessRequirement ReadReport = new(Read, ModelScope.Route);
     public static readonly AccessRequirement Predict = new(Permission.Predict, ModelScope.Route);
     public static readonly AccessRequirement PromoteModel = new(Operate, ModelScope.Route);
+    public static readonly AccessRequirement ImportModel = new(Operate, ModelScope.Route);
+    public static readonly AccessRequirement SetServingPolicy = new(Operate, ModelScope.Route);
+    public static readonly AccessRequirement ControlCanary = new(Operate, ModelScope.Route);
     public static readonly AccessRequirement ReadPipelines = new(Read, ModelScope.All);
 
     public static readonly AccessRequirement ReadTasks = new(Read, ModelScope.All);
@@ -43,6 +47,9 @@ internal static class OperationAccess
 
     public static readonly AccessRequirement ReadTrash = new(Read, ModelScope.Checked);
     public static readonly AccessRequirement DeleteOrRestore = new(Operate, ModelScope.Checked);
+    public static readonly AccessRequirement ApplyRetention = new(Operate, ModelScope.All);
+    public static readonly AccessRequirement ReadStorage = new(Read, ModelScope.All);
+    public static readonly AccessRequirement Erase = new(Administer, ModelScope.All);
     public static readonly AccessRequirement ReadProjects = new(Read, ModelScope.All);
     public static readonly AccessRequirement ManageKeys = new(Administer, ModelScope.All);
     public static readonly AccessRequirement ReadAuditLog = new(Administer, ModelScope.All);

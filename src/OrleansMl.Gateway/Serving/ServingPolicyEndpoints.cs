@@ -26,7 +26,7 @@ internal static class ServingPolicyEndpoints
         models.MapGet("/{model}/serving", GetAsync).WithSummary("Get the model's serving policy");
         models
             .MapPut("/{model}/serving", SetAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.SetServingPolicy)
             .Audited("model.serving.set", "model", "model")
             .WithSummary("Replace the model's serving policy")
             .Accepts<ServingPolicyRequest>("application/json");

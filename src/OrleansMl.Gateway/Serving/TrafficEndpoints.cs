@@ -52,7 +52,7 @@ internal static class TrafficEndpoints
             );
         models
             .MapPost("/{model}/traffic/canary", CommandAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.ControlCanary)
             .Audited("model.canary", "model", "model")
             .WithSummary("Advance, promote or roll back a model's canary")
             .WithName("changeModelCanary")

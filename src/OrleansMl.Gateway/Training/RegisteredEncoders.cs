@@ -24,11 +24,21 @@ internal static class RegisteredEncoders
     /// <param name="dataset">The dataset.</param>
     /// <param name="excluded">The columns that are not inputs.</param>
     /// <param name="model">A name in the project that the run belongs to.</param>
-    public static async Task<IReadOnlyList<EncoderFile>> ChooseAsync(
+    public static Task<IReadOnlyList<EncoderFile>> ChooseAsync(
         HttpContext context,
         DatasetManifest dataset,
         IReadOnlyCollection<string> excluded,
         string model
+    ) => ListAsync(context, dataset, excluded, model, perKind: 1);
+
+    /// <summary>Returns up to a number of encoders for each kind of input, the most recently updated first.</summary>
+    /// <inheritdoc cref="ChooseAsync"/>
+    public static async Task<IReadOnlyList<EncoderFile>> ListAsync(
+        HttpContext context,
+        DatasetManifest dataset,
+        IReadOnlyCollection<string> excluded,
+        string model,
+        int perKind
     )
     {
         // Private training does not support encoders.
@@ -37,21 +47,34 @@ internal static class RegisteredEncoders
             return [];
 
         var projects = context.RequestServices.GetRequiredService<IProjects>();
-        var found = await EncoderChooser.ChooseAsync(
-            inputs.Select(columns => columns.Key),
-            await ListModelsAsync(context),
-            async (name, number) =>
-                Caller.May(context, Permission.Read, ResourceKind.Model, name)
-                && projects.MayRead(projects.OwnerOf(model), ResourceKind.Model, name)
-                    ? await context
-                        .Grain<IModelGrain>(name)
-                        .GetVersionAsync(number, context.RequestAborted)
-                    : null
-        );
+        var wanted = inputs.ToDictionary(columns => columns.Key, _ => perKind);
+        List<ModelVersionId> found = [];
+        foreach (
+            var each in (await ListModelsAsync(context)).OrderByDescending(each => each.UpdatedAt)
+        )
+        {
+            var kinds = wanted.Where(kind => kind.Value > 0).Select(kind => kind.Key);
+            foreach (
+                var (kind, version) in await EncoderChooser.ChooseAsync(kinds, [each], ReadAsync)
+            )
+            {
+                wanted[kind]--;
+                found.Add(version);
+            }
+        }
+
         var pinned = await context
             .RequestServices.GetRequiredService<TrainingEncoders>()
-            .PinAsync(found.Values.Select(version => $"{version}"), context.RequestAborted);
+            .PinAsync(found.Distinct().Select(version => $"{version}"), context.RequestAborted);
         return [.. pinned.Select(encoder => new EncoderFile(encoder, ""))];
+
+        async Task<ModelVersionSnapshot?> ReadAsync(string name, int number) =>
+            Caller.May(context, Permission.Read, ResourceKind.Model, name)
+            && projects.MayRead(projects.OwnerOf(model), ResourceKind.Model, name)
+                ? await context
+                    .Grain<IModelGrain>(name)
+                    .GetVersionAsync(number, context.RequestAborted)
+                : null;
     }
 
     private static async Task<List<ModelSummary>> ListModelsAsync(HttpContext context)

@@ -23,6 +23,9 @@ public static class DeletionServiceCollectionExtensions
         services.AddSingleton<DeletionLock>();
         services.AddSingleton<DeletionCommands>();
         services.AddSingleton<DeletionSweep>();
+        services.AddSingleton<IRetentionPreview>(provider =>
+            provider.GetRequiredService<DeletionSweep>()
+        );
         services.AddSingleton<DeletionPlanner>();
         services.AddSingleton<RetentionPlanner>();
         services.AddSingleton<RetentionSettings>();

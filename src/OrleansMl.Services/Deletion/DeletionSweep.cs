@@ -20,7 +20,7 @@ internal sealed partial class DeletionSweep(
     IProjects projects,
     TimeProvider time,
     ILogger<DeletionSweep> logger
-)
+) : IRetentionPreview
 {
     private const string Rule = "retention";
 
@@ -52,6 +52,7 @@ internal sealed partial class DeletionSweep(
                 dryRun: false,
                 time.GetUtcNow() - Grace,
                 _kept,
+                proposed: null,
                 cancellationToken
             )
         );
@@ -69,14 +70,35 @@ internal sealed partial class DeletionSweep(
             dryRun,
             unusedSince,
             new KeptResources(),
+            proposed: null,
             cancellationToken
         );
+
+    public Task<DeletionResult> PreviewAsync(
+        ResourceRef scope,
+        RetentionPolicy? policy,
+        CancellationToken cancellationToken
+    )
+    {
+        if (policy is not null)
+            RetentionSettings.Check(scope, policy);
+
+        return ApplyRetentionAsync(
+            _ => true,
+            dryRun: true,
+            DateTimeOffset.MaxValue,
+            new KeptResources(),
+            new() { Resource = scope, Policy = policy },
+            cancellationToken
+        );
+    }
 
     private async Task<DeletionResult> ApplyRetentionAsync(
         Func<string, bool> includesProject,
         bool dryRun,
         DateTimeOffset unusedSince,
         KeptResources kept,
+        RetentionSetting? proposed,
         CancellationToken cancellationToken
     )
     {
@@ -85,7 +107,7 @@ internal sealed partial class DeletionSweep(
         foreach (var kind in RetentionPlanner.Kinds)
         {
             var scan = planner.BeginScan(cancellationToken);
-            var expired = await retention.FindExpiredAsync(kind, scan);
+            var expired = await retention.FindExpiredAsync(kind, scan, proposed);
             var deferred = kept.SelectDeferred(
                 kind,
                 expired.Select(each => each.Resource).ToHashSet()

@@ -45,6 +45,21 @@ public sealed class RetentionSettings(ICatalog catalog, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
+        Check(scope, policy);
+        return PutAsync(CatalogKinds.Retention, scope, policy, by, cancellationToken);
+    }
+
+    /// <summary>Removes a policy, if there is one.</summary>
+    public Task RemovePolicyAsync(ResourceRef scope, CancellationToken cancellationToken) =>
+        catalog.RemoveAsync(CatalogKinds.Retention, scope.Key(), cancellationToken);
+
+    /// <summary>Removes a pin, if there is one.</summary>
+    public Task UnpinAsync(ResourceRef resource, CancellationToken cancellationToken) =>
+        catalog.RemoveAsync(CatalogKinds.Pin, resource.Key(), cancellationToken);
+
+    /// <exception cref="InvalidInputException">The scope or the policy is invalid.</exception>
+    internal static void Check(ResourceRef scope, RetentionPolicy policy)
+    {
         if (!Scopes.Contains(scope.Kind) || scope.Version() is not null)
             throw new InvalidInputException(
                 $"A retention policy applies to a project, or to a whole model, dataset or flow, got {scope}."
@@ -61,17 +76,7 @@ public sealed class RetentionSettings(ICatalog catalog, TimeProvider time)
             throw new InvalidInputException(
                 $"keepDays: expected more than 0 and at most {MaxKeepDays:N0}, got {policy.KeepDays}."
             );
-
-        return PutAsync(CatalogKinds.Retention, scope, policy, by, cancellationToken);
     }
-
-    /// <summary>Removes a policy, if there is one.</summary>
-    public Task RemovePolicyAsync(ResourceRef scope, CancellationToken cancellationToken) =>
-        catalog.RemoveAsync(CatalogKinds.Retention, scope.Key(), cancellationToken);
-
-    /// <summary>Removes a pin, if there is one.</summary>
-    public Task UnpinAsync(ResourceRef resource, CancellationToken cancellationToken) =>
-        catalog.RemoveAsync(CatalogKinds.Pin, resource.Key(), cancellationToken);
 
     internal Task PinAsync(ResourceRef resource, string by, CancellationToken cancellationToken) =>
         PutAsync(CatalogKinds.Pin, resource, policy: null, by, cancellationToken);

@@ -34,6 +34,7 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
                 "typed"
             ),
             new("models/{p}.monitored/alias?alias=champion&version=1"),
+            new("models/{p}.monitored/versions/1/errors", "class"),
             new("lineage/model/{p}.monitored@1"),
         ];
 
@@ -223,7 +224,10 @@ public sealed class ModelSweep(SweepSite site, Browser browser)
             ["datasets/shop.rows?version=1", $"models/{Model}/versions/1"],
             page.QuerySelectorAll(".lineage a").Select(link => link.GetAttribute("href"))
         );
-        Assert.Equal(2, page.QuerySelectorAll(".lineage path").Length);
+        Assert.Contains(
+            "rows.csv",
+            page.QuerySelector(".lineage details:not([open])")!.TextContent
+        );
     }
 
     private static async Task WaitAsync(Func<Task<bool>> isDone)

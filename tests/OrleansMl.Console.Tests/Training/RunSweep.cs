@@ -73,9 +73,10 @@ public sealed class RunSweep(SweepSite site, Browser browser)
         );
         using var page = await OpenAsync($"runs/{id}");
         Assert.Equal(
-            ["ROC curve", "Precision-recall curve", "Confusion matrix", "Feature importance"],
+            ["ROC curve", "Precision-recall curve", "Feature importance"],
             page.QuerySelectorAll(".plot h3").Select(title => title.TextContent)
         );
+        Assert.NotEmpty(page.QuerySelectorAll(".confusion a"));
         var curves = Assert
             .Single(page.QuerySelectorAll("figure.chart"))
             .QuerySelectorAll("[data-points]");

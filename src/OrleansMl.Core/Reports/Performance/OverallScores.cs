@@ -7,24 +7,24 @@ namespace OrleansMl.Core.Reports.Performance;
 /// <summary>Reports the metrics of all rows with their intervals, and compares them with the baseline's.</summary>
 internal static class OverallScores
 {
-    private static readonly (string Name, string Title)[] Titles =
+    private static readonly string[] Order =
     [
-        (MetricNames.Accuracy, "Accuracy"),
-        (MetricNames.RocAuc, "ROC AUC"),
-        (MetricNames.PrAuc, "PR AUC"),
-        (MetricNames.Precision, "Precision"),
-        (MetricNames.Recall, "Recall"),
-        (MetricNames.F1, "F1"),
-        (MetricNames.MacroF1, "Macro F1"),
-        (MetricNames.MacroPrecision, "Macro precision"),
-        (MetricNames.MacroRecall, "Macro recall"),
-        (MetricNames.ClassesOff, "Mean distance in classes"),
-        (MetricNames.LogLoss, "Log loss"),
-        (MetricNames.Pinball, "Pinball loss"),
-        (MetricNames.Covered, "Coverage of the quantile"),
-        (MetricNames.RootMeanSquaredError, "Root mean squared error"),
-        (MetricNames.MeanAbsoluteError, "Mean absolute error"),
-        (MetricNames.R2, "R²"),
+        MetricNames.Accuracy,
+        MetricNames.RocAuc,
+        MetricNames.PrAuc,
+        MetricNames.Precision,
+        MetricNames.Recall,
+        MetricNames.F1,
+        MetricNames.MacroF1,
+        MetricNames.MacroPrecision,
+        MetricNames.MacroRecall,
+        MetricNames.ClassesOff,
+        MetricNames.LogLoss,
+        MetricNames.Pinball,
+        MetricNames.Covered,
+        MetricNames.RootMeanSquaredError,
+        MetricNames.MeanAbsoluteError,
+        MetricNames.R2,
     ];
 
     public static void Write(ScoredRows scored, SectionWriter section)
@@ -32,9 +32,10 @@ internal static class OverallScores
         var context = scored.Context;
         var estimator = new MetricIntervals(scored.Dependence);
         var intervals = scored.Overall.ComputeIntervals(estimator, scored.Metrics);
-        var reported = Array.FindAll(Titles, metric => scored.Metrics.ContainsKey(metric.Name));
-        foreach (var (name, title) in reported)
+        var reported = Array.FindAll(Order, scored.Metrics.ContainsKey);
+        foreach (var name in reported)
         {
+            var title = MetricCatalog.TitleOf(name);
             section.AddMetric(
                 name,
                 MetricNames.OfTwoClasses.Contains(name) && context.PositiveClass is { } positive
@@ -53,7 +54,7 @@ internal static class OverallScores
                 $"The model predicts '{context.Classes[predicted]}' when that class's probability is above {ScoredRows.Format(threshold)}."
             );
 
-        CompareWithBaseline(scored, [.. reported.Select(metric => metric.Name)], section);
+        CompareWithBaseline(scored, reported, section);
     }
 
     private static void CompareWithBaseline(

@@ -42,14 +42,8 @@ public sealed record TrainingForm
     /// <summary>The model's name; null derives one from the dataset and the target.</summary>
     public string? Model { get; init; }
 
-    /// <summary>The registered encoders that suit the image-file and free-text inputs.</summary>
+    /// <summary>The encoders of the image-file and free-text inputs: at most one for each.</summary>
     public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
-
-    /// <summary>Whether to train without <see cref="Encoders"/>.</summary>
-    public bool SkipsEncoders { get; init; }
-
-    /// <summary>The encoders that the document names.</summary>
-    public IReadOnlyList<EncoderFile> UsedEncoders => SkipsEncoders ? [] : Encoders;
 
     /// <summary>Returns the kind of model that suits the inputs. Trees do poorly on n-grams and on embeddings.</summary>
     public FormModelType SuggestType()
@@ -60,7 +54,7 @@ public sealed record TrainingForm
             .ToList();
         if (
             types.Contains(FeatureType.Image)
-            && UsedEncoders.All(file => file.InputType() is not FeatureType.Image)
+            && Encoders.All(file => file.InputType() is not FeatureType.Image)
         )
             return FormModelType.Network;
         return types.Contains(FeatureType.Image) || types.Contains(FeatureType.Text)
@@ -120,7 +114,7 @@ public sealed record TrainingForm
             Put("targets", List([Text(target.Column)]));
             if (excluded.Length > 0)
                 Put("except", List(excluded.Select(Text)));
-            if (UsedEncoders.Count > 0)
+            if (Encoders.Count > 0)
                 Put("encoders", WriteEncoders());
         }
         else
@@ -176,15 +170,15 @@ public sealed record TrainingForm
                 )
         )
             inputs = DocumentWriter.Put(inputs, "text", True);
-        if (UsedEncoders.Count > 0)
+        if (Encoders.Count > 0)
             inputs = DocumentWriter.Put(inputs, "encoders", WriteEncoders());
-        if (UsedEncoders.Any(file => file.InputType() is FeatureType.Text))
+        if (Encoders.Any(file => file.InputType() is FeatureType.Text))
             inputs = DocumentWriter.Put(inputs, "keep_ngrams", True);
         return inputs;
     }
 
     private SequenceNode WriteEncoders() =>
-        List(UsedEncoders.Select(file => Text(file.Encoder.Reference)));
+        List(Encoders.Select(file => Text(file.Encoder.Reference)));
 
     private DocumentNode WriteOutput((string Column, string Name, FeatureType Type) target)
     {

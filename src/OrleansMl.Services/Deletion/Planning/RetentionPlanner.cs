@@ -24,14 +24,20 @@ internal sealed class RetentionPlanner(
     ];
 
     /// <summary>Lists the expired resources of a kind with the policies that apply to them, oldest first.</summary>
+    /// <param name="proposed">A policy that replaces the stored one, or removes it. The list then has only what this affects.</param>
     public async Task<List<(ResourceRef Resource, RetentionSetting Setting)>> FindExpiredAsync(
         string kind,
-        ClusterScan scan
+        ClusterScan scan,
+        RetentionSetting? proposed = null
     )
     {
         var settings = (
             await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)
         ).ToDictionary(setting => setting.Resource);
+        if (proposed is { Policy: not null })
+            settings[proposed.Resource] = proposed;
+        else if (proposed is not null)
+            settings.Remove(proposed.Resource);
 
         // With an outdated list of projects, the default project's policy would apply to a new project.
         if (settings.Count == 0 || !projects.IsCurrent)
@@ -59,6 +65,10 @@ internal sealed class RetentionPlanner(
             )
             let setting = SettingOf(series.First())
             where setting is not null
+            where
+                proposed is null
+                || proposed.Resource == setting.Resource
+                || proposed.Resource == series.First().Scope
             from each in SelectExpired(series, setting.Policy!)
             where !pinned.Contains(each.Resource)
             select (each, setting),

@@ -1,0 +1,121 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Console.ActionForms;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Quantization;
+using OrleansMl.Services.Comparisons;
+using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Console.Models.Actions;
+
+/// <summary>Promotes and quantizes a version. Each field is a key of the task's document, and an option of the command.</summary>
+internal static class ModelTaskForms
+{
+    private static readonly FormField Dataset = new("dataset", "Dataset to score on")
+    {
+        Placeholder = "the training dataset",
+    };
+
+    private static readonly FormField Split = new("split", "Split")
+    {
+        Choices = [("", "test"), ("validation", "validation"), ("all", "all rows")],
+    };
+
+    private static readonly FormField Condition = new("if", "Promote it")
+    {
+        Choices =
+        [
+            ("better", "if it is significantly better than the current version"),
+            ("any", "without a comparison"),
+        ],
+    };
+
+    public static Task<ActionForm> PromoteAsync(HttpContext context, ModelSnapshot model) =>
+        Task.FromResult<ActionForm>(
+            new($"Promote a version of {model.Name}", "Promote", ModelActionPages.PageOf(model))
+            {
+                Description =
+                    "A task compares the version with the one that has the alias, loads it on every serving silo, and then moves the alias.",
+                Fields =
+                [
+                    ModelActionPages.VersionField(model, model.LatestVersion),
+                    new("alias", "Alias") { Placeholder = "champion" },
+                    Condition,
+                    Dataset,
+                    Split,
+                    Rules("Further conditions", "accuracy >= 0.9"),
+                ],
+                Plan = input => Task.FromResult(Plan(context, input, model, PromoteWork.Kind)),
+            }
+        );
+
+    public static Task<ActionForm> QuantizeAsync(HttpContext context, ModelSnapshot model) =>
+        Task.FromResult<ActionForm>(
+            new($"Quantize a version of {model.Name}", "Quantize", ModelActionPages.PageOf(model))
+            {
+                Description =
+                    "A task registers an INT8 version, and compares its size, speed and scores with the original's.",
+                Fields =
+                [
+                    ModelActionPages.VersionField(model, ModelRoutes.NumberOf(model, "")),
+                    Dataset,
+                    Split,
+                    Rules("Make it the champion if", "accuracy >= champion.accuracy - 0.01"),
+                ],
+                Plan = input => Task.FromResult(Plan(context, input, model, QuantizeDocument.Kind)),
+            }
+        );
+
+    private static FormField Rules(string label, string example) =>
+        new("when", label, FormFieldKind.Lines)
+        {
+            Hint = $"Optional. One rule per line, such as {example}",
+        };
+
+    private static ActionPlan Plan(
+        HttpContext context,
+        ActionInput input,
+        ModelSnapshot model,
+        string kind
+    )
+    {
+        var version = $"{ModelActionPages.ReadVersion(input, model)}";
+        var command = new ShellCommand($"oml model {kind}").Add(version);
+        var keys = new Dictionary<string, object>(StringComparer.Ordinal) { ["model"] = version };
+        foreach (var field in input.Form.Fields.Where(each => each.Name != "version"))
+        {
+            if (input.Text(field.Name) is not { } text)
+                continue;
+
+            var isList = field.Kind is FormFieldKind.Lines;
+            keys[field.Name] = isList ? input.Items(field.Name) : text;
+            command.Repeat($"--{field.Name}", isList ? input.Items(field.Name) : [text]);
+        }
+
+        var document = JsonSerializer.Serialize(keys, PolicyJson.Readable);
+        var kinds = context.RequestServices.GetRequiredService<WorkKinds>();
+        WorkKind.Find(kinds.All, kind, fromOutside: true).Check(document);
+        return new(command, () => SubmitAsync(context, input, kind, document));
+    }
+
+    private static async Task SubmitAsync(
+        HttpContext context,
+        ActionInput input,
+        string kind,
+        string document
+    )
+    {
+        var task = await ApiCalls.SendAsync<WorkSnapshot>(
+            context,
+            new("POST", "work/{name}", kind)
+            {
+                Query = [("workId", $"{kind}-{input.Id}")],
+                Yaml = document,
+            }
+        );
+        input.Redirect($"work/{task.Id}");
+    }
+}

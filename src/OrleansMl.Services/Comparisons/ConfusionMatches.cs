@@ -1,0 +1,14 @@
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>One page of the rows that a <see cref="ConfusionQuery"/> selects.</summary>
+public sealed class ConfusionMatches
+{
+    /// <summary>The rows, in the dataset's order.</summary>
+    public IList<PredictedRow> Rows { get; } = [];
+
+    /// <summary>The position at which the search continues; null if it reached the dataset's end.</summary>
+    public long? Next { get; internal set; }
+
+    /// <summary>The number of searched rows that the model could not score.</summary>
+    public int Rejected { get; internal set; }
+}

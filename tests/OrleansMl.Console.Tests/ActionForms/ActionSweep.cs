@@ -1,0 +1,227 @@
+using System.Net;
+using AngleSharp.Dom;
+using OrleansMl.Client.Models;
+using OrleansMl.Console.ActionForms;
+using OrleansMl.Console.Tests.Operations;
+using OrleansMl.Console.Tests.Sweep;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Erasure;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+
+namespace OrleansMl.Console.Tests.ActionForms;
+
+public sealed class ActionSweep(SweepSite site, Browser browser)
+    : PageSweep<ActionSweep>(site, browser),
+        ISweptArea
+{
+    public static SweptPage[] Pages =>
+        [
+            new("import-model"),
+            new("train/editor?dataset={p}.rows&target=side"),
+            new("models/{p}.rolling/promote?when={typed}", "typed"),
+            new("models/{p}.rolling/quantize"),
+            new("models/{p}.rolling/canary"),
+            new("models/{p}.rolling/end-canary?reason={typed}", "typed"),
+            new("models/{p}.rolling/monitoring"),
+            new("new-federated-job?start={p}.model"),
+            new("enroll-devices"),
+            new("storage"),
+            new("retention"),
+            new("retention/remove"),
+            new("retention/apply"),
+            new("erase"),
+            new("erasures", "identifier"),
+            new("erasures/{p}.ticket", "identifier"),
+            new("erasures/{p}.ticket/apply"),
+        ];
+
+    private string Gateway => $"{new Uri(Site.Console, "..")}";
+
+    static async Task ISweptArea.SeedAsync(SweepProject project)
+    {
+        var (client, model) = (project.Client, $"{project}.rolling");
+        project.Values["typed"] = project.Hostile("typed");
+        var onnx = await project.WriteAsync("rolling.onnx", "");
+        await client.Models.DownloadAsync(
+            $"{project}.model",
+            "1",
+            ModelFile.Onnx,
+            onnx,
+            project.Token
+        );
+        for (var version = 1; version <= 2; version++)
+            await client.Models.ImportAsync(model, onnx, cancellationToken: project.Token);
+
+        using var alias = new StringContent("""{"version": 1}""", null, "application/json");
+        using var moved = await project.Http.PutAsync(
+            $"api/v1/models/{model}/aliases/champion",
+            alias,
+            project.Token
+        );
+        moved.EnsureSuccessStatusCode();
+        await client.Models.SetServingAsync(
+            model,
+            new ServingPolicy { Traffic = new() { Canary = new CanaryPolicy { Version = "2" } } },
+            cancellationToken: project.Token
+        );
+        await client.Deletion.SetRetentionAsync(
+            new(DeletionKinds.Model, model),
+            new() { KeepLast = 5 },
+            project.Token
+        );
+        var erasure = await client.Erasures.SubmitAsync(
+            new ErasureRequest
+            {
+                Id = "ticket",
+                Project = project.Name,
+                Columns = [project.Hostile("identifier")],
+                Values = ["nobody@example.com"],
+            },
+            project.Token
+        );
+        await client.Erasures.WaitAsync(erasure.Id, project.Token);
+    }
+
+    [Fact]
+    public async Task A_users_text_reaches_the_program_of_a_command_unchanged()
+    {
+        const string text = "it's \"$HOME\" `id` \\ *\nEOF\necho escaped";
+        var command = new ShellCommand("show() { printf '%s|' \"$@\"; cat; }; show")
+            .Option("--reason", text)
+            .Option("--name", "-x")
+            .Input(text);
+
+        var (_, output) = await Terminal.RunAsync($"{command}", Gateway, "", ".");
+
+        Assert.Equal($"--reason|{text}|--name=-x|{text}", output);
+    }
+
+    [Fact]
+    public async Task A_retention_policy_is_set_only_with_the_values_whose_effect_was_shown()
+    {
+        var file = await Site.Own.WriteAsync("aging.csv", "x\n1\n2\n");
+        for (var version = 1; version <= 3; version++)
+            await Site.Own.Client.Datasets.ImportAsync(
+                "shop.aging",
+                [file],
+                cancellationToken: Token
+            );
+        Dictionary<string, string> values = new()
+        {
+            ["kind"] = "dataset",
+            ["name"] = "shop.aging",
+            ["keep-last"] = "2",
+        };
+
+        var review = await SubmitAsync(await Site.Viewer.OpenAsync("retention"), "review", values);
+        Assert.Equal("dataset shop.aging@1", review.QuerySelector(".action-items")!.Words());
+
+        values["keep-last"] = "1";
+        review = await SubmitAsync(review, "run", values);
+        Assert.Equal(
+            "dataset shop.aging@1 dataset shop.aging@2",
+            review.QuerySelector(".action-items")!.Words()
+        );
+        Assert.DoesNotContain(
+            await Site.Own.Client.Deletion.ListRetentionAsync(Token),
+            setting => setting.Resource.Name == "shop.aging"
+        );
+
+        var storage = await SubmitAsync(review, "run", values);
+        Assert.Contains("keep the last 1", storage.RowWith("shop.aging"));
+        await AssertRunsAsync(review);
+
+        var expired = await SubmitAsync(
+            await Site.Viewer.OpenAsync("retention/apply"),
+            "review",
+            []
+        );
+        await SubmitAsync(expired, "run", []);
+        Assert.Equal([3], (await Site.Own.Client.Datasets.GetAsync("shop.aging", Token)).Versions);
+        await AssertRunsAsync(
+            await Site.Viewer.OpenAsync("retention/remove?kind=dataset&name=shop.aging")
+        );
+    }
+
+    [Fact]
+    public async Task A_federated_job_starts_from_the_editor_and_a_device_registers_with_the_token()
+    {
+        var editor = await Site.Viewer.OpenAsync("new-federated-job?start=shop.model");
+        var yaml = editor.QuerySelector("textarea")!.TextContent;
+
+        var rejected = await SubmitAsync(
+            editor,
+            "run",
+            new() { ["definition"] = yaml.Replace("quorum:", "quorom:") },
+            HttpStatusCode.BadRequest
+        );
+        Assert.Contains("Line 7", rejected.QuerySelector("#action-errors")!.Words());
+        var job = await SubmitAsync(editor, "run", new() { ["definition"] = yaml });
+        Assert.Equal("shop.model-federated", job.QuerySelector("h1")!.TextContent);
+        await AssertRunsAsync(editor);
+
+        var form = await Site.Viewer.OpenAsync("enroll-devices?labels=region=eu");
+        var issued = await SubmitAsync(
+            form,
+            "run",
+            new() { ["project"] = "shop", ["labels"] = "region=eu" }
+        );
+        using var device = new HttpClient
+        {
+            DefaultRequestHeaders =
+            {
+                Authorization = new("Bearer", issued.QuerySelector("pre")!.TextContent),
+            },
+        };
+        using var body = new StringContent("{}", null, "application/json");
+        using var registered = await device.PostAsync($"{Gateway}fl/v1/devices", body, Token);
+        Assert.True(
+            registered.IsSuccessStatusCode,
+            await registered.Content.ReadAsStringAsync(Token)
+        );
+        Assert.Contains("\"region\":\"eu\"", await AssertRunsAsync(form));
+        await AssertRunsAsync(await Site.Viewer.OpenAsync("federated/shop.model-federated/cancel"));
+    }
+
+    [Fact]
+    public async Task A_quantization_ends_on_a_page_that_compares_the_versions()
+    {
+        var form = await Site.Viewer.OpenAsync("models/shop.rolling/quantize");
+        var page = await SubmitAsync(form, "run", new() { ["version"] = "1" });
+        var id = page.QuerySelector("code")!.TextContent;
+        var task = await Site.Own.WaitForTaskAsync(id);
+
+        Assert.Contains(
+            task.Error ?? "INT8 version shop.rolling@3",
+            (await Site.Viewer.OpenAsync($"work/{id}")).Words()
+        );
+    }
+
+    private Task<IElement> SubmitAsync(
+        IElement page,
+        string step,
+        Dictionary<string, string> values,
+        HttpStatusCode status = HttpStatusCode.OK
+    )
+    {
+        Dictionary<string, string> fields = new(values) { ["step"] = step };
+        if (page.QuerySelector("[name=reviewed]")?.GetAttribute("value") is { } reviewed)
+            fields["reviewed"] = reviewed;
+
+        return Site.Viewer.SubmitAsync(
+            page,
+            page.QuerySelector("#action-form")!.GetAttribute("action")!,
+            fields,
+            status
+        );
+    }
+
+    private async Task<string> AssertRunsAsync(IElement page)
+    {
+        var command = page.QuerySelector(".equivalent code")!.TextContent;
+        var (code, output) = await Terminal.RunAsync(command, Gateway, ConsoleWorld.Key, ".");
+        Assert.True(code == 0, $"{command}\n{output}");
+        return output;
+    }
+}
