@@ -115,12 +115,12 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
         };
 
         var review = await SubmitAsync(await Site.Viewer.OpenAsync("retention"), "review", values);
-        Assert.Equal("dataset shop.aging@1", review.QuerySelector(".action-items")!.Words());
+        Assert.Equal("dataset 'shop.aging@1'", review.QuerySelector(".action-items")!.Words());
 
         values["keep-last"] = "1";
         review = await SubmitAsync(review, "run", values);
         Assert.Equal(
-            "dataset shop.aging@1 dataset shop.aging@2",
+            "dataset 'shop.aging@1' dataset 'shop.aging@2'",
             review.QuerySelector(".action-items")!.Words()
         );
         Assert.DoesNotContain(

@@ -5,6 +5,9 @@ namespace OrleansMl.Core.Training.Metrics;
 /// <summary>The usual names and the ranges of the metrics, for pages and reports.</summary>
 public static partial class MetricCatalog
 {
+    // A segmentation has this metric for each class, followed by the class's name.
+    private const string ClassIou = "iou_";
+
     private static readonly (double Min, double Max) Fraction = (0, 1);
     private static readonly (double Min, double Max) NotNegative = (0, double.PositiveInfinity);
     private static readonly (double Min, double Max) Any = (
@@ -53,9 +56,13 @@ public static partial class MetricCatalog
 
     /// <summary>Returns a metric's name for the middle of a sentence, such as "macro F1". An output's prefix is kept.</summary>
     public static string WordsOf(string metric) =>
-        Find(metric) is var (prefix, index, cutoff)
-            ? $"{prefix.Replace('_', ' ')}{Metrics[index].Words}{cutoff}"
-            : metric.Replace('_', ' ');
+        Find(metric) switch
+        {
+            _ when IsClassIou(metric) => $"IoU of {metric[ClassIou.Length..]}",
+            var (prefix, index, cutoff) =>
+                $"{prefix.Replace('_', ' ')}{Metrics[index].Words}{cutoff}",
+            null => metric.Replace('_', ' '),
+        };
 
     /// <summary>Returns a metric's name for a heading, such as "Macro F1".</summary>
     public static string TitleOf(string metric) =>
@@ -65,7 +72,15 @@ public static partial class MetricCatalog
 
     /// <summary>Returns the values that a metric can have; all numbers if the metric is unknown.</summary>
     public static (double Min, double Max) RangeOf(string metric) =>
-        Find(metric) is { Index: var index } ? Metrics[index].Range : Any;
+        Find(metric) switch
+        {
+            _ when IsClassIou(metric) => Fraction,
+            { Index: var index } => Metrics[index].Range,
+            null => Any,
+        };
+
+    private static bool IsClassIou(string metric) =>
+        metric.StartsWith(ClassIou, StringComparison.Ordinal);
 
     // The longest match wins: label_macro_f1 is the macro F1 of "label", not the F1 of "label_macro".
     private static (string Prefix, int Index, string Cutoff)? Find(string metric)
