@@ -89,29 +89,24 @@ public sealed record SemanticSegmentation(
 
     internal override Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums)
     {
-        Dictionary<string, double> metrics = [];
-        var (correct, total, present) = (0.0, 0.0, 0);
+        List<(string Name, double Correct, double Union)> present = [];
         foreach (var (i, name) in Mask.Classes.Index())
         {
-            var intersection = sums[FirstCount + i];
-            var union = sums[FirstCount + Classes + i] - intersection;
-            if (union == 0)
-                continue;
-
-            (correct, total, present) = (
-                correct + intersection,
-                total + (intersection / union),
-                present + 1
-            );
-            if (Classes <= MaxClassMetrics)
-                metrics[$"iou_{name}"] = intersection / union;
+            var correct = sums[FirstCount + i];
+            if (sums[FirstCount + Classes + i] - correct is > 0 and var union)
+                present.Add((name, correct, union));
         }
+        if (present.Count == 0)
+            return [];
 
-        if (present > 0)
-            (metrics[MetricNames.MeanIou], metrics[MetricNames.PixelAccuracy]) = (
-                total / present,
-                correct / sums[1]
-            );
+        // Comparisons show the first metric.
+        Dictionary<string, double> metrics = new()
+        {
+            [MetricNames.MeanIou] = present.Average(each => each.Correct / each.Union),
+            [MetricNames.PixelAccuracy] = present.Sum(each => each.Correct) / sums[1],
+        };
+        foreach (var (name, correct, union) in Classes <= MaxClassMetrics ? present : [])
+            metrics[$"iou_{name}"] = correct / union;
         return metrics;
     }
 
