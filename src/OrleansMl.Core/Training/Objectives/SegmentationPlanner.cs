@@ -66,15 +66,20 @@ internal static class SegmentationPlanner
         request.Notes.Add(Describe(objective, column.Name));
         AddMask(request, column, classes);
 
+        return Serve(objective, height, width);
+    }
+
+    private static PlannedObjective Serve(SemanticSegmentation objective, long height, long width)
+    {
         var logits = new TensorSignature
         {
-            Name = mask.Tensor,
+            Name = objective.Mask.Tensor,
             Datatype = "FP32",
-            Shape = [-1, objective.HasOneLogit ? 1 : classes.Values.Count, height, width],
+            Shape = [-1, objective.HasOneLogit ? 1 : objective.Mask.Values.Count, height, width],
         };
         return new PlannedObjective(objective, [logits])
         {
-            Scores = classes.KeepsLayer ? tensor : null,
+            Scores = objective.Layer is null ? objective.Tensor : null,
             NewHead = objective.Layer,
         };
     }
