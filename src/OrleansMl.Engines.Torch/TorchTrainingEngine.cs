@@ -204,6 +204,7 @@ public sealed class TorchTrainingEngine
 
         var lossRecorder = new EpochLossRecorder(observer);
         var copies = new HoldoutCopies(plan, BudgetOf(job));
+        IReadOnlyList<string> falseNegatives = [];
         Func<StepContext, NetworkRecorder>? record = diagnosis is null ? null : diagnosis.Record;
         using ITrainingAttempt trainer =
             plan.Online is not null
@@ -286,6 +287,7 @@ public sealed class TorchTrainingEngine
                 .. placement.Notes,
                 .. copies.Notes,
                 .. preflights.Select(preflight => preflight.PaddingWarning).OfType<string>(),
+                .. falseNegatives,
                 .. trainer.Notes,
                 .. batcher.IsValueCreated ? batcher.Value.Notes : [],
                 .. BaselineNotes.Of(
@@ -323,6 +325,7 @@ public sealed class TorchTrainingEngine
                 )
             );
             CheckGraph(tables);
+            falseNegatives = FalseNegatives.Notes(plan, tables.Train);
             var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
             diagnosis?.Inspect(
                 part,

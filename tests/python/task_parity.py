@@ -36,9 +36,15 @@ class Task:
     job_keys: dict = field(default_factory=dict)
     """Further keys of a job's `model`."""
 
+    name: str = ""
+    """The prefix of its dataset and models, if several tasks share a start."""
+
+    def __post_init__(self):
+        self.name = self.name or self.start
+
     @property
     def dataset(self):
-        return f"{self.start}-rows"
+        return f"{self.name}-rows"
 
     def store(self, client):
         client.import_dataset(self.dataset, self.rows.assign(site=SITES), validation=0, test=0)
@@ -55,8 +61,8 @@ def descend(task, rows):
     return module
 
 
-def federated_average(task):
-    parts = [rows for _, rows in task.rows.groupby(SITES)]
+def federated_average(task, sites=SITES):
+    parts = [rows for _, rows in task.rows.groupby(sites)]
     states = [(descend(task, rows).state_dict(), len(rows) / ROWS) for rows in parts]
     module = copy.deepcopy(task.module)
     module.load_state_dict({name: sum(state[name] * share for state, share in states) for name in states[0][0]})
@@ -72,10 +78,9 @@ def train_centrally(client, task, **keys):
         "schedule": {"type": "constant"},
         "gradient_clipping": {"norm": 1e6},
     }
-    keys = {"model": f"{task.start}-central", "input_features": "all", "trainer": trainer} | keys
-    return client.train(
-        dataset=task.dataset, start_from=task.start, output_features=[task.output], progress=False, **keys
-    )
+    defaults = {"model": f"{task.name}-central", "start_from": task.start, "trainer": trainer}
+    defaults |= {"input_features": "all", "output_features": [task.output]}
+    return client.train(dataset=task.dataset, progress=False, **defaults | keys)
 
 
 def job_of(task, name):
@@ -88,7 +93,7 @@ def job_of(task, name):
 
 def simulate_round(silo, task, folder, **sections):
     """Trains one round on .NET devices, and returns the version."""
-    name, count = f"{task.start}-simulated", len(DEVICE_ROWS)
+    name, count = f"{task.name}-simulated", len(DEVICE_ROWS)
     cohort = {"size": count, "quorum": count, "overprovision": 1}
     job = {"name": name, "cohort": cohort, "stop": {"rounds": 1}} | job_of(task, name) | sections
     data = {"type": "dataset", "name": task.dataset, "inputs": task.inputs, "target": task.target}

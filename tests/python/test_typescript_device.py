@@ -53,6 +53,10 @@ def test_token_ids_equal_those_of_hugging_face():
         const tokenizer = new Tokenizer(JSON.parse(file));
         return texts.map((text) => tokenizer.encode(text, 32));
     }"""
+    encode_pairs = """({ Tokenizer }, [file, texts, limit]) => {
+        const tokenizer = new Tokenizer(JSON.parse(file));
+        return texts.slice(1).map((text, i) => Object.values(tokenizer.encodePair(texts[i], text, limit)));
+    }"""
 
     for family, tokenizer in reference["families"](texts[:400]).items():
         tokenizer.add_special_tokens([reference["AddedToken"]("<mask>", lstrip=True, rstrip=True)])
@@ -61,6 +65,9 @@ def test_token_ids_equal_those_of_hugging_face():
 
         for text, ids in zip(texts, call("text/tokenizer", encode, [tokenizer.to_str(), texts]), strict=True):
             assert ids == tokenizer.encode(text).ids, (family, ascii(text))
+
+        pairs = call("text/tokenizer", encode_pairs, [tokenizer.to_str(), texts[:100], reference["PAIR_TOKENS"]])
+        assert pairs == reference["encode_pairs"](tokenizer, texts[:100]), family
 
 
 @pytest.mark.parametrize(

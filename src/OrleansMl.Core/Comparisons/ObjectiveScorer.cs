@@ -72,10 +72,10 @@ public sealed class ObjectiveScorer
         [
             .. encoding.Columns.Select(name =>
                 schema.FirstOrDefault(column =>
-                    column.Name == name && column.Kind is ColumnKind.Text
+                    column.Name == name && TaskValues.CanRead(encoding, column)
                 )
                 ?? throw new InvalidInputException(
-                    $"The model was trained on the text column '{name}', which the dataset lacks."
+                    $"The model was trained on the column '{name}', which the dataset lacks or has with another type."
                 )
             ),
         ];
@@ -173,7 +173,8 @@ public sealed class ObjectiveScorer
                 _plan.Inputs[0].Preprocessing!,
                 Array.ConvertAll(
                     rows,
-                    row => _encoder!.Encode([.. columns.Select(column => column.Texts![row])])
+                    row =>
+                        _encoder!.Encode([.. columns.Select(column => TaskValues.Of(column, row))])
                 )
             ),
         ];

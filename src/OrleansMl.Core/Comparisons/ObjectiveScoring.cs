@@ -82,14 +82,18 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
         IReadOnlyList<EncodedTokens> examples
     )
     {
-        var length = input.HasVariableLength()
-            ? Math.Max(1, examples.Max(example => example.Ids.Count))
-            : (int)input.Values.Shape[1];
-
         return input
             .Tensors()
             .Select(tensor =>
             {
+                var length = input.HasVariableLength()
+                    ? Math.Max(
+                        1,
+                        examples.Max(example =>
+                            (tensor == input.Labels ? example.Labels : example.Ids).Count
+                        )
+                    )
+                    : (int)input.Values.Shape[1];
                 var size = TensorDatatypes.SizeOf(tensor.Datatype)!.Value;
                 var data = new byte[examples.Count * length * size];
                 for (var i = 0; i < examples.Count * length; i++)
@@ -113,7 +117,9 @@ public sealed record ObjectiveScoring(OnnxModel Model, ModelSignature Signature)
             if (tensor == input.Values)
                 return isToken ? example.Ids[position] : input.PadId!.Value;
             if (tensor == input.Labels)
-                return isToken ? example.Labels[position] : TokenEncoding.IgnoredLabel;
+                return position < example.Labels.Count
+                    ? example.Labels[position]
+                    : TokenEncoding.IgnoredLabel;
 
             return !isToken ? 0
                 : tensor == input.Mask ? 1

@@ -69,6 +69,62 @@ public static class GraphEdits
             value.Name = name;
     }
 
+    /// <summary>Copies the nodes between some inputs and a tensor, and returns the tensor's copy. The copies share all weights.</summary>
+    /// <param name="graph">The graph.</param>
+    /// <param name="tensor">The tensor to compute again.</param>
+    /// <param name="inputs">The tensor that the copies read instead of each input.</param>
+    /// <param name="prefix">The prefix of the copies' names.</param>
+    internal static string Repeat(
+        this GraphProto graph,
+        string tensor,
+        IReadOnlyDictionary<string, string> inputs,
+        string prefix
+    )
+    {
+        var names = new Dictionary<string, string>(inputs, StringComparer.Ordinal);
+        foreach (
+            var original in new GraphIndex(graph)
+                .NodesFor([tensor])
+                .Where(node => node.AllInputs().Any(names.ContainsKey))
+        )
+        {
+            var copy = original.Clone();
+            var nodes = copy.WithNested().ToList();
+            foreach (
+                var output in nodes.SelectMany(node => node.Output).Where(name => name.Length > 0)
+            )
+                names[output] = prefix + output;
+            foreach (var node in nodes.Where(node => node.Name.Length > 0))
+                node.Name = prefix + node.Name;
+
+            foreach (var list in nodes.SelectMany(node => new[] { node.Input, node.Output }))
+            {
+                for (var i = 0; i < list.Count; i++)
+                    list[i] = names.GetValueOrDefault(list[i], list[i]);
+            }
+
+            // The declared lengths are those of the original inputs.
+            foreach (var subgraph in nodes.SelectMany(OnnxNodes.Subgraphs))
+            {
+                subgraph.ValueInfo.Clear();
+                foreach (var value in subgraph.Output)
+                {
+                    value.Name = names.GetValueOrDefault(value.Name, value.Name);
+                    foreach (
+                        var size in value.Type?.TensorType?.Shape?.Dim.Where(size =>
+                            size.HasDimParam
+                        ) ?? []
+                    )
+                        size.DimParam = prefix + size.DimParam;
+                }
+            }
+
+            graph.Node.Add(copy);
+        }
+
+        return names[tensor];
+    }
+
     /// <summary>Prefixes the names of all tensors, nodes and symbolic dimensions, including those in subgraphs.</summary>
     public static void AddPrefix(this OnnxModel model, string prefix)
     {

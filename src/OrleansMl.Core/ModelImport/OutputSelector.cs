@@ -20,7 +20,7 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
     ];
 
     public static bool IsVector(InferenceTensor result) =>
-        result.Shape is [_, _] or [_, _, 1, 1] or [_, 1, 1, _];
+        result.Shape is [_] or [_, _] or [_, _, 1, 1] or [_, 1, 1, _];
 
     public static string Describe(IEnumerable<InferenceTensor> results) =>
         string.Join(
@@ -45,6 +45,8 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
                     Datatype: "FP16" or "FP32" or "FP64",
                     Shape: [1, _] or [1, _, _] or [1, _, _, _]
                 }
+                    // A deployed model's only logit has no axis of its own.
+                    or { Name: "logits", Datatype: "FP16" or "FP32" or "FP64", Shape: [1] }
         );
         if (files.Settings.Output is { } name)
             return usable.FirstOrDefault(result => result.Name == name)

@@ -69,6 +69,13 @@ internal sealed class OutputWrapping(
             );
 
         var labels = AddPrediction(result.Name, logits, width, task);
+        if (_text?.Pair is not null)
+            return labels;
+        if (_text is not null && width == 1)
+            notes.Add(
+                "The version scores single texts. If the model is a cross-encoder, import it with text.pairs: true in a preprocessing file."
+            );
+
         if (layer?.Outputs == width)
             AddEmbedding(layer.Features, layer.Inputs, "the input of the final dense layer");
         else

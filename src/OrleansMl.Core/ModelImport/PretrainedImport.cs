@@ -138,6 +138,11 @@ public sealed class PretrainedImport(
                     "The model needs a prompt or stripped texts, which silos of the previous release cannot load. Finish the cluster's upgrade first, or set text.prompt_name to none and text.strip to false in a preprocessing file."
                 );
 
+            if (IsUpgradeOpen && input.Preprocessing is TextInput { Pair: not null })
+                throw new InvalidInputException(
+                    "Silos of the previous release cannot load a cross-encoder. Finish the cluster's upgrade first."
+                );
+
             var results = TestRun(session, input);
             IReadOnlyList<string> labels = [];
             var steps = new ModelPreprocessing([input.Preprocessing]);

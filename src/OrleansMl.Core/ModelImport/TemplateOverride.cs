@@ -66,18 +66,13 @@ internal static class TemplateOverride
 
     private static JsonNode CreateTemplate(IReadOnlyList<int> prefix, IReadOnlyList<int> suffix)
     {
-        object[] single =
-        [
-            .. prefix.Select(Piece),
-            new { Sequence = new { id = "A", type_id = 0 } },
-            .. suffix.Select(Piece),
-        ];
+        var single = Surround("A", 0);
         return JsonSerializer.SerializeToNode(
             new
             {
                 type = "TemplateProcessing",
                 single,
-                pair = single.Append(new { Sequence = new { id = "B", type_id = 0 } }),
+                pair = single.Concat(Surround("B", 1)),
                 special_tokens = prefix
                     .Union(suffix)
                     .ToDictionary(
@@ -93,7 +88,15 @@ internal static class TemplateOverride
             }
         )!;
 
-        static object Piece(int id) => new { SpecialToken = new { id = NameOf(id), type_id = 0 } };
+        object[] Surround(string text, int type) =>
+            [
+                .. prefix.Select(id => Piece(id, type)),
+                new { Sequence = new { id = text, type_id = type } },
+                .. suffix.Select(id => Piece(id, type)),
+            ];
+
+        static object Piece(int id, int type) =>
+            new { SpecialToken = new { id = NameOf(id), type_id = type } };
 
         static string NameOf(int id) => FormattableString.Invariant($"<{id}>");
     }

@@ -42,6 +42,10 @@ public sealed record TextSettings
     )]
     public bool? Strip { get; init; }
 
+    /// <summary>Whether the model is a cross-encoder.</summary>
+    [Key("Whether the model is a cross-encoder, which takes the two texts 'query' and 'passage'.")]
+    public bool Pairs { get; init; }
+
     /// <summary>The length to which texts are padded.</summary>
     [Key(
         "Whether texts are padded to the longest one or always to the token limit.",

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
 using OrleansMl.Updates.Tokenizers;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
@@ -61,6 +62,15 @@ internal static class TextWrapping
             new("text", TokenizerFiles.ToJson(file), maxTokens, ids.Name, mask?.Name, types?.Name),
             notes
         );
+        if (files.Settings.Text is { Pairs: true })
+        {
+            input = input with { Name = TextInput.Query, Pair = TextInput.Passage };
+            _ = tokenizer.EncodePair("", "", maxTokens);
+            notes.Add(
+                $"'{input.Name}' and '{input.Pair}' are read together, and the longer one is truncated first."
+            );
+        }
+
         input.Validate();
         return new(input, [1, padding.Length ?? Math.Min(maxTokens, SafeMaxTokens)])
         {

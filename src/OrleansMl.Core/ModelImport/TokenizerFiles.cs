@@ -165,7 +165,10 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
                 pre_tokenizer = new { type = "BertPreTokenizer" },
                 post_processor = new
                 {
-                    type = "BertProcessing",
+                    // MPNet separates a pair with two tokens, as RoBERTa does.
+                    type = isMPNet ? "RobertaProcessing" : "BertProcessing",
+                    trim_offsets = false,
+                    add_prefix_space = false,
                     cls = new object[] { first, vocab[first] },
                     sep = new object[] { last, vocab[last] },
                 },

@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Preprocessing;
 /// <param name="MaxTokens">The length at which texts are truncated, including special tokens.</param>
 /// <param name="Ids">The graph's input for the token IDs.</param>
 /// <param name="Mask">The graph's input for the attention mask, if it has one.</param>
-/// <param name="TypeIds">The graph's input for the token types, if it has one. It is filled with zeros.</param>
+/// <param name="TypeIds">The graph's input for the token types, if it has one. They are 0 for a single text.</param>
 public sealed record TextInput(
     string Name,
     string Tokenizer,
@@ -22,6 +22,15 @@ public sealed record TextInput(
 {
     /// <summary>The upper limit of <see cref="MaxTokens"/>.</summary>
     public const int TokenLimit = 32_768;
+
+    /// <summary>The usual name of a cross-encoder's first text.</summary>
+    public const string Query = "query";
+
+    /// <summary>The usual name of a cross-encoder's second text.</summary>
+    public const string Passage = "passage";
+
+    /// <summary>The name in requests of a second text, which is joined to the first as in a cross-encoder; null if there is none.</summary>
+    public string? Pair { get; init; }
 
     /// <summary>The text that is put before every text, if any.</summary>
     public string? Prompt { get; init; }

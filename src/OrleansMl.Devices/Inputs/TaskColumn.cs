@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
@@ -8,7 +9,7 @@ using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Devices.Inputs;
 
-/// <summary>The columns from which a task encodes tokens and labels. A cell holds the 32-bit token IDs, then their labels, then their types.</summary>
+/// <summary>The columns from which a task encodes tokens and labels. A cell holds the 32-bit token IDs, then their types, then the labels.</summary>
 internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
     : Column(input.Name, input.Ids!, input.Datatype)
 {
@@ -26,32 +27,47 @@ internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
     // Padding has no labels, and a model without a mask must be causal to be trained on a task.
     public override bool IsPadded => true;
 
-    /// <summary>Predictions need only the text.</summary>
-    public override Column ForPrediction() => new TextColumn(input, tokenizer);
+    /// <summary>Predictions need only the text, or a cross-encoder's two texts.</summary>
+    public override Column ForPrediction() =>
+        input.Encoding!.Type is TokenEncoding.RerankingType
+            ? new TaskColumn(
+                input with
+                {
+                    Encoding = input.Encoding with { Columns = [Names[0], Names[1]] },
+                },
+                tokenizer
+            )
+            : new TextColumn(input, tokenizer);
 
     public override OrtValue CreateTensor(string tensorName, Cell[] cells)
     {
-        var length = Math.Max(1, cells.Max(cell => cell.Shape[0]));
-        var (block, padding) =
-            tensorName == input.Ids ? (0, input.PadId ?? tokenizer.PadId)
-            : tensorName == input.Labels ? (1, TokenEncoding.IgnoredLabel)
-            : (2, 0);
+        var length = Math.Max(1, cells.Max(cell => ValuesOf(cell).Length));
+        var padding =
+            tensorName == input.Ids ? input.PadId ?? tokenizer.PadId
+            : tensorName == input.Labels ? TokenEncoding.IgnoredLabel
+            : 0;
 
         return Stack(Type, Array.ConvertAll(cells, Pad));
 
         Cell Pad(Cell cell)
         {
-            var (values, count) = (new int[length], (int)cell.Shape[0]);
+            var values = new int[length];
             Array.Fill(values, padding);
             if (tensorName == input.Mask)
-                Array.Fill(values, 1, 0, count);
+                Array.Fill(values, 1, 0, (int)cell.Shape[0]);
             else
-                MemoryMarshal
-                    .Cast<byte, int>(cell.Data.Span)
-                    .Slice(block * count, count)
-                    .CopyTo(values);
+                ValuesOf(cell).CopyTo(values);
 
             return new Cell([length], Elements.Pack(values, Type));
+        }
+
+        ReadOnlySpan<int> ValuesOf(Cell cell)
+        {
+            var count = (int)cell.Shape[0];
+            var all = MemoryMarshal.Cast<byte, int>(cell.Data.Span);
+            return tensorName == input.Labels
+                ? all[(2 * count)..]
+                : all.Slice(tensorName == input.TypeIds ? count : 0, count);
         }
     }
 
@@ -70,6 +86,11 @@ internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
                             IEnumerable spans
                                 when input.Encoding!.Tags is not null && name == Names[1] =>
                                 RawSpans.ToJson(spans),
+                            var relevance
+                                when Names is [_, _, var last]
+                                    && name == last
+                                    && RawValue.ToNumber(relevance) is { } number =>
+                                number.ToString(CultureInfo.InvariantCulture),
                             var other => throw RawValue.Mismatch($"a string in '{name}'", other),
                         }
                         : throw new InvalidInputException(
@@ -82,7 +103,7 @@ internal sealed class TaskColumn(DeviceInput input, TextTokenizer tokenizer)
     protected override Cell Encode(object? value)
     {
         var tokens = _encoder.Encode((IReadOnlyList<string?>)value!);
-        int[] values = [.. tokens.Ids, .. tokens.Labels, .. tokens.TypeIds];
+        int[] values = [.. tokens.Ids, .. tokens.TypeIds, .. tokens.Labels];
 
         return new Cell([tokens.Ids.Count], MemoryMarshal.AsBytes(values.AsSpan()).ToArray());
     }

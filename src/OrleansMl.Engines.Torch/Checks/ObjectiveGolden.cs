@@ -43,7 +43,10 @@ internal static class ObjectiveGolden
         using var assembler = new BatchAssembler(tables.RawSplit, plan);
         var batch = assembler.Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])]);
         var features = GraphFeed.Split(plan, batch);
-        if (plan.Inputs is [{ Transform: TokenTransform { Encoding: not null } tokens }])
+        if (
+            plan.Inputs is [{ Transform: TokenTransform { Encoding: not null } tokens }]
+            && graph.Inputs[0].Pair is null
+        )
             features[0] = Tokenize(tokens, tables.RawInputs[0]);
 
         using var compiled = CompiledGraph.Compile(
@@ -59,7 +62,11 @@ internal static class ObjectiveGolden
         var results = compiled.Run(GraphFeed.Of(plan, features), training: false);
 
         return new GoldenSample(
-            [.. tables.RawInputs.Where((_, i) => !graph.Inputs[i].IsLossOnly)],
+            [
+                .. tables.RawInputs.Where(
+                    (_, i) => graph.Inputs.ElementAtOrDefault(i)?.IsLossOnly != true
+                ),
+            ],
             [
                 .. outputs.Zip(
                     results,

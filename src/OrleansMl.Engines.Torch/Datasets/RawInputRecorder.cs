@@ -20,6 +20,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
     [
         .. plan.Inputs.Select(_ => new List<TensorCell?>()),
     ];
+    private readonly List<string> _passages = [];
     private bool _isCut;
     private int _recorded;
 
@@ -55,6 +56,16 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
             else
                 _data[i].Write(Bytes(plan.Inputs[i], columns[i], row));
         }
+
+        if (plan.Graph?.Inputs is [{ Pair: { } pair }])
+            _passages.Add(
+                columns[
+                    plan.Inputs.Count
+                        + TableFiller.TargetColumns(plan).IndexOf(pair.Column ?? pair.Name)
+                ].Texts![row]
+                    ?? ""
+            );
+
         _recorded++;
     }
 
@@ -78,7 +89,21 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
                             }
                 ),
         ];
-        return plan.Graph is { } graph ? GraphRequest.Of(graph, features) : features;
+        if (plan.Graph is not { } graph)
+            return features;
+
+        var request = GraphRequest.Of(graph, features);
+        return graph.Inputs is [{ Pair: { } pair }]
+            ?
+            [
+                request[0],
+                request[0] with
+                {
+                    Name = pair.Name,
+                    Data = TensorValues.OfTexts(_passages),
+                },
+            ]
+            : request;
     }
 
     private InferenceTensor StackCells(int feature)

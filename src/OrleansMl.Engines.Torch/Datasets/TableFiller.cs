@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.FineTuning.Inputs;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -289,7 +290,7 @@ internal sealed class TableFiller
         try
         {
             return encoder.Encode(
-                Array.ConvertAll(positions, position => columns[position].Texts![row])
+                Array.ConvertAll(positions, position => TaskValues.Of(columns[position], row))
             );
         }
         catch (InvalidInputException error)

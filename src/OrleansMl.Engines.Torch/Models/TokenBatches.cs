@@ -25,6 +25,8 @@ internal static class TokenBatches
             yield return ids.ge(0);
         if (input.TypeIds is not null)
             yield return input.Labels is null ? ids.zeros_like() : Fit(2, 0);
+        if (input.HasSeparateLabels && input.HasVariableLength())
+            length = LengthsOf(input, tokens, block: 1).Max();
         if (input.Labels is not null)
             yield return Fit(1, TokenEncoding.IgnoredLabel);
 
@@ -78,8 +80,8 @@ internal static class TokenBatches
         return tokens.narrow(1, block * width, width);
     }
 
-    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens) =>
+    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens, int block = 0) =>
         MemoryMarshal
-            .Cast<byte, long>(BlockOf(input, tokens, 0).ge(0).sum(1).clamp_min(1).cpu().bytes)
+            .Cast<byte, long>(BlockOf(input, tokens, block).ge(0).sum(1).clamp_min(1).cpu().bytes)
             .ToArray();
 }

@@ -29,6 +29,12 @@ public abstract class TokenEncoder
                 tokenizer,
                 maxTokens
             ),
+            TokenEncoding.RerankingType => new RerankingEncoder(encoding, tokenizer, maxTokens),
+            TokenEncoding.TextEmbeddingType => new TextEmbeddingEncoder(
+                encoding,
+                tokenizer,
+                maxTokens
+            ),
             _ => throw new NotSupportedException(
                 $"The task '{encoding.Type}' needs a later release of OrleansMl."
             ),

@@ -28,6 +28,7 @@ public sealed class TextTokenizer
     private readonly AddedTokens _normalizedTokens;
     private readonly SubwordModel _model;
     private readonly TokenTemplate _template;
+    private readonly Lazy<PairTemplate> _pair;
     private readonly Dictionary<string, int> _added = new(StringComparer.Ordinal);
     private readonly string _prompt;
     private readonly bool _strip;
@@ -47,6 +48,9 @@ public sealed class TextTokenizer
         _normalize = Normalizers.Parse(file.Optional("normalizer"));
         _split = PreTokenizers.Parse(file.Optional("pre_tokenizer"));
         _template = new TokenTemplate(file.Optional("post_processor"));
+        // A model of single texts must load whatever its template for pairs is.
+        var postProcessor = file.Optional("post_processor")?.Clone();
+        _pair = new(() => Read(() => new PairTemplate(postProcessor)));
         _model = SubwordModel.Parse(file.Required("model"));
         var added = file.Optional("added_tokens")?.EnumerateArray().ToList() ?? [];
         _rawTokens = new AddedTokens(added.Where(token => !token.Flag("normalized")), text => text);
@@ -89,12 +93,18 @@ public sealed class TextTokenizer
     /// <param name="prompt">The text to put before every text, if any. Its tokens have empty ranges.</param>
     /// <param name="strip">Whether white space is then removed from both ends.</param>
     /// <exception cref="InvalidInputException">The file is malformed or has an unsupported component, which the message names.</exception>
-    public static TextTokenizer Parse(string tokenizerJson, string? prompt, bool strip)
-    {
-        try
+    public static TextTokenizer Parse(string tokenizerJson, string? prompt, bool strip) =>
+        Read(() =>
         {
             using var file = JsonDocument.Parse(tokenizerJson);
             return new TextTokenizer(file.RootElement, prompt ?? "", strip);
+        });
+
+    private static T Read<T>(Func<T> parse)
+    {
+        try
+        {
+            return parse();
         }
         catch (Exception error)
             when (error
@@ -128,13 +138,52 @@ public sealed class TextTokenizer
     public TextToken[] Tokenize(string text, int maxTokens)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxTokens, SpecialTokenCount);
-        var limit = maxTokens - SpecialTokenCount;
-        var (prepared, shift) = Prepare(text);
+        return
+        [
+            .. _template.Prefix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
+            .. TokenizePlain(_prompt, text, maxTokens - SpecialTokenCount),
+            .. _template.Suffix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
+        ];
+    }
+
+    /// <summary>Returns at most <paramref name="maxTokens"/> IDs of two joined texts, and their types. The longer text is truncated first, and only the first gets the prompt.</summary>
+    /// <exception cref="InvalidInputException">The tokenizer has no template for pairs, or it does not fit the limit; or see <see cref="Tokenize"/>.</exception>
+    public (int[] Ids, int[] TypeIds) EncodePair(string first, string second, int maxTokens)
+    {
+        var template = _pair.Value;
+        var room = maxTokens - template.SpecialTokenCount;
+        if (room < 2)
+            throw new InvalidInputException(
+                $"The limit of {maxTokens} tokens leaves no room for two texts and {template.SpecialTokenCount} special tokens."
+            );
+
+        var (left, right) = (IdsOf(_prompt, first, room), IdsOf("", second, room));
+
+        // Only the complete lengths show which text gets the odd token.
+        if (room % 2 == 1 && left.Length == room && right.Length == room)
+            (left, right) = (AllIdsOf(_prompt, first), AllIdsOf("", second));
+
+        var kept = PairTemplate.Truncate(left.Length, right.Length, room);
+        return template.Join(left[..kept.First], right[..kept.Second]);
+
+        int[] IdsOf(string prompt, string text, int limit) =>
+            Array.ConvertAll(TokenizePlain(prompt, text, limit), token => token.Id);
+
+        int[] AllIdsOf(string prompt, string text) =>
+            IdsOf(
+                prompt,
+                text[..Math.Min(text.Length, Math.Max(0, MaxCharacters - prompt.Length))],
+                int.MaxValue
+            );
+    }
+
+    private TextToken[] TokenizePlain(string prompt, string text, int limit)
+    {
+        var (prepared, shift) = Prepare(prompt, text);
         try
         {
             return
             [
-                .. _template.Prefix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
                 .. TokenizePrefix(prepared, limit)
                     .Take(limit)
                     .Select(token => new TextToken(
@@ -142,7 +191,6 @@ public sealed class TextTokenizer
                         Math.Max(0, token.Start + shift),
                         Math.Max(0, token.End + shift)
                     )),
-                .. _template.Suffix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
             ];
         }
         catch (RegexMatchTimeoutException error)
@@ -155,12 +203,12 @@ public sealed class TextTokenizer
     }
 
     /// <summary>Returns the text to tokenize, and what to add to its positions to get those of the original.</summary>
-    private (string Text, int Shift) Prepare(string text)
+    private (string Text, int Shift) Prepare(string prompt, string text)
     {
-        text = _prompt + text;
+        text = prompt + text;
         if (!_strip)
         {
-            return (text, -_prompt.Length);
+            return (text, -prompt.Length);
         }
 
         var start = text.AsSpan().IndexOfAnyExcept(Stripped);
@@ -168,7 +216,7 @@ public sealed class TextTokenizer
             ? ("", 0)
             : (
                 text[start..(text.AsSpan().LastIndexOfAnyExcept(Stripped) + 1)],
-                start - _prompt.Length
+                start - prompt.Length
             );
     }
 

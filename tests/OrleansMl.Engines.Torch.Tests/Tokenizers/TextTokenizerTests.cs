@@ -54,6 +54,18 @@ public sealed class TextTokenizerTests
                         .Where((text, i) => !tokenizer.Encode(text, 64).SequenceEqual(expected[i]))
                         .ToList();
                     Assert.Empty(different);
+
+                    Assert.Equal(
+                        Read<int[][][]>(
+                            file.Replace(".tokenizer.", ".pairs.", StringComparison.Ordinal)
+                        ),
+                        texts
+                            .Zip(
+                                texts[1..300],
+                                (first, second) => tokenizer.EncodePair(first, second, 17)
+                            )
+                            .Select(pair => new[] { pair.Ids, pair.TypeIds })
+                    );
                 }
             );
         }

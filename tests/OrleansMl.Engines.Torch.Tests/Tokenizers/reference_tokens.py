@@ -5,6 +5,7 @@ import random
 import struct
 import sys
 import unicodedata
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from tokenizers import pre_tokenizers as pre
 
 TEXTS = 10_000
 MAX_TOKENS = 64
+PAIR_TOKENS = 17
 SPECIAL = ["<unk>", "<s>", "</s>", "<pad>"]
 SAMPLES = (
     "The card hasn't arrived, I'LL wait... unbelievable!!! transfers £1,000.50 10000000 a@b.org #tag snake_case "
@@ -22,9 +24,7 @@ SAMPLES = (
     "😀 👍🏽 👩\u200d💻 🇩🇪 ❤\ufe0f \0 \ufffd \u200b \xad \ufeff ▁ ## <s> </s> <mask> OrleansMl orleansml"
 )
 SEPARATORS = [" "] * 12 + ["", "", "  ", "   ", "\n", "\r\n", "\t", "\xa0", "\u3000", "\x85", "\x1c"]
-QWEN = (
-    r"(?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\r\n\p{L}\p{N}]?\p{L}+|\p{N}| ?[^\s\p{L}\p{N}]+[\r\n]*|\s*[\r\n]+|\s+(?!\S)|\s+"
-)
+QWEN = r"(?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\r\n\p{L}\p{N}]?\p{L}+|\p{N}| ?[^\s\p{L}\p{N}]+[\r\n]*|\s*[\r\n]+|\s+(?!\S)|\s+"
 CLIP = r"'s|'t|'re|'ve|'m|'ll|'d|[\p{L}]+|[\p{N}]|[^\s\p{L}\p{N}]+"
 
 
@@ -69,7 +69,9 @@ def assemble(model: Any, normalizers: list[Any], pre_tokenizers: list[Any]) -> A
     tokenizer = Tokenizer(model)
     tokenizer.normalizer = norm.Sequence(normalizers)
     tokenizer.pre_tokenizer = pre.Sequence(pre_tokenizers)
-    tokenizer.post_processor = processors.TemplateProcessing("<s> $A </s>", special_tokens=[("<s>", 1), ("</s>", 2)])
+    tokenizer.post_processor = processors.TemplateProcessing(
+        "<s> $A </s>", "<s> $A </s> </s>:1 $B:1 </s>:1", [("<s>", 1), ("</s>", 2)]
+    )
     tokenizer.add_special_tokens(SPECIAL)
     return tokenizer
 
@@ -100,15 +102,19 @@ def families(corpus: list[str]) -> dict[str, Any]:
     )
     roberta = assemble(models.BPE(ids(byte_pieces), byte_merges), [], [pre.ByteLevel()])
     roberta.post_processor = processors.RobertaProcessing(("</s>", 2), ("<s>", 1))
+    bert = assemble(wordpiece, [norm.BertNormalizer()], [pre.BertPreTokenizer()])
+    bert.post_processor = processors.BertProcessing(("</s>", 2), ("<s>", 1))
+    qwen = assemble(
+        models.BPE(ids(byte_pieces), byte_merges, ignore_merges=True),
+        [norm.NFC()],
+        [pre.Split(Regex(QWEN), "isolated"), pre.ByteLevel(add_prefix_space=False, use_regex=False)],
+    )
+    qwen.post_processor = processors.ByteLevel()
     return {
-        "bert": assemble(wordpiece, [norm.BertNormalizer()], [pre.BertPreTokenizer()]),
+        "bert": bert,
         "cased": assemble(wordpiece, [norm.NFKC()], [pre.Whitespace(), pre.Digits(), pre.Punctuation("contiguous")]),
         "roberta": roberta,
-        "qwen": assemble(
-            models.BPE(ids(byte_pieces), byte_merges, ignore_merges=True),
-            [norm.NFC()],
-            [pre.Split(Regex(QWEN), "isolated"), pre.ByteLevel(add_prefix_space=False, use_regex=False)],
-        ),
+        "qwen": qwen,
         "clip": assemble(
             clip,
             [norm.NFC(), norm.Replace(Regex(r"\s+"), " "), norm.Lowercase()],
@@ -129,6 +135,12 @@ def families(corpus: list[str]) -> dict[str, Any]:
     }
 
 
+def encode_pairs(tokenizer: Any, texts: list[str]) -> list[list[list[int]]]:
+    """Returns the IDs and types of each text with its successor. The room for both is odd in some families."""
+    tokenizer.enable_truncation(PAIR_TOKENS)
+    return [[pair.ids, pair.type_ids] for pair in tokenizer.encode_batch_fast(list(pairwise(texts)))]
+
+
 def main(folder: Path) -> None:
     texts = generate_texts()
     (folder / "texts.json").write_text(json.dumps(texts))
@@ -140,6 +152,7 @@ def main(folder: Path) -> None:
         tokenizer.save(path)
         encodings = Tokenizer.from_file(path).encode_batch_fast(texts)
         (folder / f"{name}.ids.json").write_text(json.dumps([encoding.ids for encoding in encodings]))
+        (folder / f"{name}.pairs.json").write_text(json.dumps(encode_pairs(tokenizer, texts[:300])))
 
 
 if __name__ == "__main__":

@@ -21,6 +21,23 @@ public sealed record TokenEncoding
     /// </summary>
     public const string TokenClassificationType = "token_classification";
 
+    /// <summary>
+    /// The <see cref="Type"/> for a cross-encoder, whose columns are a query, a passage and a relevance: a boolean, or a number from 0 to 1.
+    /// The tokens and their types are those of Hugging Face's <c>tokenizers</c> for the pair, truncated longest first. Only the query gets
+    /// the prompt. The only label is the relevance times <see cref="RelevanceScale"/>, rounded; the loss ignores further labels. The
+    /// inference graph takes the same tokens.
+    /// </summary>
+    public const string RerankingType = "reranking";
+
+    /// <summary>
+    /// The <see cref="Type"/> for an embedding model, whose columns are an anchor and its positive. Both are tokenized like any other text.
+    /// The tokens are the anchor's, and the labels are the IDs of the positive's tokens, padded to the batch's longest positive.
+    /// </summary>
+    public const string TextEmbeddingType = "text_embedding";
+
+    /// <summary>The label of a fully relevant passage.</summary>
+    public const int RelevanceScale = 1_000_000;
+
     /// <summary>The label of a token that the loss ignores, such as padding.</summary>
     public const int IgnoredLabel = -100;
 

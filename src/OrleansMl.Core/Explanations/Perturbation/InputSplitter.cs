@@ -39,7 +39,12 @@ public sealed class InputSplitter(IReadOnlyList<InputPreprocessing> inputs)
     /// <summary>Divides one row of an input; null if the input is not preprocessed.</summary>
     internal IInputParts? Split(InferenceTensor row, ExplanationRequest explain)
     {
-        if (inputs.FirstOrDefault(each => each.Name == row.Name) is not { } input)
+        if (
+            inputs.FirstOrDefault(each =>
+                each.Name == row.Name || (each as TextInput)?.Pair == row.Name
+            )
+            is not { } input
+        )
             return null;
 
         var value = row.Data[sizeof(uint)..];

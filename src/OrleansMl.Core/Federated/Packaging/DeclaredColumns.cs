@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
@@ -36,11 +37,14 @@ internal sealed class DeclaredColumns
         _reading = reading;
         _hasOwnLoss = tuning.Outputs.Any(output => output.Type is FeatureType.Loss);
         (Signature, _labels) = (start.Graph!.Signature, start.Graph.Labels);
-        if (start.Plan.Graph is null)
+        var isPair = tuning.Outputs is [{ Type: FeatureType.Reranking }];
+        if (isPair)
+            AddPair(tuning.Inputs);
+        else if (start.Plan.Graph is null)
             AddImportedInputs(tuning.Inputs);
         foreach (
             var input in start.Plan.Inputs.Where(input =>
-                input.Transform is not ImageTransform { Mask: not null }
+                !isPair && input.Transform is not ImageTransform { Mask: not null }
             )
         )
         {
@@ -114,6 +118,23 @@ internal sealed class DeclaredColumns
                 },
             ],
         };
+    }
+
+    private void AddPair(IReadOnlyList<DeclaredInput> declarations)
+    {
+        if (declarations.Any(input => input is not { Type: FeatureType.Text, Shape.Count: 0 }))
+            _reading.ReportKey(
+                "input_features",
+                "reranking takes two inputs of type: text without a shape."
+            );
+
+        IEnumerable<(string Name, string? Column)> texts =
+            declarations.Count > 0 ? declarations.Select(input => (input.Name, input.Column))
+            : Signature.Inputs.Count == 2
+                ? Signature.Inputs.Select(input => (input.Name, input.Column))
+            : [(TextInput.Query, null), (TextInput.Passage, null)];
+        foreach (var (name, column) in texts)
+            AddInput(name, new DatasetColumn { Name = column ?? name, Kind = ColumnKind.Text });
     }
 
     private void AddImportedInputs(IReadOnlyList<DeclaredInput> declarations)
@@ -355,10 +376,12 @@ internal sealed class DeclaredColumns
 
     private void AddObjective(DeclaredOutput output, string column)
     {
-        var kind =
-            output.Type is FeatureType.SemanticSegmentation
-                ? ColumnKind.ImageFile
-                : ColumnKind.Text;
+        var kind = output.Type switch
+        {
+            FeatureType.SemanticSegmentation => ColumnKind.ImageFile,
+            FeatureType.Reranking => ColumnKind.Number,
+            _ => ColumnKind.Text,
+        };
         if (output.Type is not FeatureType.Loss)
             _columns.TryAdd(column, (new DatasetColumn { Name = column, Kind = kind }, []));
 

@@ -9,7 +9,7 @@ public sealed record DeclaredOutput
 {
     /// <summary>The target's type.</summary>
     [Key(
-        "The type of the target. 'loss' minimizes the graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, and 'semantic_segmentation' a column of masks."
+        "The type of the target. 'loss' minimizes the graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts."
     )]
     [Words(
         "category",
@@ -21,7 +21,9 @@ public sealed record DeclaredOutput
         "loss",
         "causal_lm",
         "token_classification",
-        "semantic_segmentation"
+        "semantic_segmentation",
+        "reranking",
+        "text_embedding"
     )]
     public required FeatureType Type { get; init; }
 

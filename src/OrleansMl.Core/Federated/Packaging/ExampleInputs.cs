@@ -164,7 +164,12 @@ public sealed class ExampleInputs
 
             var name = $"{NameOf(feature)}/{role}";
             _model.Graph.Input.Add(
-                GraphValues.Batched(name, DataType.Int64, [-1], $"{NameOf(feature)}/tokens")
+                GraphValues.Batched(
+                    name,
+                    DataType.Int64,
+                    [-1],
+                    tensor == ObjectiveGraph.LabelsInput ? null : $"{NameOf(feature)}/tokens"
+                )
             );
             Fill(tensor, length is { } padded ? Pad(name, padded, padding) : name);
             return name;

@@ -4,6 +4,7 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Pretrained;
@@ -111,7 +112,10 @@ public static class PackagePlanner
                 $"{start.Version} is a configured network, whose outputs only a training run can change; remove this setting."
             );
 
-        if (!isImported && tuning.Inputs.Count > 0)
+        if (
+            !isImported
+            && tuning is { Inputs.Count: > 0, Outputs: not [{ Type: FeatureType.Reranking }] }
+        )
             reading.ReportKey(
                 "input_features",
                 $"{start.Version} keeps the inputs that it was trained with; remove this setting."

@@ -19,15 +19,18 @@ public static class PlanSignature
     {
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.Graph is { Served: { } served } graph)
-            return served with
-            {
-                Inputs =
-                [
-                    .. graph.Inputs.Where(input => !input.IsLossOnly).Select(input => input.Tensor),
-                ],
-                Outputs = graph.Objective?.Postprocessing?.Apply(served.Outputs) ?? served.Outputs,
-                RowByRow = graph.IsRowByRow,
-            };
+            return graph.Objective!.Describe(
+                served with
+                {
+                    Inputs =
+                    [
+                        .. graph
+                            .Inputs.Where(input => !input.IsLossOnly)
+                            .SelectMany(input => input.Served()),
+                    ],
+                    RowByRow = graph.IsRowByRow,
+                }
+            );
 
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature

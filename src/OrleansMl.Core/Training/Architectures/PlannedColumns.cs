@@ -25,8 +25,15 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     /// <summary>Whether the dataset has rows. A federated job only declares its columns.</summary>
     public bool HasRows => dataset.Rows > 0;
 
+    /// <summary>The column whose values keep rows in one split, if any.</summary>
+    public string? Group => dataset.Splits.Group;
+
     /// <summary>A column that was found before, or null.</summary>
     public PlannedColumn? Peek(string column) => _found.GetValueOrDefault(column);
+
+    /// <summary>Returns a column's kind, or null if the dataset lacks it.</summary>
+    public ColumnKind? KindOf(string column) =>
+        dataset.Schema.FirstOrDefault(each => each.Name == column)?.Kind;
 
     /// <summary>Finds a feature's column. Reports an error and returns null if it is missing or has an incompatible type.</summary>
     public PlannedColumn? Find(string column, FeatureType type, string path)

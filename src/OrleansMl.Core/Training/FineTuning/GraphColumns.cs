@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -27,14 +28,17 @@ internal static class GraphColumns
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used = config.Outputs is [{ Type: FeatureType.CausalLm } text]
-            ? ChoosePrompt(available, dataset, text)
-            : Choose(
+        var used = config.Outputs switch
+        {
+            [{ Type: FeatureType.CausalLm } text] => ChoosePrompt(available, dataset, text),
+            [{ Type: FeatureType.Reranking }] => ChoosePair(available, start.Signature),
+            _ => Choose(
                 available.FindAll(column =>
                     TypeOf(column) is not null && IsReadable(column, start.Signature)
                 ),
                 start.Signature
-            );
+            ),
+        };
 
         var names = new FeatureNames(config.Outputs.Select(output => output.Name)).Of([
             .. used.Select(column => column.Name),
@@ -81,6 +85,34 @@ internal static class GraphColumns
                 .Where(column => column.Kind is ColumnKind.Text)
                 .Take(1),
         ];
+
+    // A cross-encoder keeps its columns and their order. Otherwise, the names or the dataset's order say which text is the query.
+    private static List<DatasetColumn> ChoosePair(
+        List<DatasetColumn> available,
+        ModelSignature signature
+    )
+    {
+        var texts = available.FindAll(column => column.Kind is ColumnKind.Text);
+        IEnumerable<string>[] pairs =
+        [
+            signature.Inputs.Select(input => input.Column ?? input.Name),
+            [TextInput.Query, TextInput.Passage],
+        ];
+
+        return pairs
+                .Select(names =>
+                    names
+                        .SelectMany(name => texts.Where(column => Matches(name, column.Name)))
+                        .ToList()
+                )
+                .FirstOrDefault(named => named.Count == 2)
+            ??
+            [
+                .. texts.OrderBy(column =>
+                    !Matches(TextInput.Query, column.Name) && !Matches("question", column.Name)
+                ),
+            ];
+    }
 
     private static List<DatasetColumn> Choose(List<DatasetColumn> columns, ModelSignature signature)
     {

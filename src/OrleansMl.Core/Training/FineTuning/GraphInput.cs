@@ -29,6 +29,13 @@ public sealed record GraphInput(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLossOnly { get; init; }
 
+    /// <summary>The second text of a pair as callers see it; null if the input takes a single value.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TensorSignature? Pair { get; init; }
+
+    /// <summary>Returns the tensors that callers send.</summary>
+    public IReadOnlyList<TensorSignature> Served() => Pair is null ? [Tensor] : [Tensor, Pair];
+
     /// <summary>Returns whether it takes a task's tokens and labels in training.</summary>
     public bool IsEncoded() => Preprocessing?.Labels is not null;
 

@@ -27,7 +27,12 @@ internal static class GraphPlanner
             return null;
 
         List<string> notes = [];
-        var inputPlanner = new GraphInputPlanner(config, columns, start.Graph!, notes);
+        var inputPlanner = new GraphInputPlanner(
+            RerankingPlanner.WithoutPassage(config),
+            columns,
+            start.Graph!,
+            notes
+        );
         if (inputPlanner.Plan() is not { } inputs)
             return null;
 
@@ -146,6 +151,7 @@ internal static class GraphPlanner
                 $"{start.Version} cannot be trained, because it has no floating-point output."
             );
 
+        RerankingPlanner.Check(config, start, reading);
         if (config.HasKey("combiner"))
             reading.ReportKey(
                 "combiner",

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -16,6 +17,10 @@ public sealed record GraphPreprocessing(
 {
     /// <summary>The input for the tokens' labels, which a task adds for training; otherwise null.</summary>
     public TensorSignature? Labels { get; init; }
+
+    /// <summary>Whether the labels have their own length, instead of belonging to the tokens.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSeparateLabels { get; init; }
 
     /// <summary>Returns the inputs that exist, in this order.</summary>
     public IReadOnlyList<TensorSignature> Tensors() =>

@@ -102,8 +102,18 @@ internal static class PreprocessedInputs
             return;
 
         var kept = inputs
-            .Where(input => plan.Inputs.Any(bound => bound.Tensor.Name == input.Name))
-            .Select(input => plan.Objective?.Postprocessing?.Adapt(input) ?? input)
+            .SelectMany(input =>
+                plan.Inputs.Where(bound => bound.Fills(input.Tensors()[0]))
+                    .Select(bound =>
+                        input is TextInput text && bound.Pair is { } second
+                            ? text with
+                            {
+                                Name = bound.Tensor.Name,
+                                Pair = second.Name,
+                            }
+                            : plan.Objective?.Postprocessing?.Adapt(input) ?? input
+                    )
+            )
             .ToList();
         model.SetMetadata(
             ModelPreprocessing.MetadataKey,

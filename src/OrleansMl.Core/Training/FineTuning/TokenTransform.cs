@@ -37,9 +37,11 @@ public sealed record TokenTransform(int MaxTokens) : InputTransform
         for (var i = 0; i < example.Ids.Count; i++)
         {
             destination[i] = example.Ids[i];
-            destination[MaxTokens + i] = example.Labels[i];
             destination[(2 * MaxTokens) + i] = example.TypeIds[i];
         }
+
+        for (var i = 0; i < example.Labels.Count; i++)
+            destination[MaxTokens + i] = example.Labels[i];
     }
 
     /// <summary>Writes a text's token IDs. A missing text is encoded as the empty text.</summary>

@@ -90,6 +90,12 @@ public static class MetricNames
     /// <summary>Segmentation: the fraction of labeled pixels that are classified correctly, 0 to 1.</summary>
     public const string PixelAccuracy = "pixel_accuracy";
 
+    /// <summary>Text pairs: the normalized discounted cumulative gain of each query's first ten passages, 0 to 1.</summary>
+    public const string NdcgAt10 = "ndcg_at_10";
+
+    /// <summary>Text pairs: the mean reciprocal rank of each query's first relevant passage, which counts as 0 after the tenth; 0 to 1.</summary>
+    public const string MrrAt10 = "mrr_at_10";
+
     /// <summary>Fine-tuning: the drop in accuracy (r2 for regression) on the old rows relative to the base version. Lower is better.</summary>
     public const string Forgetting = "forgetting";
 
@@ -153,6 +159,8 @@ public static class MetricNames
             FeatureType.CausalLm => [Perplexity],
             FeatureType.TokenClassification => [EntityF1, EntityPrecision, EntityRecall],
             FeatureType.SemanticSegmentation => [MeanIou, PixelAccuracy],
+            FeatureType.Reranking => [NdcgAt10, MrrAt10, RocAuc],
+            FeatureType.TextEmbedding => [NdcgAt10, MrrAt10],
             _ => Number,
         };
 
@@ -168,6 +176,7 @@ public static class MetricNames
             FeatureType.Loss or FeatureType.CausalLm => Loss,
             FeatureType.TokenClassification => EntityF1,
             FeatureType.SemanticSegmentation => MeanIou,
+            FeatureType.Reranking or FeatureType.TextEmbedding => NdcgAt10,
             _ => Accuracy,
         };
 

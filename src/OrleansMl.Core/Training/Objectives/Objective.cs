@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -15,6 +16,8 @@ namespace OrleansMl.Core.Training.Objectives;
 [JsonDerivedType(typeof(CausalLanguageModeling), "causal_lm")]
 [JsonDerivedType(typeof(TokenClassification), "token_classification")]
 [JsonDerivedType(typeof(SemanticSegmentation), "semantic_segmentation")]
+[JsonDerivedType(typeof(Reranking), "reranking")]
+[JsonDerivedType(typeof(TextEmbedding), "text_embedding")]
 public abstract record Objective(string Tensor)
 {
     /// <summary>Whether a row's statistics depend on the other rows of its batch, which must then run whole.</summary>
@@ -36,13 +39,22 @@ public abstract record Objective(string Tensor)
             is FeatureType.Loss
                 or FeatureType.CausalLm
                 or FeatureType.TokenClassification
-                or FeatureType.SemanticSegmentation;
+                or FeatureType.SemanticSegmentation
+                or FeatureType.Reranking
+                or FeatureType.TextEmbedding;
 
     /// <summary>Returns whether a batch's loss is the mean of its parts' losses, weighted by their rows.</summary>
     public bool IsMeanOverRows() => !IsBatchLevel && !WeightsRows;
 
     /// <summary>Returns the same objective for the trained graph, in which a new head is an ordinary layer.</summary>
     internal virtual Objective AfterTraining() => this;
+
+    /// <summary>Returns the signature that callers see, given the one with the graph's outputs.</summary>
+    internal virtual ModelSignature Describe(ModelSignature graph) =>
+        graph with
+        {
+            Outputs = Postprocessing?.Apply(graph.Outputs) ?? graph.Outputs,
+        };
 
     /// <summary>Adds the nodes that compute the statistics, and returns their FP32 tensor of rows × <see cref="Width"/>.</summary>
     internal abstract Symbol WriteStatistics(ObjectiveGraph graph);
@@ -59,4 +71,7 @@ public abstract record Objective(string Tensor)
 
     /// <summary>Computes the metrics other than the loss.</summary>
     internal virtual Dictionary<string, double> ComputeMetrics(ReadOnlySpan<double> sums) => [];
+
+    /// <summary>Creates the metrics that compare rows with each other, which sums cannot express; null if there are none.</summary>
+    internal virtual IRankingMetrics? CreateRanking() => null;
 }

@@ -34,9 +34,16 @@ internal sealed class ObjectiveGraph
                 tokens.Labels.Name,
                 (int)DataType.Int64
             );
+            if (tokens.HasSeparateLabels && tokens.HasVariableLength())
+                labels.Type.TensorType.Shape.Dim[1].DimParam = LabelsInput;
+
             _graph.Input.Add(labels);
+            Tokens = tokens;
         }
     }
+
+    /// <summary>The inputs for the encoded tokens; null if the task has none.</summary>
+    public GraphPreprocessing? Tokens { get; }
 
     /// <summary>The labels of the encoded tokens, rows × tokens.</summary>
     public Symbol Labels => new(_writer, LabelsInput, DataType.Int64);
@@ -82,6 +89,25 @@ internal sealed class ObjectiveGraph
     /// <summary>Returns one of the graph's tensors as FP32.</summary>
     public Symbol Floats(string tensor) =>
         new Symbol(_writer, tensor, DataType.Undefined).Cast(DataType.Float);
+
+    /// <summary>Returns one of the graph's tensors as INT64.</summary>
+    public Symbol Integers(string tensor) =>
+        new Symbol(_writer, tensor, DataType.Undefined).Cast(DataType.Int64);
+
+    /// <summary>Returns whether a node computes a tensor.</summary>
+    public bool Computes(string tensor) => _graph.Node.Any(node => node.Output.Contains(tensor));
+
+    /// <summary>Computes a tensor again from other values of the graph's inputs, with the same weights. Returns it as FP32.</summary>
+    public Symbol Repeat(string tensor, IEnumerable<(string Input, Symbol Value)> inputs)
+    {
+        var names = inputs.ToDictionary(
+            each => each.Input,
+            each =>
+                each.Value.Cast(_graph.Input.First(input => input.Name == each.Input).Type()).Name,
+            StringComparer.Ordinal
+        );
+        return Floats(_graph.Repeat(tensor, names, "task/repeated/"));
+    }
 
     /// <summary>Returns an FP32 constant.</summary>
     public Symbol Constant(IReadOnlyList<long> shape, params ReadOnlySpan<float> values) =>

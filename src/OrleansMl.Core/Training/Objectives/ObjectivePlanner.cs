@@ -34,6 +34,8 @@ internal static class ObjectivePlanner
             FeatureType.CausalLm => CausalLanguageModeling.Plan(request),
             FeatureType.TokenClassification => TokenClassificationPlanner.Plan(request),
             FeatureType.SemanticSegmentation => SegmentationPlanner.Plan(request),
+            FeatureType.Reranking => RerankingPlanner.Plan(config, request),
+            FeatureType.TextEmbedding => TextEmbeddingPlanner.Plan(config, request),
             _ => OwnLoss.Plan(request),
         };
         if (planned is null)
@@ -122,7 +124,11 @@ internal static class ObjectivePlanner
         if (
             request
                 .Graph.Signature.Outputs.Select(output => output.Name)
-                .Except([objective.Postprocessing?.Name ?? objective.Tensor, .. tensors])
+                .Except([
+                    objective.Tensor,
+                    .. tensors,
+                    .. objective.Describe(served).Outputs.Select(output => output.Name),
+                ])
                 .ToList()
             is [_, ..] dropped
         )
@@ -138,7 +144,7 @@ internal static class ObjectivePlanner
     )
     {
         var reading = request.Columns.Reading;
-        if (config.Privacy is not null && objective.IsBatchLevel)
+        if (config.Privacy is not null && objective is OwnLoss { IsBatchLevel: true })
             reading.ReportKey(
                 "privacy",
                 $"the loss '{objective.Tensor}' is a scalar for the whole batch, but DP-SGD clips each row's own gradient. Deploy a model that returns one loss per row, as with reduction='none'."

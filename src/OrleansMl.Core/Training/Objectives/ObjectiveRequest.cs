@@ -54,6 +54,8 @@ internal sealed record ObjectiveRequest(
                     Name = ObjectiveGraph.LabelsInput,
                     Datatype = "INT64",
                 },
+                HasSeparateLabels =
+                    encoding.Type is TokenEncoding.RerankingType or TokenEncoding.TextEmbeddingType,
             },
         };
     }

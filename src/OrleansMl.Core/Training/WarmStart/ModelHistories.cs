@@ -19,6 +19,7 @@ public static class ModelHistories
         MetricNames.Perplexity,
         MetricNames.EntityF1,
         MetricNames.MeanIou,
+        MetricNames.NdcgAt10,
     ];
 
     /// <param name="versions">Newest first.</param>

@@ -33,7 +33,10 @@ internal sealed class SpanDecoder(SpanOutput output, TextFeed feed, bool roundsU
         {
             InferenceTensor[] tokens =
             [
-                .. feed.Pad(Array.ConvertAll(bucket, i => windows[i].Ids), roundsUp),
+                .. feed.Pad(
+                    Array.ConvertAll(bucket, i => (windows[i].Ids, Array.Empty<int>())),
+                    roundsUp
+                ),
             ];
             var logits = run(tokens);
             if (!logits.Shape.SequenceEqual([.. tokens[0].Shape, output.Tags.Count]))

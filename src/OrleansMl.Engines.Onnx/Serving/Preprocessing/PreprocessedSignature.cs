@@ -28,15 +28,15 @@ internal static class PreprocessedSignature
         foreach (var step in preprocessing.Inputs)
         {
             var filled = step.Tensors().Select(name => Find(inputs, step, name)).ToList();
-            inputs[inputs.IndexOf(filled[0])] = Column(
-                step.Name,
-                TensorDatatypes.Bytes,
-                filled[0]
-            ) with
+            var position = inputs.IndexOf(filled[0]);
+            inputs[position] = Column(step.Name, TensorDatatypes.Bytes, filled[0]) with
             {
                 Kind = step is ImageInput ? ColumnKind.ImageFile : ColumnKind.Text,
                 Preprocessed = true,
             };
+            if (step is TextInput { Pair: { } second })
+                inputs.Insert(position + 1, inputs[position] with { Name = second });
+
             inputs.RemoveAll(filled.Contains);
         }
 

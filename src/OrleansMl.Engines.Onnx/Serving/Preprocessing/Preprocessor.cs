@@ -47,7 +47,11 @@ internal sealed class Preprocessor
         [
             .. preprocessing.Inputs.OfType<TextInput>().Select(input => new TextFeed(input, graph)),
         ];
-        _preprocessed = [.. preprocessing.Inputs.Select(input => input.Name)];
+        _preprocessed =
+        [
+            .. preprocessing.Inputs.Select(input => input.Name),
+            .. preprocessing.Inputs.Select(input => (input as TextInput)?.Pair).OfType<string>(),
+        ];
         _graphOutputs = session.OutputNames;
         _maxOutputBytes = maxOutputBytes;
 
@@ -158,14 +162,14 @@ internal sealed class Preprocessor
     {
         var rows = (int)inputs[0].Shape[0];
         var given = inputs.ToDictionary(input => input.Name, StringComparer.Ordinal);
-        var tokens = Array.ConvertAll(_texts, text => text.Encode(given[text.Name]));
+        var tokens = Array.ConvertAll(_texts, text => text.Encode(given));
         var files = Array.ConvertAll(_images, image => TensorValues.Elements(given[image.Name]));
         int[] lengths =
         [
             .. Enumerable
                 .Range(0, rows)
                 .Select(row =>
-                    _texts.Index().Sum(text => text.Item.LengthOf(tokens[text.Index][row]))
+                    _texts.Index().Sum(text => text.Item.LengthOf(tokens[text.Index][row].Ids))
                 ),
         ];
 
@@ -266,14 +270,14 @@ internal sealed class Preprocessor
         return (int)inputs[0].Shape[0];
     }
 
-    private static InferenceTensor CountTokens(int[][] texts) =>
+    private static InferenceTensor CountTokens((int[] Ids, int[] TypeIds)[] texts) =>
         new()
         {
             Name = Encoders.TokenCount,
             Datatype = "INT64",
             Shape = [texts.Length, 1],
             Data = MemoryMarshal
-                .AsBytes(Array.ConvertAll(texts, text => text.LongLength).AsSpan())
+                .AsBytes(Array.ConvertAll(texts, text => text.Ids.LongLength).AsSpan())
                 .ToArray(),
         };
 }

@@ -35,17 +35,33 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
     /// <summary>Returns the number of positions that a text occupies on its own.</summary>
     public int LengthOf(int[] ids) => Math.Max(Math.Max(1, _fixedLength), ids.Length);
 
-    public int[][] Encode(InferenceTensor texts) =>
-        [.. Read(texts).Select(text => _tokenizer.Encode(text, MaxTokens))];
+    /// <summary>Returns each row's token IDs, and their types if it is a pair.</summary>
+    public (int[] Ids, int[] TypeIds)[] Encode(
+        IReadOnlyDictionary<string, InferenceTensor> request
+    ) =>
+        input.Pair is { } pair
+            ?
+            [
+                .. Read(request[Name])
+                    .Zip(
+                        Read(request[pair]),
+                        (first, second) => _tokenizer.EncodePair(first, second, MaxTokens)
+                    ),
+            ]
+            :
+            [
+                .. Read(request[Name])
+                    .Select(text => (_tokenizer.Encode(text, MaxTokens), Array.Empty<int>())),
+            ];
 
     /// <summary>Divides each text into windows, instead of truncating it.</summary>
     public TextWindows[] Split(InferenceTensor texts) =>
         [.. Read(texts).Select(text => new TextWindows(text, _tokenizer, MaxTokens))];
 
     /// <summary>Pads the texts to the longest one, or with <paramref name="roundsUp"/> to one of the <see cref="PaddedSizes"/>.</summary>
-    public IEnumerable<InferenceTensor> Pad(int[][] texts, bool roundsUp)
+    public IEnumerable<InferenceTensor> Pad((int[] Ids, int[] TypeIds)[] texts, bool roundsUp)
     {
-        var length = texts.Max(LengthOf);
+        var length = texts.Max(text => LengthOf(text.Ids));
         if (roundsUp && _fixedLength < 0)
             length = PaddedSizes.RoundUp(
                 Math.Max(length, MinPaddedLength),
@@ -53,21 +69,23 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
             );
 
         var (ids, mask) = (new int[texts.Length * length], new int[texts.Length * length]);
+        var types = new int[ids.Length];
         Array.Fill(ids, _tokenizer.PadId);
         foreach (var (row, text) in texts.Index())
         {
-            text.CopyTo(ids, row * length);
-            Array.Fill(mask, 1, row * length, text.Length);
+            text.Ids.CopyTo(ids, row * length);
+            text.TypeIds.CopyTo(types, row * length);
+            Array.Fill(mask, 1, row * length, text.Ids.Length);
         }
 
         yield return ToTensor(input.Ids, ids, length);
         if (input.Mask is not null)
             yield return ToTensor(input.Mask, mask, length);
         if (input.TypeIds is not null)
-            yield return ToTensor(input.TypeIds, new int[ids.Length], length);
+            yield return ToTensor(input.TypeIds, types, length);
     }
 
-    private IEnumerable<string> Read(InferenceTensor texts) =>
+    private static IEnumerable<string> Read(InferenceTensor texts) =>
         TensorValues
             .Elements(texts)
             .Select(
@@ -75,7 +93,7 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
                     Utf8.IsValid(text.Span)
                         ? Encoding.UTF8.GetString(text.Span)
                         : throw new InvalidInputException(
-                            $"row {row + 1} of the input '{Name}' is not UTF-8 text."
+                            $"row {row + 1} of the input '{texts.Name}' is not UTF-8 text."
                         )
             );
 

@@ -14,7 +14,7 @@ from .._bodies import plain_time
 from .._transport import Json
 from ..errors import InvalidInputError
 from ._images import resize_image, resize_mask
-from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError
+from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError, for_prediction
 from ._text import TextTokenizer
 from ._training import Array, Tensors
 
@@ -59,7 +59,7 @@ class ExampleEncoder:
         for column in self._inputs + (self._targets if with_targets else []):
             if column.get("lossOnly") and not with_targets:
                 continue
-            encoding = column.get("encoding") if with_targets else None
+            encoding = column.get("encoding") if with_targets else for_prediction(column.get("encoding"))
             for name in encoding["columns"] if encoding else [column["name"]]:
                 if name not in example:
                     raise InvalidInputError(
@@ -68,7 +68,7 @@ class ExampleEncoder:
                     )
 
             try:
-                tensors |= self._encode_task(column, example) if encoding else self._encode(column, example)
+                tensors |= self._encode_task(column, encoding, example) if encoding else self._encode(column, example)
             except InvalidInputError as error:
                 name = error.column if isinstance(error, InvalidColumnError) else column["name"]
                 received = _describe(example[name])
@@ -134,8 +134,7 @@ class ExampleEncoder:
         ids = np.array(self._tokenizers[column["ids"]].encode(text).ids, dtype)
         return _named(column, ids=ids, mask=np.ones_like(ids), typeIds=np.zeros_like(ids))
 
-    def _encode_task(self, column: Json, example: Mapping[str, Any]) -> Tensors:
-        encoding = column["encoding"]
+    def _encode_task(self, column: Json, encoding: Json, example: Mapping[str, Any]) -> Tensors:
         values = [None if _is_missing(example[name]) else example[name] for name in encoding["columns"]]
         encoded = TASK_ENCODERS[encoding["type"]](encoding, self._tokenizers[column["ids"]], values)
         ids, labels, types = (np.array(tokens, column["datatype"].lower()) for tokens in encoded)

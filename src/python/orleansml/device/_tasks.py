@@ -1,7 +1,10 @@
 """Converts an example's raw columns to a task's tokens and labels, as the manifest's `encoding` describes."""
 
+import numbers
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
+
+import numpy as np
 
 from .._transport import Json
 from ..errors import InvalidInputError
@@ -9,10 +12,11 @@ from ._spans import label_tokens
 from ._text import TextTokenizer
 
 IGNORED_LABEL = -100
+_RELEVANCE_SCALE = 1_000_000
 
 
 class EncodedTokens(NamedTuple):
-    """One example, without padding. All lists have the same length."""
+    """One example, without padding. The labels of a pair of texts have their own length."""
 
     ids: list[int]
     labels: list[int]
@@ -32,10 +36,7 @@ TaskEncoder = Callable[[Json, TextTokenizer, Sequence[Any]], EncodedTokens]
 
 
 def _causal_lm(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
-    texts = ["" if prompt is None else prompt for prompt in values[:-1]] + [values[-1]]
-    for column, text in zip(encoding["columns"], texts, strict=True):
-        if not isinstance(text, str):
-            raise InvalidColumnError(column, "a text")
+    texts = _texts(encoding, ["" if prompt is None else prompt for prompt in values[:-1]] + [values[-1]])
 
     # The prompt is tokenized on its own, because that is how the model sees it when it generates.
     *prompts, completion = (tokenizer.encode(text, special_tokens=False).ids for text in texts)
@@ -61,4 +62,36 @@ def _token_classification(encoding: Json, tokenizer: TextTokenizer, values: Sequ
     return EncodedTokens(ids, [labels.get(token, IGNORED_LABEL) for token in range(len(ids))], [0] * len(ids))
 
 
-TASK_ENCODERS: dict[str, TaskEncoder] = {"causal_lm": _causal_lm, "token_classification": _token_classification}
+def _reranking(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
+    query, passage = _texts(encoding, ["" if text is None else text for text in values[:2]])
+    for relevance in values[2:]:
+        if not isinstance(relevance, numbers.Real | np.bool_) or not 0 <= float(relevance) <= 1:
+            raise InvalidColumnError(encoding["columns"][2], "true, false or a number from 0 to 1")
+
+    pair = tokenizer.encode(query, passage)
+    return EncodedTokens(pair.ids, [round(float(value) * _RELEVANCE_SCALE) for value in values[2:]], pair.type_ids)
+
+
+def _text_embedding(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
+    anchor, positive = (tokenizer.encode(text).ids for text in _texts(encoding, values))
+    return EncodedTokens(anchor, positive, [0] * len(anchor))
+
+
+def _texts(encoding: Json, values: Sequence[Any]) -> Sequence[str]:
+    for column, value in zip(encoding["columns"], values, strict=False):
+        if not isinstance(value, str):
+            raise InvalidColumnError(column, "a text")
+    return values
+
+
+TASK_ENCODERS: dict[str, TaskEncoder] = {
+    "causal_lm": _causal_lm,
+    "token_classification": _token_classification,
+    "reranking": _reranking,
+    "text_embedding": _text_embedding,
+}
+
+
+def for_prediction(encoding: Json | None) -> Json | None:
+    """Returns the encoding that the inference graph takes, or None if it takes a plain text."""
+    return encoding | {"columns": encoding["columns"][:2]} if encoding and encoding["type"] == "reranking" else None

@@ -32,11 +32,11 @@ class TextTokenizer:
         position = ids.index(_NOT_A_TOKEN)
         return ids[:position], ids[position + 1 :]
 
-    def encode(self, text: str, *, special_tokens: bool = True) -> Any:
+    def encode(self, text: str, pair: str | None = None, *, special_tokens: bool = True) -> Any:
         """Returns a `tokenizers.Encoding` of at most `max_tokens` tokens."""
-        text = (self._column.get("prompt") or "") + text
-        text = text.strip() if self._column.get("strip") else text
-        encoded = self._tokenizer.encode(text, add_special_tokens=special_tokens)
+        texts = [(self._column.get("prompt") or "") + text, *([] if pair is None else [pair])]
+        texts = [each.strip() for each in texts] if self._column.get("strip") else texts
+        encoded = self._tokenizer.encode(*texts, add_special_tokens=special_tokens)
         if encoded.overflowing:
             self.warn_of_truncation()
         return encoded

@@ -9,7 +9,7 @@ import { resizeMask } from "./masks.js";
 import type { Provider } from "./provider.js";
 import { RowCache } from "./row-cache.js";
 import { type SessionOptions, Sessions } from "./sessions.js";
-import { type Cell, IGNORED_LABEL, readText, TASK_ENCODERS } from "./tasks.js";
+import { type Cell, IGNORED_LABEL, predictionColumns, readText, TASK_ENCODERS } from "./tasks.js";
 import { createTensor, rowOf, stack, type Tensors, tensorOf } from "./tensors.js";
 
 type ColumnReader = (cellOf: (column: string) => Cell, withTargets: boolean) => Tensors;
@@ -104,10 +104,8 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
     const encodeTask = encoding && TASK_ENCODERS.get(encoding.type);
 
     return (cellOf, withTargets) => {
-        const task =
-            withTargets && encodeTask
-                ? encodeTask(input, encoding, tokenizer, encoding.columns.map(cellOf))
-                : undefined;
+        const columns = encoding && (withTargets ? encoding.columns : predictionColumns(encoding));
+        const task = columns && encodeTask?.(input, encoding, tokenizer, columns.map(cellOf));
         const ids = task?.ids ?? tokenizer.encode(readText(input, cellOf(input.name), input.optional), input.maxTokens);
         // Without a mask, padding would change the result, except for the loss of a causal model.
         const isPadded = input.mask || task;
@@ -122,7 +120,7 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
         add(input.ids, ids, input.padId);
         add(input.mask, new Array(ids.length).fill(1), 0);
         add(input.typeIds, task?.typeIds ?? new Array(ids.length).fill(0), 0);
-        if (task) add(input.labels, task.labels, IGNORED_LABEL);
+        if (task && withTargets) add(input.labels, task.labels, IGNORED_LABEL);
         return row;
     };
 }

@@ -6,8 +6,9 @@ import type { Reject, Value } from "./examples.js";
 import { findWords, labelWords, readSpans } from "./spans.js";
 
 export const IGNORED_LABEL = -100;
+const RELEVANCE_SCALE = 1_000_000;
 
-/** One example, without padding. All arrays have the same length. */
+/** One example, without padding. The labels of a pair of texts have their own length. */
 export interface EncodedTokens {
     ids: number[];
     labels: number[];
@@ -26,7 +27,14 @@ type TaskEncoder = (input: TextInput, encoding: TokenEncoding, tokenizer: Tokeni
 export const TASK_ENCODERS = new Map<string, TaskEncoder>([
     ["causal_lm", encodeCausalLm],
     ["token_classification", encodeSpans],
+    ["reranking", encodeReranking],
+    ["text_embedding", encodeTextEmbedding],
 ]);
+
+/** Returns the columns that are encoded for the inference graph; undefined if it takes a plain text. */
+export function predictionColumns({ type, columns }: TokenEncoding): string[] | undefined {
+    return type === "reranking" ? columns.slice(0, 2) : undefined;
+}
 
 /** Returns the text that the tokenizer reads. */
 export function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
@@ -63,6 +71,23 @@ function encodeSpans(
         labels: ids.map((_, i) => tagged.get(i - prefix.length) ?? IGNORED_LABEL),
         typeIds: ids.map(() => 0),
     };
+}
+
+function encodeReranking(input: TextInput, _: TokenEncoding, tokenizer: Tokenizer, cells: Cell[]): EncodedTokens {
+    const [query, passage, ...relevances] = cells;
+    const labels = relevances.map(({ value, reject }) =>
+        typeof value === "boolean" ||
+        ((typeof value === "number" || typeof value === "bigint") && value >= 0 && value <= 1)
+            ? Math.round(Number(value) * RELEVANCE_SCALE)
+            : reject("true, false or a number from 0 to 1", describe(value)),
+    );
+    const [first, second] = [readText(input, query, true), readText({ ...input, prompt: "" }, passage, true)];
+    return { ...tokenizer.encodePair(first, second, input.maxTokens), labels };
+}
+
+function encodeTextEmbedding(input: TextInput, _: TokenEncoding, tokenizer: Tokenizer, cells: Cell[]): EncodedTokens {
+    const [ids, labels] = cells.map((cell) => tokenizer.encode(readText(input, cell), input.maxTokens));
+    return { ids, labels, typeIds: ids.map(() => 0) };
 }
 
 function encodeCausalLm(

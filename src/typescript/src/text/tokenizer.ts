@@ -9,6 +9,9 @@ const MAX_CHARACTERS = 1 << 18;
 /** Splits a text into the IDs of added tokens and the text between them. */
 type AddedTokenSplitter = (text: string) => (string | number)[];
 
+/** A special token's ID or one of a pair's two texts, and the type of its tokens. */
+type PairPiece = [content: number | "A" | "B", type: number];
+
 /**
  * Converts text to token IDs as Hugging Face's Python `tokenizers` does. The subword models are those of
  * @huggingface/tokenizers. Its normalizers and pre-tokenizers give other IDs for much non-English text.
@@ -19,6 +22,7 @@ export class Tokenizer {
     private readonly splitNormalized: AddedTokenSplitter;
     private readonly splitWords: Splitter;
     private readonly encodeWord: (word: string) => number[];
+    private readonly postProcessors: Config[];
     /** The special tokens before and after every text. */
     readonly prefix: number[] = [];
     readonly suffix: number[] = [];
@@ -37,7 +41,8 @@ export class Tokenizer {
         this.splitWords = createSplitter(file.pre_tokenizer);
         this.encodeWord = createSubwordModel(file.model);
 
-        for (const [prefix, suffix] of stepsOf(file.post_processor, "processors").map(specialTokens)) {
+        this.postProcessors = stepsOf(file.post_processor, "processors");
+        for (const [prefix, suffix] of this.postProcessors.map(specialTokens)) {
             this.prefix.unshift(...prefix);
             this.suffix.push(...suffix);
         }
@@ -59,6 +64,19 @@ export class Tokenizer {
             ids.push(id);
         }
         return ids;
+    }
+
+    /** Joins two texts. Each gets half the room, and what the other leaves; an odd token goes to the longer. */
+    encodePair(first: string, second: string, maxTokens: number): { ids: number[]; typeIds: number[] } {
+        const template = pairTemplate(this.postProcessors.find((step) => step.type !== "ByteLevel"));
+        const room = maxTokens - (template.length - 2);
+        const texts = { A: this.encodePlain(first, Infinity), B: this.encodePlain(second, Infinity) };
+        const [shorter, longer] = texts.A.length > texts.B.length ? [texts.B, texts.A] : [texts.A, texts.B];
+        shorter.splice(Math.floor(room / 2));
+        longer.splice(room - shorter.length);
+
+        const parts = template.map(([content]) => (typeof content === "number" ? [content] : texts[content]));
+        return { ids: parts.flat(), typeIds: parts.flatMap((ids, i) => ids.map(() => template[i][1])) };
     }
 
     private *tokens(text: string): Generator<number> {
@@ -98,6 +116,21 @@ function addedTokenSplitter(tokens: Config[], normalize: Normalizer): AddedToken
         }
         return [...segments, text.slice(covered)].filter((segment) => segment !== "");
     };
+}
+
+function pairTemplate(step: Config | undefined): PairPiece[] {
+    const typed = (type: number, ...contents: PairPiece[0][]) => contents.map((content): PairPiece => [content, type]);
+    if (!step) return [...typed(0, "A"), ...typed(1, "B")];
+    if (step.type === "TemplateProcessing") {
+        return (step.pair as Config[]).flatMap(({ Sequence: text, SpecialToken: token }) =>
+            text ? typed(text.type_id, text.id) : typed(token.type_id, ...step.special_tokens[token.id].ids),
+        );
+    }
+
+    const [start, end] = [step.cls[1], step.sep[1]];
+    return step.type === "BertProcessing"
+        ? [...typed(0, start, "A", end), ...typed(1, "B", end)]
+        : typed(0, start, "A", end, end, "B", end);
 }
 
 function specialTokens(step: Config): [number[], number[]] {

@@ -46,4 +46,10 @@ public enum FeatureType
 
     /// <summary>The class of each pixel of an image. Outputs only.</summary>
     SemanticSegmentation,
+
+    /// <summary>The relevance of a passage to a query, which a cross-encoder predicts. Outputs only.</summary>
+    Reranking,
+
+    /// <summary>The text whose embedding should be closest to the input's. Outputs only.</summary>
+    TextEmbedding,
 }

@@ -10,7 +10,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The type of the target, or the task.</summary>
     [Key(
-        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, and 'semantic_segmentation' a column of masks."
+        "The type of the target. For self-supervised learning on images, use the type 'representation'. 'loss' minimizes the imported graph's output of this name, 'causal_lm' trains a language model on a text column, 'token_classification' learns a column of spans, 'semantic_segmentation' a column of masks, 'reranking' the relevance of a second text to a first, and 'text_embedding' a column of matching texts."
     )]
     [Words(
         "category",
@@ -23,7 +23,9 @@ public sealed record OutputFeatureConfig
         "loss",
         "causal_lm",
         "token_classification",
-        "semantic_segmentation"
+        "semantic_segmentation",
+        "reranking",
+        "text_embedding"
     )]
     public required FeatureType Type { get; init; }
 
