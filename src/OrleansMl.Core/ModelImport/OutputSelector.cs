@@ -42,9 +42,9 @@ internal sealed class OutputSelector(GraphWrapper graph, ModelConfiguration file
         var usable = results.Where(result =>
             result
                 is {
-                    Datatype: "FP16" or "FP32" or "FP64",
-                    Shape: [1, _] or [1, _, _] or [1, _, _, _]
-                }
+                        Datatype: "FP16" or "FP32" or "FP64",
+                        Shape: [1, _] or [1, _, _] or [1, _, _, _]
+                    }
                     // A deployed model's only logit has no axis of its own.
                     or { Name: "logits", Datatype: "FP16" or "FP32" or "FP64", Shape: [1] }
         );

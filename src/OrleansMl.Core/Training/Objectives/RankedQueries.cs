@@ -20,7 +20,11 @@ internal sealed class RankedQueries
     public void Add(IReadOnlyList<(float Score, float Relevance)> passages)
     {
         var best = GainOf(
-            passages.Select(passage => passage.Relevance).Where(relevance => relevance > 0).OrderDescending().Take(Depth)
+            passages
+                .Select(passage => passage.Relevance)
+                .Where(relevance => relevance > 0)
+                .OrderDescending()
+                .Take(Depth)
         );
         if (best == 0)
             return;

@@ -30,7 +30,10 @@ internal static class RerankingPlanner
         }
 
         if (config.Privacy is not null)
-            reading.ReportKey("privacy", "differentially private training does not support tokenized text; remove this setting.");
+            reading.ReportKey(
+                "privacy",
+                "differentially private training does not support tokenized text; remove this setting."
+            );
         if (steps is not [TextInput { Mask: not null }])
             reading.ReportKey(
                 "start_from",
@@ -178,8 +181,7 @@ internal static class RerankingPlanner
             request.Graph.Source.Index,
             request.Output.Name
         );
-        var earlier =
-            (request.Start.Plan.Graph?.Objective as Reranking)?.Name;
+        var earlier = (request.Start.Plan.Graph?.Objective as Reranking)?.Name;
         if (
             name != earlier
             && (index.Names.Contains(name) || config.Inputs.Any(input => input.Name == name))
