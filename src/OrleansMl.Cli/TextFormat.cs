@@ -57,8 +57,8 @@ internal static class TextFormat
     private static int Rank(string metric) =>
         metric switch
         {
-            "accuracy" or "mean_iou" => 0,
-            "roc_auc" or "pixel_accuracy" => 1,
+            "accuracy" or "mean_iou" or "ndcg_at_10" => 0,
+            "roc_auc" or "pixel_accuracy" or "mrr_at_10" => 1,
             "pr_auc" => 2,
             "log_loss" => 3,
             "rmse" => 4,

@@ -34,7 +34,17 @@ internal sealed class RunProgressSummary
             if (_step.TryGetValue(metric, out var value))
                 parts.Add($"{metric} {value:0.000}");
         }
-        foreach (var metric in new[] { "accuracy", "roc_auc", "rmse", "matched", "mean_iou" })
+        foreach (
+            var metric in new[]
+            {
+                "accuracy",
+                "ndcg_at_10",
+                "roc_auc",
+                "rmse",
+                "matched",
+                "mean_iou",
+            }
+        )
         {
             if (_validation.TryGetValue(metric, out var value))
                 parts.Add($"validation {metric} {value:0.000}");
