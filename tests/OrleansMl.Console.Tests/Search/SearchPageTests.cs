@@ -23,7 +23,7 @@ public sealed class SearchPageTests(ConsoleWorld world, Browser browser)
         await Expect(tab.Page.Locator(".bar .pill").First)
             .ToHaveTextAsync("succeeded", new() { Timeout = 90_000 });
         await Expect(tab.Page.Locator("section[aria-labelledby=final-scores]"))
-            .ToContainTextAsync("roc_auc");
+            .ToContainTextAsync("ROC AUC");
         await Expect(tab.Page.Locator("section[aria-labelledby=leaderboard]"))
             .ToContainTextAsync("constant baseline");
         await Expect(tab.Page.GetByRole(AriaRole.Figure)).Not.ToHaveCountAsync(0);

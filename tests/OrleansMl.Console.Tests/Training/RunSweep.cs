@@ -113,7 +113,7 @@ public sealed class RunSweep(SweepSite site, Browser browser)
         await tab.Page.GetByRole(AriaRole.Radio, new() { Name = "AutoML" }).CheckAsync();
         await tab.Page.GetByLabel("Time budget").FillAsync("90s");
 
-        await Expect(tab.Page.GetByRole(AriaRole.Group, new() { Name = "YAML" }))
+        await Expect(tab.Page.GetByRole(AriaRole.Group, new() { Name = "equivalent command" }))
             .ToContainTextAsync("targets: [side] budget: 90s");
         await Expect(tab.Page.GetByRole(AriaRole.Button, new() { Name = "Start the search" }))
             .ToBeEnabledAsync();

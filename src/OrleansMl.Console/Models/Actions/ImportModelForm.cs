@@ -27,7 +27,7 @@ internal static class ImportModelForm
         new("name", "Model name")
         {
             IsRequired = true,
-            Hint = "An existing model gets a new version.",
+            Hint = "New, or to add a version to.",
         },
         Advanced("labels", "Class labels", "in index order, separated by commas"),
         Advanced("columns", "Input columns", "in training order, separated by commas"),
