@@ -259,6 +259,7 @@ public sealed class TorchTrainingEngine
             };
         var evaluations = trainer.Evaluate().WithKeys(KeyColumns.Of(plan, job.Dataset));
         var files = new ModelFiles(job.ScratchDirectory, plan.FileOf);
+        FreedMemory.Release(preflights.Sum(preflight => preflight.FileBytes));
         trainer.Write(files);
         placement.Spill?.Release();
         var outcome = new TrainingOutcome

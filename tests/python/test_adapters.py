@@ -31,8 +31,8 @@ def base(client, tokenizer):
 
 
 def fine_tune(client, model, start, **keys):
-    features = {"dataset": "peft-rows", "input_features": lm.INPUTS, "output_features": lm.OUTPUTS} | keys
-    return client.train(model=model, start_from=start, trainer=TRAINER, progress=False, **features).model
+    features = {"dataset": "peft-rows", "input_features": lm.INPUTS, "output_features": lm.OUTPUTS}
+    return client.train(features | {"trainer": TRAINER} | keys, model=model, start_from=start, progress=False).model
 
 
 def test_consecutive_runs_become_one_adapter_for_the_imported_model(silo, client, base, tokenizer, tmp_path):
@@ -48,6 +48,14 @@ def test_consecutive_runs_become_one_adapter_for_the_imported_model(silo, client
         assert (config["r"], config["task_type"], len(config["target_modules"])) == (rank, "CAUSAL_LM", 7)
         np.testing.assert_allclose(logits[-1], lm.served_logits(client, version), atol=1e-4)
         assert np.abs(logits[-1] - logits[-2]).max() > 0.01
+
+
+def test_bfloat16_weights_and_recomputed_activations_train_nearly_the_same_adapter(client, base):
+    lean = TRAINER | {"frozen_weights": "bf16", "gradient_checkpointing": True}
+    versions = [fine_tune(client, "peft-lean", "peft-base", lora=4, trainer=each) for each in (TRAINER, lean)]
+
+    expected, actual = (lm.served_logits(client, version) for version in versions)
+    assert 0 < np.abs(actual - expected).max() < 0.05 * np.abs(expected).max()
 
 
 def test_an_adapter_on_fully_trained_weights_must_name_them_as_its_base(client, base, tokenizer, tmp_path):

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
@@ -11,6 +12,8 @@ namespace OrleansMl.Core.Graphs;
 /// </summary>
 public sealed class OnnxModel
 {
+    private const int CopyBytes = 1 << 20;
+
     private readonly List<Func<Stream>> _files;
 
     private OnnxModel(ModelProto proto, List<Func<Stream>> files, IEnumerable<string> literals) =>
@@ -153,6 +156,28 @@ public sealed class OnnxModel
         tensor.DataType = (int)DataType.Float;
     }
 
+    /// <summary>Gives an FP32 tensor new elements. Those of a large tensor are computed whenever they are read, and not kept.</summary>
+    public void Replace(TensorProto tensor, Action<Span<float>> compute)
+    {
+        var length = LengthOf(tensor);
+        if (StoredData.Of(tensor) is null)
+        {
+            tensor.RawData = UnsafeByteOperations.UnsafeWrap(Compute());
+            tensor.FloatData.Clear();
+            return;
+        }
+
+        tensor.ExternalData[0] = new StoredData(0, length, Type: null, _files.Count).ToEntry();
+        _files.Add(() => new MemoryStream(Compute(), writable: false));
+
+        byte[] Compute()
+        {
+            var bytes = new byte[length];
+            compute(MemoryMarshal.Cast<byte, float>(bytes.AsSpan()));
+            return bytes;
+        }
+    }
+
     /// <summary>Returns the bytes of a numeric tensor's elements, after checking that the file has them.</summary>
     /// <exception cref="InvalidDataException">The data does not match the shape.</exception>
     public static int LengthOf(TensorProto tensor)
@@ -206,6 +231,28 @@ public sealed class OnnxModel
         file.Position = stored.Offset;
         file.ReadExactly(bytes);
         return bytes;
+    }
+
+    /// <summary>Writes the bytes of <see cref="ReadStored"/> through a small buffer.</summary>
+    internal void CopyStored(StoredData stored, Stream destination)
+    {
+        using var file = _files[stored.Source]();
+        file.Position = stored.Offset;
+        var buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
+        for (var left = stored.Length; left > 0; left -= CopyBytes)
+        {
+            var bytes = buffer.AsSpan(0, (int)Math.Min(left, CopyBytes));
+            file.ReadExactly(bytes);
+            destination.Write(stored.Type is { } type ? Widen(type, bytes) : bytes);
+        }
+        ArrayPool<byte>.Shared.Return(buffer);
+
+        static Span<byte> Widen(DataType type, ReadOnlySpan<byte> bytes)
+        {
+            var floats = new float[bytes.Length / type.Size()];
+            TensorProtos.ToFloats(type, bytes, floats);
+            return MemoryMarshal.AsBytes(floats.AsSpan());
+        }
     }
 
     private static OnnxModel Create(ModelProto proto, Func<Stream> open)

@@ -4,7 +4,7 @@ using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Core.Graphs;
 
-/// <summary>Writes an <see cref="OnnxModel"/> as one file, with only one large tensor in memory at a time.</summary>
+/// <summary>Writes an <see cref="OnnxModel"/> as one file, without loading its large tensors.</summary>
 public static class OnnxWriter
 {
     /// <summary>Writes the model. Its literals become <c>Constant</c> nodes again.</summary>
@@ -74,7 +74,7 @@ public static class OnnxWriter
         header.ExternalData.Clear();
         var data = new Piece(
             stored.Type is null ? stored.Length : OnnxModel.LengthOf(tensor),
-            stream => stream.Write(model.ReadStored(tensor, stored))
+            stream => model.CopyStored(stored, stream)
         );
         return Piece.Join(Piece.Of(header), data.In(TensorProto.RawDataFieldNumber));
     }

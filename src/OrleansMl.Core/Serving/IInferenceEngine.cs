@@ -22,4 +22,7 @@ public interface IInferenceEngine
     /// <summary>Loads a model like the other overload, and shares the weights that it has in common with loaded models.</summary>
     IInferenceSession Load(string path, ModelSignature signature, ModelPartFiles parts) =>
         Load(path, signature);
+
+    /// <summary>Loads a model that will run once, in as little memory as possible. It is not tried first.</summary>
+    IInferenceSession LoadForOneRun(string path, ModelSignature signature) => Load(path, signature);
 }

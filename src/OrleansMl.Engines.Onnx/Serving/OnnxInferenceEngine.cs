@@ -79,6 +79,26 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         }
     }
 
+    public IInferenceSession LoadForOneRun(string path, ModelSignature signature) =>
+        LoadingThread.Run(() =>
+            new OnnxInferenceSession(
+                Open(path, Path.GetFileName(path), out _, AvoidCopies),
+                signature,
+                _options.MaxOutputBytes
+            )
+        );
+
+    // Both would keep a second form of each matrix.
+    private static void AvoidCopies(SessionOptions options)
+    {
+        options.AddSessionConfigEntry("session.disable_prepacking", "1");
+        options.AddSessionConfigEntry(
+            "optimization.disable_specified_optimizers",
+            "ConstantFolding"
+        );
+        (options.EnableCpuMemArena, options.EnableMemoryPattern) = (false, false);
+    }
+
     private ModelSignature ReadSignatureHere(string path)
     {
         using var session = Open(path, Path.GetFileName(path), out var outline);

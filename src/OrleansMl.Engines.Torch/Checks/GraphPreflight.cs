@@ -12,8 +12,10 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
@@ -50,24 +52,56 @@ internal sealed class GraphPreflight(
     private string Version => encoded?.FindEncoder()!.Version ?? plan.Continuation!.Start.Version;
 
     /// <summary>The notes about the slot.</summary>
-    public IEnumerable<string> Notes =>
-        plan.Trainer.Precision is TrainingPrecision.Bf16 && !MixedPrecision.IsSupported(device)
-            ?
-            [
-                $"The device {job.Device} has no bfloat16 arithmetic, so the model was trained in FP32.",
-            ]
-            : [];
+    public IEnumerable<string> Notes
+    {
+        get
+        {
+            if (
+                plan.Trainer.Precision is TrainingPrecision.Bf16
+                && !MixedPrecision.IsSupported(device)
+            )
+                yield return $"The device {job.Device} has no bfloat16 arithmetic, so the model was trained in FP32.";
+            if (IsRounded)
+                yield return $"Training steps used {MatrixElements.Sum():N0} frozen weights in bfloat16. The scores and the version use the original weights.";
+            if (!plan.Trainer.GradientCheckpointing && GraphModel.Recomputes(plan.Trainer, device))
+                yield return "Gradient checkpointing was turned on, because steps in FP32 would otherwise keep an FP32 copy of each frozen weight.";
+        }
+    }
 
     /// <summary>The warning that padding changes the results, once <see cref="CheckRows"/> has found that.</summary>
     public string? PaddingWarning { get; private set; }
 
+    /// <summary>The bytes of the graph's weights in FP32, as ONNX Runtime holds them during the check.</summary>
+    public long FileBytes => sizeof(float) * Weights.Sum(weight => weight.Elements());
+
+    private IReadOnlyList<GraphParameter> Weights =>
+        field ??= _source.ParametersOf([.. Graph.Readouts().Select(readout => readout.Tensor)]);
+
+    private bool IsRounded => plan.Trainer.FrozenWeights is TrainingPrecision.Bf16;
+
+    private List<long> MatrixElements
+    {
+        get
+        {
+            var names = FrozenMatrices.Of(_source, Graph.Weights.Select(weight => weight.Name));
+            return
+            [
+                .. Weights
+                    .Where(weight => names.Contains(weight.Name))
+                    .Select(weight => weight.Elements()),
+            ];
+        }
+    }
+
+    // Evaluation reads one rounded matrix at a time in FP32.
     private long WeightBytes =>
-        sizeof(float)
-        * (
-            _source
-                .ParametersOf([.. Graph.Readouts().Select(readout => readout.Tensor)])
-                .Sum(parameter => parameter.Elements())
-            + (ExtraCopies * ParameterCount.Of(plan.Model))
+        FileBytes
+        + (sizeof(float) * ExtraCopies * ParameterCount.Of(plan.Model))
+        + (
+            IsRounded
+                ? (sizeof(float) * MatrixElements.DefaultIfEmpty().Max())
+                    - (sizeof(ushort) * MatrixElements.Sum())
+                : 0
         );
 
     /// <summary>Returns a check for each graph that a plan runs. The device is opened only if there is one.</summary>
@@ -93,6 +127,10 @@ internal sealed class GraphPreflight(
         if (WeightBytes > budget.AvailableBytes)
             throw new InvalidInputException(
                 $"Training {Version} needs about {ByteSize.Format(WeightBytes)} for its weights, gradients, optimizer state and checkpoints, which does not fit within {budget}. Train fewer parameters with 'lora' or start_from.rates, or raise the limit."
+            );
+        if (FileBytes > budget.AvailableBytes)
+            throw new InvalidInputException(
+                $"Checking {Version} before the first step needs about {ByteSize.Format(FileBytes)} for its weights in FP32, which does not fit within {budget}. Raise the limit."
             );
     }
 
@@ -120,11 +158,12 @@ internal sealed class GraphPreflight(
             };
 
         var interpreted = Interpret(tables);
+        FreedMemory.Release(FileBytes);
         var path = Path.Combine(job.ScratchDirectory, "reference.onnx");
         try
         {
             var (outputs, signature) = WriteReference(path);
-            using var session = reference.Load(path, signature);
+            using var session = reference.LoadForOneRun(path, signature);
             var served = session
                 .Run(
                     Graph.Inputs[0].IsEncoded() ? EncodedInputs(tables) : tables.RawInputs,
@@ -148,6 +187,7 @@ internal sealed class GraphPreflight(
         finally
         {
             File.Delete(path);
+            FreedMemory.Release(FileBytes);
         }
     }
 
@@ -203,7 +243,13 @@ internal sealed class GraphPreflight(
     /// <summary>Returns the values of each readout. The model is freed before the reference is loaded.</summary>
     private float[][] Interpret(TrainingTables tables)
     {
-        using var model = GraphModel.Create(Model, _source, plan.Trainer.Seed, device);
+        using var model = GraphModel.Create(
+            Model,
+            _source,
+            plan.Trainer.Seed,
+            device,
+            plan.Trainer
+        );
         using var assembler = new BatchAssembler(tables.RawSplit, Model);
         using var scope = torch.NewDisposeScope();
         var batch = assembler
@@ -264,7 +310,7 @@ internal sealed class GraphPreflight(
         var fitting = (budget.AvailableBytes - WeightBytes) / perRow;
         if (fitting < plan.Trainer.BatchSize)
             throw new InvalidInputException(
-                $"A batch of {plan.Trainer.BatchSize:N0} rows needs about {ByteSize.Format(perRow * plan.Trainer.BatchSize)} for its activations, beside {ByteSize.Format(WeightBytes)} for the weights. That does not fit within {budget}. {(fitting > 0 ? $"Set trainer.batch_size to {fitting:N0} or less" : "Freeze the first layers")}, or raise the limit."
+                $"A batch of {plan.Trainer.BatchSize:N0} rows needs about {ByteSize.Format(perRow * plan.Trainer.BatchSize)} for its activations, beside {ByteSize.Format(WeightBytes)} for the weights. That does not fit within {budget}. {(fitting > 0 ? $"Set trainer.batch_size to {fitting:N0} or less" : "Freeze the first layers")}{(GraphModel.Recomputes(plan.Trainer, device) ? "" : ", set trainer.gradient_checkpointing")}, or raise the limit."
             );
     }
 

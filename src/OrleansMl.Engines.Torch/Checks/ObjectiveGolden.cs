@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
@@ -57,7 +58,14 @@ internal static class ObjectiveGolden
                 array => array.Name,
                 array => torch.tensor(array.Values.ToArray(), [.. array.Shape])
             ),
-            torch.CPU
+            torch.CPU,
+            memory: new()
+            {
+                Streamed = FrozenMatrices.Of(
+                    trained.Graph!,
+                    trained.Parameters.Select(array => array.Name)
+                ),
+            }
         );
         var results = compiled.Run(GraphFeed.Of(plan, features), training: false);
 

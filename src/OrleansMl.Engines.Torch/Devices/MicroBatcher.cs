@@ -100,6 +100,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
         while (true)
         {
             using var scope = torch.NewDisposeScope();
+            using var recomputation = network.Recomputation.Open();
             var parts = Split(batch, TrainingLimit ?? long.MaxValue);
             try
             {
@@ -123,7 +124,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
         {
             var outputs = network.Heads(combined, training: true);
             var (loss, cost) = objective(outputs);
-            cost.backward();
+            Differentiate(network, cost);
             return (loss, outputs);
         }
 
@@ -144,7 +145,10 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
                 using var partScope = torch.NewDisposeScope();
                 var output = Trunk(parts[i], i);
                 if (output.requires_grad)
-                    output.mul(gradient.narrow(0, start, SizeOf(parts[i]))).sum().backward();
+                    Differentiate(
+                        network,
+                        output.mul(gradient.narrow(0, start, SizeOf(parts[i]))).sum()
+                    );
                 start += SizeOf(parts[i]);
             }
             return result;
@@ -157,6 +161,18 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
                 torch.manual_seed(value ^ index);
             return Observe(part, network.Combine(part, training: true));
         }
+    }
+
+    private void Differentiate(TrainableModel network, torch.Tensor cost)
+    {
+        cost.backward();
+        if (!network.Recomputation.HasSegments)
+            return;
+
+        Pulse?.Invoke();
+        using var statistics = new RunningStatistics(network.Parameters);
+        network.Recomputation.Backward();
+        statistics.Restore();
     }
 
     private void RequireSplittable(Batch batch, string key, Exception error)

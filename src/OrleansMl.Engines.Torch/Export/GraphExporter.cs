@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
@@ -118,30 +119,27 @@ internal static class GraphExporter
         Dictionary<string, NamedParameter> arrays
     )
     {
-        var initializers = model.Graph.Initializer;
-        var positions = initializers
-            .Index()
-            .ToDictionary(tensor => tensor.Item.Name, tensor => tensor.Index);
+        var initializers = model.Graph.Initializer.ToDictionary(tensor => tensor.Name);
         foreach (var weight in plan.Weights)
-            initializers[positions[weight.Name]] = TensorProtos.Floats(
-                weight.Name,
-                weight.Shape,
-                arrays[weight.Name].Values.Span
+            model.Replace(
+                initializers[weight.Name],
+                values => arrays[weight.Name].Values.Span.CopyTo(values)
             );
 
         foreach (var adapter in plan.Adapters)
         {
-            var position = positions[adapter.Matrix.Name];
-            var matrix = model.ReadFloats(initializers[position]);
-            adapter.MergeInto(
-                matrix,
-                arrays[adapter.Down().Name].Values.Span,
-                arrays[adapter.Up().Name].Values.Span
-            );
-            initializers[position] = TensorProtos.Floats(
-                adapter.Matrix.Name,
-                adapter.Matrix.Shape,
-                matrix
+            var original = initializers[adapter.Matrix.Name].Clone();
+            model.Replace(
+                initializers[adapter.Matrix.Name],
+                matrix =>
+                {
+                    model.ReadBytes(original, MemoryMarshal.AsBytes(matrix));
+                    adapter.MergeInto(
+                        matrix,
+                        arrays[adapter.Down().Name].Values.Span,
+                        arrays[adapter.Up().Name].Values.Span
+                    );
+                }
             );
         }
     }

@@ -1,3 +1,5 @@
+using OrleansMl.Engines.Torch.Graphs.Memory;
+
 namespace OrleansMl.Engines.Torch.Graphs;
 
 /// <summary>Adds up what autograd would save, from the steps of a pass without gradients. Views of one buffer count once.</summary>
@@ -16,6 +18,9 @@ internal sealed class ActivationEstimate
         if (NeedsGradient(value))
             _differentiated.Add(alias);
     }
+
+    /// <summary>Returns the bytes of a value that a step computed; 0 for a view of a weight.</summary>
+    public long BytesOf(GraphValue value) => BufferOf(value).Bytes;
 
     /// <summary>Accounts for one step.</summary>
     public void Record(NodeCall call, GraphValue[] results)
@@ -53,7 +58,8 @@ internal sealed class ActivationEstimate
                 or "Transpose"
                 or "Slice"
                 or "Split"
-                or "Expand";
+                or "Expand"
+                or FrozenMatrices.Kind;
 
     private static long SizeOf(GraphValue value) =>
         value.Items.Sum(item => item.numel() * item.ElementSize);

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Graphs;
@@ -11,9 +12,20 @@ internal sealed class CompiledGraph : IDisposable
     private readonly RunMode _mode;
 
     private readonly bool _mixedPrecision;
+    private readonly Recomputation? _recomputation;
+    private readonly SegmentedProgram? _segments;
 
-    private CompiledGraph(GraphProgram program, RunMode mode, bool mixedPrecision) =>
+    private CompiledGraph(
+        GraphProgram program,
+        RunMode mode,
+        bool mixedPrecision,
+        Recomputation? recomputation
+    )
+    {
         (_program, _mode, _mixedPrecision) = (program, mode, mixedPrecision);
+        _recomputation = recomputation;
+        _segments = recomputation is null ? null : new SegmentedProgram(program);
+    }
 
     /// <summary>Whether a training pass drops activations.</summary>
     public bool HasDropout => _program.HasDropout;
@@ -27,6 +39,7 @@ internal sealed class CompiledGraph : IDisposable
     /// <param name="parameters">The caller's tensors by initializer name, on <paramref name="device"/>. All other initializers are constants.</param>
     /// <param name="device">The device.</param>
     /// <param name="mixedPrecision">Whether training passes compute matrix products, convolutions and attention in BF16.</param>
+    /// <param name="memory">How to save memory; null holds all constants and activations.</param>
     /// <exception cref="InvalidInputException">The graph is malformed, or needs an unsupported operator.</exception>
     public static CompiledGraph Compile(
         OnnxModel model,
@@ -34,14 +47,22 @@ internal sealed class CompiledGraph : IDisposable
         IReadOnlyList<string> outputs,
         IReadOnlyDictionary<string, torch.Tensor> parameters,
         torch.Device device,
-        bool mixedPrecision = false
+        bool mixedPrecision = false,
+        GraphMemory? memory = null
     )
     {
         var mode = new RunMode(model, device);
         try
         {
-            var program = GraphCompiler.Compile(model.Graph, inputs, outputs, parameters, mode);
-            return new CompiledGraph(program, mode, mixedPrecision);
+            var program = GraphCompiler.Compile(
+                model.Graph,
+                inputs,
+                outputs,
+                parameters,
+                mode,
+                memory
+            );
+            return new CompiledGraph(program, mode, mixedPrecision, memory?.Recomputation);
         }
         catch (InvalidDataException error)
         {
@@ -54,15 +75,51 @@ internal sealed class CompiledGraph : IDisposable
     /// <param name="training">Whether dropout is active, and batch normalization that is not frozen uses and records batch statistics.</param>
     /// <exception cref="InvalidInputException">An operator rejected its inputs. The message names the node.</exception>
     public IReadOnlyList<torch.Tensor> Run(IReadOnlyList<torch.Tensor> inputs, bool training) =>
-        Run(
-            inputs,
-            _mode with
-            {
-                IsTraining = training,
-                IsMixed = training && _mixedPrecision,
-                IgnoresStops = !training && inputs.Any(input => input.requires_grad),
-            }
-        );
+        RunParts([inputs], training)[0];
+
+    /// <summary>Computes the outputs of several parts of a batch, whose shapes may differ. That is faster than running each.</summary>
+    /// <exception cref="InvalidInputException">An operator rejected its inputs. The message names the node.</exception>
+    public IReadOnlyList<torch.Tensor>[] RunParts(
+        IReadOnlyList<IReadOnlyList<torch.Tensor>> parts,
+        bool training
+    )
+    {
+        var differentiatesInputs = parts[0].Any(input => input.requires_grad);
+        var mode = _mode with
+        {
+            IsTraining = training,
+            IsMixed = training && _mixedPrecision,
+            IgnoresStops = !training && differentiatesInputs,
+        };
+        var recomputes =
+            training
+            && !differentiatesInputs
+            && _recomputation is { IsOpen: true }
+            && torch.is_grad_enabled();
+
+        GraphValue[][] given = [.. parts.Select(Wrap)];
+        GraphValue[][] results = [];
+        try
+        {
+            results = recomputes
+                ? _segments!.Run(given, mode, _recomputation!)
+                : _program.RunParts(given, mode);
+            using var scope = torch.NewDisposeScope();
+            return
+            [
+                .. results.Select(part =>
+                    Array.ConvertAll(
+                        part,
+                        result => scope.MoveToOuter(result.On(mode.Device).Widened().alias())
+                    )
+                ),
+            ];
+        }
+        finally
+        {
+            Free(given.Concat(results).SelectMany(part => part));
+        }
+    }
 
     /// <summary>Estimates the bytes that autograd keeps for one training pass. It changes neither statistics nor the random generator.</summary>
     /// <exception cref="InvalidInputException">An operator rejected its inputs. The message names the node.</exception>
@@ -70,32 +127,34 @@ internal sealed class CompiledGraph : IDisposable
     {
         using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();
-        var estimate = new ActivationEstimate();
-        Run(inputs, _mode with { IsMixed = _mixedPrecision, Estimate = estimate });
-        return estimate.Bytes;
-    }
-
-    public void Dispose() => _program.Dispose();
-
-    private torch.Tensor[] Run(IReadOnlyList<torch.Tensor> inputs, RunMode mode)
-    {
-        GraphValue[] given = [.. inputs.Select(input => new GraphValue(input))];
-        GraphValue[] results = [];
+        var (given, mode) = (Wrap(inputs), _mode with { IsMixed = _mixedPrecision });
         try
         {
-            results = _program.Run(given, mode);
-            using var scope = torch.NewDisposeScope();
-            return
-            [
-                .. results.Select(result =>
-                    scope.MoveToOuter(result.On(mode.Device).Widened().alias())
-                ),
-            ];
+            if (_segments is not null)
+                return _segments.MeasureActivationBytes(given, mode);
+
+            var estimate = new ActivationEstimate();
+            Free(_program.Run(given, mode with { Estimate = estimate }));
+            return estimate.Bytes;
         }
         finally
         {
-            foreach (var value in given.Concat(results))
-                value.Dispose();
+            Free(given);
         }
+    }
+
+    public void Dispose()
+    {
+        _segments?.Dispose();
+        _program.Dispose();
+    }
+
+    private static GraphValue[] Wrap(IReadOnlyList<torch.Tensor> inputs) =>
+        [.. inputs.Select(input => new GraphValue(input))];
+
+    private static void Free(IEnumerable<GraphValue> values)
+    {
+        foreach (var value in values)
+            value.Dispose();
     }
 }

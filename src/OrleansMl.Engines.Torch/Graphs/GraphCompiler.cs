@@ -1,6 +1,7 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Engines.Torch.Graphs.Fusion;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using OrleansMl.Engines.Torch.Graphs.Operators;
 using TorchSharp;
 
@@ -18,6 +19,8 @@ internal sealed class GraphCompiler : IDisposable
     private readonly RunMode _mode;
     private readonly IReadOnlyDictionary<string, torch.Tensor> _parameters;
     private readonly HashSet<string> _inputs;
+    private readonly GraphMemory _memory;
+    private readonly List<GraphNode> _nodes = [];
 
     /// <summary>The constants and parameters that are loaded.</summary>
     private readonly Dictionary<string, GraphValue> _held = [];
@@ -32,11 +35,12 @@ internal sealed class GraphCompiler : IDisposable
         GraphProto graph,
         IReadOnlyList<string> inputs,
         IReadOnlyDictionary<string, torch.Tensor> parameters,
-        RunMode mode
+        RunMode mode,
+        GraphMemory memory
     )
     {
         (_index, _parameters, _mode) = (new GraphIndex(graph), parameters, mode);
-        _inputs = [.. inputs];
+        (_inputs, _memory) = ([.. inputs], memory);
     }
 
     /// <summary>Compiles the model's main graph or one of its subgraphs.</summary>
@@ -46,7 +50,8 @@ internal sealed class GraphCompiler : IDisposable
         IReadOnlyList<string> inputs,
         IReadOnlyList<string> outputs,
         IReadOnlyDictionary<string, torch.Tensor> parameters,
-        RunMode mode
+        RunMode mode,
+        GraphMemory? memory = null
     )
     {
         if (inputs.Contains("") || outputs.Contains(""))
@@ -54,7 +59,7 @@ internal sealed class GraphCompiler : IDisposable
                 $"an input or output of the graph '{graph.Name}' has no name."
             );
 
-        using var compiler = new GraphCompiler(graph, inputs, parameters, mode);
+        using var compiler = new GraphCompiler(graph, inputs, parameters, mode, memory ?? new());
         return compiler.Compile(inputs, outputs);
     }
 
@@ -87,11 +92,12 @@ internal sealed class GraphCompiler : IDisposable
             .Concat(outputs)
             .CountBy(name => name)
             .ToDictionary();
-        List<GraphNode> nodes = [.. sources.Select(FoldOrKeep).OfType<GraphNode>()];
+        foreach (var node in sources.Select(FoldOrKeep).OfType<GraphNode>())
+            _nodes.Add(node);
         foreach (var output in outputs)
             Load(output);
 
-        var fused = GraphFuser.Fuse(nodes, _held, outputs);
+        var fused = GraphFuser.Fuse(_nodes, _held, outputs);
         var used = fused
             .SelectMany(node => node.Inputs)
             .Concat(outputs)
@@ -196,10 +202,32 @@ internal sealed class GraphCompiler : IDisposable
             ?? throw new InvalidDataException(
                 $"the tensor '{name}' is neither given nor computed."
             );
+        if (_memory.Streamed.Contains(name))
+        {
+            Stream(proto);
+            return;
+        }
+
         using var scope = torch.NewDisposeScope();
         var tensor = GraphTensors.Load(_mode.Model, proto);
         var isWeight = tensor.is_floating_point() && tensor.numel() > MaxHostElements;
         _held[name] = new GraphValue(isWeight ? tensor.to(_mode.Device) : tensor);
+    }
+
+    private void Stream(TensorProto matrix)
+    {
+        using var scope = torch.NewDisposeScope();
+        var rounded = _memory.HoldsBf16 ? $"{matrix.Name}/bf16" : null;
+        if (rounded is not null)
+            _held[rounded] = new GraphValue(
+                GraphTensors
+                    .Load(_mode.Model, matrix)
+                    .to(torch.ScalarType.BFloat16)
+                    .to(_mode.Device)
+            );
+
+        _nodes.Add(FrozenMatrices.NodeFor(matrix, rounded));
+        _computed[matrix.Name] = false;
     }
 
     private void Fold(GraphNode node)

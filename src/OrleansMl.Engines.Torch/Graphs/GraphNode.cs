@@ -30,6 +30,9 @@ internal sealed record GraphNode(
     /// <summary>The fraction of activations that it drops in training; 0 for most operators.</summary>
     public double DropoutRatio { get; init; }
 
+    /// <summary>Whether it is a fused normalization of the last axis.</summary>
+    public bool NormalizesLastAxis { get; init; }
+
     /// <summary>Whether it reads only the shape of its input.</summary>
     public bool ReadsOnlyShape => Kind is "Shape" or "Size";
 }

@@ -1,3 +1,5 @@
+using OrleansMl.Engines.Torch.Graphs.Parts;
+
 namespace OrleansMl.Engines.Torch.Graphs;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal sealed class GraphProgram : IDisposable
     private readonly int[] _inputs;
     private readonly int[] _outputs;
     private readonly int[] _activations;
-    private readonly GraphValue?[] _values;
+    private readonly PartValues _values;
 
     /// <summary>Assigns the slots. The program takes ownership of <paramref name="held"/>: the constants and parameters.</summary>
     public GraphProgram(
@@ -23,6 +25,7 @@ internal sealed class GraphProgram : IDisposable
         IReadOnlyDictionary<string, GraphValue> held
     )
     {
+        (Nodes, Inputs, Outputs, Held) = (nodes, inputs, outputs, held);
         _inputs = SlotsOf(inputs);
         _outputs = SlotsOf(outputs);
         _steps =
@@ -30,9 +33,10 @@ internal sealed class GraphProgram : IDisposable
             .. nodes.Select(node => new Step(node, SlotsOf(node.Inputs), SlotsOf(node.Outputs))),
         ];
         var heldSlots = SlotsOf(held.Keys);
-        _values = new GraphValue?[_slots.Count];
+        var values = new GraphValue?[_slots.Count];
         foreach (var (slot, value) in heldSlots.Zip(held.Values))
-            _values[slot] = value;
+            values[slot] = value;
+        _values = new PartValues(values);
 
         _activations =
         [
@@ -45,6 +49,18 @@ internal sealed class GraphProgram : IDisposable
         foreach (var step in Enumerable.Reverse(_steps))
             step.LastUses = [.. step.Inputs.Where(live.Remove)];
     }
+
+    /// <summary>The nodes, in order.</summary>
+    public IReadOnlyList<GraphNode> Nodes { get; }
+
+    /// <summary>The names of the inputs.</summary>
+    public IReadOnlyList<string> Inputs { get; }
+
+    /// <summary>The names of the outputs.</summary>
+    public IReadOnlyList<string> Outputs { get; }
+
+    /// <summary>The constants and parameters.</summary>
+    public IReadOnlyDictionary<string, GraphValue> Held { get; }
 
     /// <summary>Whether a training pass drops activations.</summary>
     public bool HasDropout =>
@@ -59,35 +75,46 @@ internal sealed class GraphProgram : IDisposable
     public IEnumerable<string> Operations => _steps.Select(step => step.Node.Kind);
 
     /// <summary>Computes the outputs, which the caller owns. The inputs are only borrowed.</summary>
-    public GraphValue[] Run(IReadOnlyList<GraphValue> inputs, RunMode mode)
+    public GraphValue[] Run(IReadOnlyList<GraphValue> inputs, RunMode mode) =>
+        RunParts([inputs], mode)[0];
+
+    /// <summary>Computes the outputs for several parts of a batch, node by node, so that the parts can share their matrix products.</summary>
+    public GraphValue[][] RunParts(IReadOnlyList<IReadOnlyList<GraphValue>> parts, RunMode mode)
     {
-        if (inputs.Count != _inputs.Length)
+        if (parts.FirstOrDefault(inputs => inputs.Count != _inputs.Length) is { } wrong)
             throw new ArgumentException(
-                $"Expected {_inputs.Length} inputs, but got {inputs.Count}.",
-                nameof(inputs)
+                $"Expected {_inputs.Length} inputs, but got {wrong.Count}.",
+                nameof(parts)
             );
 
-        // A body's own inputs come first, and hide captured tensors of the same name.
-        for (var i = _inputs.Length - 1; i >= 0; i--)
-            _values[_inputs[i]] = inputs[i];
-
+        _values.Begin(parts.Count);
+        SetInputs((part, i) => parts[part][i]);
         try
         {
             foreach (var step in _steps)
+            {
                 Execute(step, mode);
-            return Array.ConvertAll(_outputs, slot => Share(_values[slot]!, mode));
+                Array.ForEach(step.LastUses, _values.Free);
+            }
+            return
+            [
+                .. parts.Select(
+                    (_, part) =>
+                        Array.ConvertAll(_outputs, slot => Share(_values[part, slot]!, mode))
+                ),
+            ];
         }
         finally
         {
-            Array.ForEach(_activations, Free);
-            Array.ForEach(_inputs, slot => _values[slot] = null);
+            Array.ForEach(_activations, _values.Free);
+            _values.End();
+            SetInputs((_, _) => null);
         }
     }
 
     public void Dispose()
     {
-        foreach (var value in _values)
-            value?.Dispose();
+        _values.Dispose();
         foreach (var subgraph in _steps.SelectMany(step => step.Node.Subgraphs.Values))
             subgraph.Dispose();
     }
@@ -111,27 +138,88 @@ internal sealed class GraphProgram : IDisposable
             }),
         ];
 
+    private void SetInputs(Func<int, int, GraphValue?> valueOf)
+    {
+        // A body's own inputs come first, and hide captured tensors of the same name.
+        for (var part = 0; part < _values.Count; part++)
+        {
+            for (var i = _inputs.Length - 1; i >= 0; i--)
+                _values[part, _inputs[i]] = valueOf(part, i);
+        }
+    }
+
     private void Execute(Step step, RunMode mode)
     {
-        var inputs = Array.ConvertAll(step.Inputs, slot => slot == NoSlot ? null : _values[slot]);
+        if (_values.Count > 1 && !step.Node.IsStable && TryExecuteOnce(step, mode))
+            return;
+
+        for (var part = 0; part < _values.Count; part++)
+            Execute(step, part, mode);
+    }
+
+    private bool TryExecuteOnce(Step step, RunMode mode)
+    {
+        if (Array.TrueForAll(step.Inputs, slot => slot == NoSlot || _values.IsShared(slot)))
+        {
+            Execute(step, 0, mode);
+            foreach (var slot in step.Outputs.Where(slot => slot != NoSlot))
+            {
+                for (var part = 1; part < _values.Count; part++)
+                    _values[part, slot] = _values[0, slot];
+            }
+            return true;
+        }
+
+        var rank = RowJoining.RankFor(step.Node, step.Inputs, _values);
+        if (rank == 0)
+            return false;
+
+        var joined = Array.ConvertAll(
+            step.Inputs,
+            slot => slot == NoSlot || _values.IsShared(slot) ? null : _values.Join(slot, rank)
+        );
+        GraphValue?[] inputs =
+        [
+            .. step.Inputs.Select((slot, i) => joined[i]?.Value ?? ValueOf(0, slot)),
+        ];
+        var results = new NodeCall(step.Node, inputs, mode).Execute();
+        _values.SetJoined(
+            step.Outputs[0],
+            joined.OfType<JoinedRows>().First() with
+            {
+                Value = results[0],
+            }
+        );
+        Array.ForEach(results[1..], unused => unused.Dispose());
+        return true;
+    }
+
+    private void Execute(Step step, int part, RunMode mode)
+    {
+        var inputs = Array.ConvertAll(step.Inputs, slot => ValueOf(part, slot));
         if (!step.Node.IsStable)
         {
             var call = new NodeCall(step.Node, inputs, mode);
             var results = call.Execute();
             mode.Estimate?.Record(call, results);
-            Store(step, results);
+            Store(step, part, results);
         }
-        else if (KeyOf(step.Node, inputs) is var key && step.Key?.SequenceEqual(key) != true)
+        else if (
+            KeyOf(step.Node, inputs) is var key
+            && step.Keys.GetValueOrDefault(part)?.SequenceEqual(key) != true
+        )
         {
             // The result serves later passes too, so it must not depend on this one's precision.
             Store(
                 step,
+                part,
                 new NodeCall(step.Node, inputs, new RunMode(mode.Model, mode.Device)).Execute()
             );
-            step.Key = key;
+            step.Keys[part] = key;
         }
-        Array.ForEach(step.LastUses, Free);
     }
+
+    private GraphValue? ValueOf(int part, int slot) => slot == NoSlot ? null : _values[part, slot];
 
     /// <summary>Returns what a stable node's outputs depend on. A value that is computed again is a new object.</summary>
     private static object?[] KeyOf(GraphNode node, GraphValue?[] inputs) =>
@@ -139,7 +227,7 @@ internal sealed class GraphProgram : IDisposable
             ? [.. tensor.shape]
             : [.. inputs];
 
-    private void Store(Step step, GraphValue[] results)
+    private void Store(Step step, int part, GraphValue[] results)
     {
         for (var i = 0; i < results.Length; i++)
         {
@@ -149,15 +237,9 @@ internal sealed class GraphProgram : IDisposable
                 continue;
             }
 
-            Free(step.Outputs[i]);
-            _values[step.Outputs[i]] = results[i];
+            _values[part, step.Outputs[i]]?.Dispose();
+            _values[part, step.Outputs[i]] = results[i];
         }
-    }
-
-    private void Free(int slot)
-    {
-        _values[slot]?.Dispose();
-        _values[slot] = null;
     }
 
     private sealed record Step(GraphNode Node, int[] Inputs, int[] Outputs)
@@ -165,7 +247,7 @@ internal sealed class GraphProgram : IDisposable
         /// <summary>The activations that no later step reads.</summary>
         public int[] LastUses { get; set; } = [];
 
-        /// <summary>The inputs that a stable node's current outputs were computed from.</summary>
-        public object?[]? Key { get; set; }
+        /// <summary>The inputs that a stable node's current outputs were computed from, by part.</summary>
+        public Dictionary<int, object?[]> Keys { get; } = [];
     }
 }

@@ -47,6 +47,16 @@ internal sealed class GraphValue : IDisposable
     /// <summary>Returns another reference to the same tensors, which is disposed separately.</summary>
     public GraphValue Share() => new(_tensors, _isSequence) { IsParameter = IsParameter };
 
+    /// <summary>Returns the same elements without their history. They collect a gradient if this value needs one.</summary>
+    public GraphValue ToLeaf()
+    {
+        using var scope = NewDisposeScope();
+        return new(_tensors.Select(x => x.detach().requires_grad_(x.requires_grad)), _isSequence)
+        {
+            IsParameter = IsParameter,
+        };
+    }
+
     /// <summary>Returns the tensor on a device. The value owns the result.</summary>
     public Tensor On(Device device) =>
         !IsOnHost || device.type is DeviceType.CPU

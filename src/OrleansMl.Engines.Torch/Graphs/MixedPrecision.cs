@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.FineTuning;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Graphs;
@@ -19,6 +21,10 @@ internal static class MixedPrecision
     private delegate int GetDevice(out int device, int ordinal);
 
     private delegate int GetAttribute(out int value, int attribute, int device);
+
+    /// <summary>Returns whether a run's steps compute in BF16.</summary>
+    public static bool IsUsed(TrainerConfig trainer, torch.Device device) =>
+        trainer.Precision is TrainingPrecision.Bf16 && IsSupported(device);
 
     /// <summary>Returns true for CUDA devices from Ampere on, and for CPUs with AVX512-BF16 or AMX.</summary>
     public static bool IsSupported(torch.Device device) =>

@@ -60,9 +60,9 @@ internal sealed class NodeCall(GraphNode node, GraphValue?[] inputs, RunMode mod
 
     /// <summary>Returns an operand of a matrix product or convolution in the precision of the pass.</summary>
     public Tensor Lower(Tensor operand) =>
-        mode.IsMixed && operand.dtype is ScalarType.Float32
-            ? operand.to(ScalarType.BFloat16)
-            : operand;
+        !mode.IsMixed ? operand.Widened()
+        : operand.dtype is ScalarType.Float32 ? operand.to(ScalarType.BFloat16)
+        : operand;
 
     /// <summary>Returns an optional input in the precision of matrix products, or null.</summary>
     public Tensor? LowerOptional(int input) => Has(input) ? Lower(this[input]) : null;

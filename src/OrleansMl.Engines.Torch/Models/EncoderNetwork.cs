@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
@@ -15,9 +16,11 @@ internal sealed class EncoderNetwork : TrainableModel
     private EncoderNetwork(
         Network network,
         IReadOnlyList<(InputPlan Input, int Feature, GraphModel Graph)> encoders,
-        NetworkParameters parameters
+        NetworkParameters parameters,
+        Recomputation recomputation
     )
-        : base(network.Plan, parameters) => (Network, _encoders) = (network, encoders);
+        : base(network.Plan, parameters, recomputation) =>
+        (Network, _encoders) = (network, encoders);
 
     /// <summary>The layers after the encoders.</summary>
     public Network Network { get; }
@@ -29,7 +32,7 @@ internal sealed class EncoderNetwork : TrainableModel
     /// <summary>Loads the encoders. All other weights are drawn from the run's seed.</summary>
     public static EncoderNetwork Load(TrainingPlan plan, torch.Device device)
     {
-        var (model, seed) = (plan.Model, plan.Trainer.Seed);
+        var (model, seed, recomputation) = (plan.Model, plan.Trainer.Seed, new Recomputation());
         var encoders = model
             .Inputs.Where(input => input.Tuning is not null)
             .Select(input =>
@@ -41,7 +44,8 @@ internal sealed class EncoderNetwork : TrainableModel
                         SourceOf(plan, input),
                         seed,
                         device,
-                        plan.Trainer.Precision is TrainingPrecision.Bf16
+                        plan.Trainer,
+                        recomputation
                     )
                 )
             )
@@ -66,7 +70,8 @@ internal sealed class EncoderNetwork : TrainableModel
         return new EncoderNetwork(
             new Network(model, added),
             encoders,
-            new NetworkParameters([.. pretrained, .. added.All])
+            new NetworkParameters([.. pretrained, .. added.All]),
+            recomputation
         );
     }
 

@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
@@ -63,7 +64,8 @@ internal static class GraphFeed
             [.. inputs.SelectMany(input => input.TensorNames())],
             [tensor],
             new Dictionary<string, torch.Tensor>(),
-            torch.CPU
+            torch.CPU,
+            memory: new() { Streamed = FrozenMatrices.Of(graph, []) }
         );
         using var scope = torch.NewDisposeScope();
         using var noGradient = torch.no_grad();

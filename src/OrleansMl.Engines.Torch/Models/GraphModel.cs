@@ -1,10 +1,12 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
@@ -26,9 +28,10 @@ internal sealed class GraphModel : TrainableModel
         NetworkParameters parameters,
         TrainableGraph source,
         torch.Device device,
-        bool mixedPrecision
+        TrainerConfig trainer,
+        Recomputation? recomputation
     )
-        : base(plan, parameters)
+        : base(plan, parameters, recomputation)
     {
         (_source, _graph, _readouts) = (source, plan.Graph!, plan.Graph!.Readouts());
         var assembly = GraphAssembly.ForTraining(source, _graph);
@@ -42,13 +45,20 @@ internal sealed class GraphModel : TrainableModel
             embeddings.Count == 0
                 ? null
                 : CompiledGraph.Compile(assembly.Model, inputs, embeddings, weights, device);
+        var isRounded = trainer.FrozenWeights is TrainingPrecision.Bf16;
         _compiled = CompiledGraph.Compile(
             assembly.Model,
             [.. inputs, .. embeddings],
             assembly.Readouts,
             weights,
             device,
-            mixedPrecision && MixedPrecision.IsSupported(device)
+            MixedPrecision.IsUsed(trainer, device),
+            new GraphMemory
+            {
+                Streamed = isRounded ? FrozenMatrices.Of(source, weights.Keys) : [],
+                HoldsBf16 = isRounded,
+                Recomputation = Recomputes(trainer, device) ? Recomputation : null,
+            }
         );
 
         var compiler = new LayerCompiler(parameters);
@@ -72,14 +82,23 @@ internal sealed class GraphModel : TrainableModel
     /// <inheritdoc/>
     public override bool HasDropout => _compiled.HasDropout;
 
-    /// <summary>Loads a graph. Adapters and new heads are drawn from the seed.</summary>
+    /// <summary>Returns whether a run uses gradient checkpointing. FP32 products with BF16 weights need it, or autograd would keep an FP32 copy of each.</summary>
+    public static bool Recomputes(TrainerConfig trainer, torch.Device device) =>
+        trainer.GradientCheckpointing
+        || (
+            trainer.FrozenWeights is TrainingPrecision.Bf16
+            && !MixedPrecision.IsUsed(trainer, device)
+        );
+
+    /// <summary>Loads a graph. Adapters and new heads are drawn from the seed. An encoder shares its network's <paramref name="recomputation"/>.</summary>
     /// <exception cref="InvalidInputException">The graph is malformed.</exception>
     public static GraphModel Create(
         ModelPlan plan,
         TrainableGraph source,
         long seed,
         torch.Device device,
-        bool mixedPrecision = false
+        TrainerConfig? trainer = null,
+        Recomputation? recomputation = null
     )
     {
         var graph = plan.Graph!;
@@ -101,7 +120,8 @@ internal sealed class GraphModel : TrainableModel
                 NetworkParameters.Initialize(plan, seed, device, initial),
                 source,
                 device,
-                mixedPrecision
+                trainer ?? new(),
+                recomputation
             );
         }
         catch (InvalidDataException error)
@@ -130,9 +150,13 @@ internal sealed class GraphModel : TrainableModel
             return RunTogether(features);
 
         var indices = groups.Select(rows => torch.tensor(rows).to(features[0].device)).ToList();
-        var outputs = indices.ConvertAll(rows =>
-            RunTogether(features.ConvertAll(feature => feature.index_select(0, rows)))
+        var parts = indices.ConvertAll(rows =>
+            features.ConvertAll(feature => feature.index_select(0, rows))
         );
+        var outputs =
+            _graph.IsRowByRow || _lookups is not null
+                ? parts.ConvertAll(RunTogether)
+                : Run(parts.ConvertAll(values => GraphFeed.Of(Plan, values)), training);
         return torch.cat(outputs, 0).index_select(0, torch.cat(indices, 0).argsort());
 
         torch.Tensor RunTogether(List<torch.Tensor> values)
@@ -144,7 +168,7 @@ internal sealed class GraphModel : TrainableModel
 
     /// <summary>Runs the trunk on the graph's inputs, followed by tensors like those of <see cref="LookUp"/>.</summary>
     public torch.Tensor Combine(IReadOnlyList<torch.Tensor> inputs, bool training) =>
-        InParts(inputs, part => [Run(part, training)])[0];
+        InParts(inputs, part => Run([Flatten(part)], training))[0];
 
     /// <summary>Returns the embeddings that the plan names. Each gains a first dimension for the rows, which a graph may have merged with the positions.</summary>
     public IReadOnlyList<torch.Tensor> LookUp(IReadOnlyList<torch.Tensor> inputs)
@@ -244,9 +268,16 @@ internal sealed class GraphModel : TrainableModel
             ),
         ];
 
-    private torch.Tensor Run(IReadOnlyList<torch.Tensor> inputs, bool training)
+    private List<torch.Tensor> Run(List<IReadOnlyList<torch.Tensor>> parts, bool training) =>
+        [
+            .. parts.Zip(
+                _compiled.RunParts(parts, training),
+                (inputs, outputs) => JoinReadouts(outputs, inputs[0].shape[0])
+            ),
+        ];
+
+    private torch.Tensor JoinReadouts(IReadOnlyList<torch.Tensor> outputs, long rows)
     {
-        var (rows, outputs) = (inputs[0].shape[0], _compiled.Run(Flatten(inputs), training));
         foreach (var (readout, output) in _readouts.Zip(outputs))
         {
             if (output.shape[0] != rows || output.shape[1] != readout.Width)

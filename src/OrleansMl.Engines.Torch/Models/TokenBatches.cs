@@ -8,8 +8,11 @@ namespace OrleansMl.Engines.Torch.Models;
 /// <summary>Pads token sequences for a graph, and keeps the padding short.</summary>
 internal static class TokenBatches
 {
-    /// <summary>Another pass through a graph costs about as much as this many tokens, mostly for accumulating its gradients.</summary>
-    private const int TokensPerPass = 128;
+    /// <summary>Another group costs about as much as this many tokens, because its attention runs separately.</summary>
+    private const int TokensPerGroupOnCpu = 12;
+
+    /// <summary>A GPU computes many tokens in the time that it takes to launch a kernel.</summary>
+    private const int TokensPerGroupOnGpu = 128;
 
     /// <summary>Returns the graph's input tensors, padded to the longest text unless the graph fixes their length.</summary>
     /// <param name="input">The graph's inputs.</param>
@@ -61,15 +64,25 @@ internal static class TokenBatches
                 .. rows.GroupBy(row => string.Join(' ', lengths.Select(input => input[row])))
                     .Select(group => group.ToArray()),
             ]
-            : Split(rows, lengths[0]);
+            : Split(
+                rows,
+                lengths[0],
+                texts[0].Tokens.device_type is DeviceType.CPU
+                    ? TokensPerGroupOnCpu
+                    : TokensPerGroupOnGpu
+            );
     }
 
-    private static List<long[]> Split(long[] sorted, long[] lengths)
+    private static List<long[]> Split(long[] sorted, long[] lengths, int tokensPerGroup)
     {
         var cut = Enumerable.Range(1, sorted.Length).MaxBy(SavedTokens);
-        return SavedTokens(cut) <= TokensPerPass
+        return SavedTokens(cut) <= tokensPerGroup
             ? [sorted]
-            : [.. Split(sorted[..cut], lengths), .. Split(sorted[cut..], lengths)];
+            :
+            [
+                .. Split(sorted[..cut], lengths, tokensPerGroup),
+                .. Split(sorted[cut..], lengths, tokensPerGroup),
+            ];
 
         long SavedTokens(int count) => count * (lengths[sorted[^1]] - lengths[sorted[count - 1]]);
     }

@@ -1,8 +1,8 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
@@ -13,8 +13,11 @@ namespace OrleansMl.Engines.Torch.Models;
 /// </summary>
 internal abstract class TrainableModel : IDisposable
 {
-    private protected TrainableModel(ModelPlan plan, NetworkParameters parameters) =>
-        (Plan, Parameters) = (plan, parameters);
+    private protected TrainableModel(
+        ModelPlan plan,
+        NetworkParameters parameters,
+        Recomputation? recomputation = null
+    ) => (Plan, Parameters, Recomputation) = (plan, parameters, recomputation ?? new());
 
     /// <summary>The model's inputs and outputs. Threshold tuning replaces it.</summary>
     public ModelPlan Plan { get; set; }
@@ -22,19 +25,16 @@ internal abstract class TrainableModel : IDisposable
     /// <summary>Everything that training changes. Checkpoints and rounds hold exactly these arrays.</summary>
     public NetworkParameters Parameters { get; }
 
+    /// <summary>Completes the backward pass of a model with gradient checkpointing. Other models record nothing in it.</summary>
+    public Recomputation Recomputation { get; }
+
     /// <summary>Whether a training pass draws random numbers.</summary>
     public abstract bool HasDropout { get; }
 
     /// <summary>Creates a run's model. Weights that no imported graph supplies are drawn from the run's seed.</summary>
     public static TrainableModel Create(TrainingPlan plan, torch.Device device) =>
         plan.Continuation?.Start.Graph is { } graph
-            ? GraphModel.Create(
-                plan.Model,
-                graph.Source,
-                plan.Trainer.Seed,
-                device,
-                plan.Trainer.Precision is TrainingPrecision.Bf16
-            )
+            ? GraphModel.Create(plan.Model, graph.Source, plan.Trainer.Seed, device, plan.Trainer)
         : plan.Model.RunsEncoders() ? EncoderNetwork.Load(plan, device)
         : new Network(
             plan.Model,

@@ -18,7 +18,9 @@ internal sealed class ExampleClipper(TrainableModel model, HeadLoss loss, double
         {
             using var scope = torch.NewDisposeScope();
             var example = batch.Slice(row, 1);
+            using var recomputation = model.Recomputation.Open();
             loss.Of(model.Forward(example, training: true), example).backward();
+            model.Recomputation.Backward();
 
             using var noGradient = torch.no_grad();
             List<(torch.Tensor Sum, torch.Tensor Gradient)> gradients = [];

@@ -126,7 +126,7 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     ) =>
         model
             .Parameters.Select(array =>
-                SafetensorsTensor.Of(prefix + array.Name, array.Shape, array.Values.Span)
+                FloatBytes.TensorOf(prefix + array.Name, array.Shape, array.Values)
             )
             .Concat(
                 model.Trees.SelectMany(trees =>

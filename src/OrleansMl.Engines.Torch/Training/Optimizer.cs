@@ -89,6 +89,9 @@ internal abstract class Optimizer : IDisposable
     /// <summary>Reads a slot, one array per trainable parameter.</summary>
     public abstract IReadOnlyList<float[]> Read(string slot);
 
+    /// <summary>Reads a slot without copying it where possible. The arrays are valid until the next step.</summary>
+    public virtual IReadOnlyList<float[]> Peek(string slot) => Read(slot);
+
     /// <summary>Overwrites a slot.</summary>
     public abstract void Write(string slot, IReadOnlyList<float[]> values);
 

@@ -96,6 +96,8 @@ internal sealed class SpanOptimizer : Optimizer
     public override IReadOnlyList<float[]> Read(string slot) =>
         [.. _state[slot].Select(array => (float[])array.Clone())];
 
+    public override IReadOnlyList<float[]> Peek(string slot) => _state[slot];
+
     public override void Write(string slot, IReadOnlyList<float[]> values)
     {
         foreach (var (array, value) in _state[slot].Zip(values))

@@ -427,7 +427,7 @@ internal sealed class Trainer : TrainingAttempt
             Model = Network.Parameters.ToArrays(),
             Optimizer = Slots.ToDictionary(
                 slot => slot,
-                slot => slot == LeadingRounds.Slot ? _rounds!.ReadVelocity() : _optimizer.Read(slot)
+                slot => slot == LeadingRounds.Slot ? _rounds!.ReadVelocity() : _optimizer.Peek(slot)
             ),
             Best = _earlyStopping?.BestWeights,
         };

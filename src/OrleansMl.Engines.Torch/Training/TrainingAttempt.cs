@@ -212,6 +212,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         Clock.Pause(() =>
         {
             state().Write(path, Network.Plan);
+            FreedMemory.Collect(new FileInfo(path).Length);
             return path;
         });
         _lastCheckpoint = _time.GetTimestamp();

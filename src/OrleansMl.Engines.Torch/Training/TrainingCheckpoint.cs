@@ -122,7 +122,7 @@ internal sealed record TrainingCheckpoint
     ) =>
         specs.Zip(
             values,
-            (spec, array) => SafetensorsTensor.Of(prefix + spec.Name, spec.Shape, array)
+            (spec, array) => FloatBytes.TensorOf(prefix + spec.Name, spec.Shape, array)
         );
 
     private static IReadOnlyList<float[]> Arrays(

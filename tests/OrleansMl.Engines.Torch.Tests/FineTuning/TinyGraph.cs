@@ -115,25 +115,9 @@ internal sealed class TinyGraph
                 graph.Weight("conv.weight", Width, 1, 3, 3),
             ]
         );
-        string[] normalization =
-        [
-            .. new[]
-            {
-                ("weight", 1f),
-                ("bias", 0f),
-                ("running_mean", 0f),
-                ("running_var", 1f),
-            }.Select(array =>
-                writer.Weights(
-                    $"bn.{array.Item1}",
-                    [Width],
-                    [.. Enumerable.Repeat(array.Item2, Width)]
-                )
-            ),
-        ];
         x = writer.Node(
             "Relu",
-            [writer.Node("BatchNormalization", [x, .. normalization])],
+            [writer.Node("BatchNormalization", [x, .. graph.Normalization("bn", Width)])],
             output: "map"
         );
         x = graph.Dense("fc", writer.Node("Flatten", [x]), Width * (side - 2) * (side - 2), scores);
@@ -163,6 +147,37 @@ internal sealed class TinyGraph
             graph._writer.Node("Identity", [graph.Dense("second", x, Width, scores)], output: "Y"),
             -1,
             scores
+        );
+    }
+
+    /// <summary>A text classifier of many residual blocks, each with batch normalization and dropout.</summary>
+    public static TinyGraph Deep(int blocks, int width)
+    {
+        var graph = new TinyGraph(17);
+        var writer = graph._writer;
+        graph.Input("input_ids", "INT64", -1, Tokens);
+
+        var tokens = writer.Node(
+            "Gather",
+            [graph.Weight("embeddings.weight", 30, width), "input_ids"]
+        );
+        var x = graph.Dense("first", writer.Node("Flatten", [tokens]), Tokens * width, width);
+        for (var i = 0; i < blocks; i++)
+        {
+            var y = writer.Node(
+                "BatchNormalization",
+                [
+                    graph.Dense($"block.{i}.dense", x, width, width),
+                    .. graph.Normalization($"block.{i}.bn", width),
+                ]
+            );
+            y = writer.Node("Dropout", [writer.Node("Tanh", [y]), writer.Floats([], 0.2f)]);
+            x = writer.Node("Add", [x, y]);
+        }
+        return graph.Output(
+            writer.Node("Identity", [graph.Dense("classifier", x, width, 3)], output: "logits"),
+            -1,
+            3
         );
     }
 
@@ -217,6 +232,16 @@ internal sealed class TinyGraph
             Signature = describe?.Invoke(signature) ?? signature,
         };
     }
+
+    private IEnumerable<string> Normalization(string name, int width) =>
+        new[] { ("weight", 1f), ("bias", 0f), ("running_mean", 0f), ("running_var", 1f) }.Select(
+            array =>
+                _writer.Weights(
+                    $"{name}.{array.Item1}",
+                    [width],
+                    [.. Enumerable.Repeat(array.Item2, width)]
+                )
+        );
 
     private string Dense(string name, string x, int inputs, int outputs) =>
         _writer.Node(

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using TorchSharp;
 using static TorchSharp.torch;
 
@@ -12,7 +13,12 @@ internal sealed class ExportedCase : IDisposable
 
     private readonly DisposeScope _scope = NewDisposeScope();
 
-    public ExportedCase(string folder, Device device, bool mixedPrecision = false)
+    public ExportedCase(
+        string folder,
+        Device device,
+        bool mixedPrecision = false,
+        GraphMemory? memory = null
+    )
     {
         Graph = TrainableGraph.Read(() => File.OpenRead(Path.Combine(folder, "model.onnx")));
         Recorded = OnnxModel.Read(() => File.OpenRead(Path.Combine(folder, "expected.onnx")));
@@ -38,7 +44,8 @@ internal sealed class ExportedCase : IDisposable
             Graph.FloatOutputs,
             Parameters,
             device,
-            mixedPrecision
+            mixedPrecision,
+            memory
         );
     }
 

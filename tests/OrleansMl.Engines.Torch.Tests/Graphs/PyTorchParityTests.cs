@@ -1,3 +1,4 @@
+using OrleansMl.Engines.Torch.Graphs.Memory;
 using OrleansMl.Engines.Torch.Tests.Devices;
 using TorchSharp;
 using static OrleansMl.Engines.Torch.Tests.Graphs.ExportedCase;
@@ -125,6 +126,65 @@ public sealed class PyTorchParityTests(ExportedCases cases)
     }
 
     [Theory]
+    [MemberData(nameof(Cases))]
+    public void Recomputed_segments_give_the_same_gradients(string name)
+    {
+        var recomputation = new Recomputation();
+        using var kept = new ExportedCase(cases.FolderOf(name), torch.CPU);
+        using var cut = new ExportedCase(
+            cases.FolderOf(name),
+            torch.CPU,
+            memory: new() { Recomputation = recomputation }
+        );
+        using var open = recomputation.Open();
+
+        torch.manual_seed(1);
+        var expected = kept.Differentiate(training: true).detach();
+        torch.manual_seed(1);
+        var actual = cut.Differentiate(training: true);
+        recomputation.Backward();
+
+        Assert.InRange(Error(actual, expected), 0, 1e-6);
+        AssertSameGradients(kept, cut);
+    }
+
+    [Theory]
+    [InlineData("bert/script/14")]
+    [InlineData("bert/dynamo/20")]
+    [InlineData("gpt2/script/17")]
+    [InlineData("llama/dynamo/20")]
+    public void Texts_of_different_lengths_that_run_together_give_the_results_of_separate_passes(
+        string name
+    )
+    {
+        using var separate = new ExportedCase(cases.FolderOf(name), torch.CPU);
+        using var together = new ExportedCase(cases.FolderOf(name), torch.CPU);
+        torch.Tensor[][] parts = [Cut(0, 1, 9), Cut(1, 2, 4), Cut(1, 1, 6)];
+
+        var expected = parts
+            .Select(part => separate.Compiled.Run(part, training: false)[0])
+            .ToList();
+        var actual = together
+            .Compiled.RunParts(parts, training: false)
+            .Select(outputs => outputs[0])
+            .ToList();
+        foreach (var outputs in new[] { expected, actual })
+            outputs
+                .Select(output => output.sin().sum())
+                .Aggregate((sum, next) => sum + next)
+                .backward();
+
+        Assert.All(
+            actual.Zip(expected),
+            pair => Assert.InRange(Error(pair.First, pair.Second.detach()), 0, 1e-5)
+        );
+        AssertSameGradients(separate, together);
+
+        torch.Tensor[] Cut(int first, int rows, int length) =>
+            [.. separate.Inputs.Select(input => input.narrow(0, first, rows).narrow(1, 0, length))];
+    }
+
+    [Theory]
     [InlineData(
         "bert/script/14",
         "FusedAttention FusedGelu FusedLayerNormalization FusedLinear",
@@ -142,6 +202,21 @@ public sealed class PyTorchParityTests(ExportedCases cases)
 
         Assert.Empty(fused.Split(' ').Except(network.Compiled.Operations));
         Assert.Empty(replaced.Split(' ').Intersect(network.Compiled.Operations));
+    }
+
+    private static void AssertSameGradients(ExportedCase expected, ExportedCase actual)
+    {
+        var weights = expected.Parameters.Where(weight => weight.Value.requires_grad).ToList();
+        var minNorm = 1e-3 * weights.Max(weight => Norm(weight.Value.grad!));
+        Assert.All(
+            weights,
+            weight =>
+                Assert.InRange(
+                    Error(actual.Parameters[weight.Key].grad!, weight.Value.grad!, minNorm),
+                    0,
+                    Tolerance
+                )
+        );
     }
 
     private static void AssertParity(ExportedCase network)

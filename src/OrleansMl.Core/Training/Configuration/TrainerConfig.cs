@@ -62,6 +62,18 @@ public sealed record TrainerConfig
     )]
     public TrainingPrecision Precision { get; init; }
 
+    /// <summary>The precision in which an imported graph's frozen matrices are held.</summary>
+    [Key(
+        "For an imported model or a trainable encoder: 'bf16' holds frozen matrices and embedding tables in bfloat16 for training steps. Unless the steps run in bfloat16 too, it turns on gradient_checkpointing. Evaluation and the served model use the original weights."
+    )]
+    public TrainingPrecision FrozenWeights { get; init; }
+
+    /// <summary>Whether an imported graph's activations are recomputed.</summary>
+    [Key(
+        "For an imported model or a trainable encoder: recompute activations in the backward pass instead of keeping them. Each step needs less memory and one more forward pass."
+    )]
+    public bool GradientCheckpointing { get; init; }
+
     /// <summary>Seed of initialization, order, dropout and augmentation.</summary>
     [Key("Seed for weight initialization, row order, dropout and augmentation.")]
     [Range(0, int.MaxValue)]

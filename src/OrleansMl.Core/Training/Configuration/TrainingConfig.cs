@@ -215,8 +215,12 @@ public sealed record TrainingConfig : IUsesResources
     public IEnumerable<string> GraphKeys =>
         Places.Keys.Where(key =>
             key is "lora" or "start_from.cut" or "start_from.pooling"
-            || key.EndsWith("trainer.precision", StringComparison.Ordinal)
+            || GraphTrainerKeys.Any(own => key.EndsWith(own, StringComparison.Ordinal))
         );
+
+    /// <summary>The trainer's keys that apply only to imported graphs and trainable encoders.</summary>
+    internal static IReadOnlyList<string> GraphTrainerKeys { get; } =
+    ["trainer.precision", "trainer.frozen_weights", "trainer.gradient_checkpointing"];
 
     /// <summary>Whether the loss is computed inside an imported graph.</summary>
     internal bool HasObjective => Outputs.Any(output => Objective.Covers(output.Type));

@@ -1,3 +1,5 @@
+using System.Numerics.Tensors;
+
 namespace OrleansMl.Core.Training.FineTuning;
 
 /// <summary>A trained correction of a frozen matrix: x · W becomes x · W + <paramref name="Scale"/> · x · down · up.</summary>
@@ -17,20 +19,28 @@ public sealed record LoraAdapter(GraphWeight Matrix, bool IsTransposed, int Rank
     public void MergeInto(Span<float> matrix, ReadOnlySpan<float> down, ReadOnlySpan<float> up)
     {
         var (inputs, outputs) = (down.Length / Rank, up.Length / Rank);
-        var row = new float[outputs];
-        for (var input = 0; input < inputs; input++)
-        {
-            Array.Clear(row);
-            for (var k = 0; k < Rank; k++)
-            {
-                var factor = Scale * down[(input * Rank) + k];
-                for (var output = 0; output < outputs; output++)
-                    row[output] += factor * up[(k * outputs) + output];
-            }
+        var scaled = new float[down.Length];
+        for (var i = 0; i < scaled.Length; i++)
+            scaled[(i % Rank * inputs) + (i / Rank)] = Scale * down[i];
 
-            for (var output = 0; output < outputs; output++)
-                matrix[IsTransposed ? (output * inputs) + input : (input * outputs) + output] +=
-                    row[output];
+        // With both factors as rank × size, each stored row is a weighted sum of one factor's rows.
+        var weights = IsTransposed ? up : scaled;
+        var rows = IsTransposed ? scaled : up;
+        var (height, width) = IsTransposed ? (outputs, inputs) : (inputs, outputs);
+        var sum = new float[width];
+        for (var row = 0; row < height; row++)
+        {
+            Array.Clear(sum);
+            for (var k = 0; k < Rank; k++)
+                TensorPrimitives.MultiplyAdd(
+                    rows.Slice(k * width, width),
+                    weights[(k * height) + row],
+                    sum,
+                    sum
+                );
+
+            var target = matrix.Slice(row * width, width);
+            TensorPrimitives.Add(target, sum, target);
         }
     }
 

@@ -17,15 +17,13 @@ internal static class StartRules
         PlanReading reading
     )
     {
-        var keys = config.GraphKeys.Where(key =>
-            !config.TrainsEncoders || key is not ("lora" or "trainer.precision")
-        );
+        var keys = config.GraphKeys.Where(key => !config.TrainsEncoders || !AppliesToEncoders(key));
         foreach (var key in start?.Graph is null ? keys : [])
             reading.ReportKey(
                 key,
                 "this setting applies only to the fine-tuning of an imported ONNX model; name one in start_from, or remove the setting."
                     + (
-                        key is "lora" or "trainer.precision"
+                        AppliesToEncoders(key)
                             ? " It also applies to a trainable pretrained encoder."
                             : ""
                     )
@@ -227,4 +225,7 @@ internal static class StartRules
 
     private static string Names(IEnumerable<string> names) =>
         string.Join(", ", names.Take(10).Select(name => $"'{name}'"));
+
+    private static bool AppliesToEncoders(string key) =>
+        key is "lora" || TrainingConfig.GraphTrainerKeys.Contains(key);
 }

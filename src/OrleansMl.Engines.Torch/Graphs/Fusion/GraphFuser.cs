@@ -12,6 +12,7 @@ internal static class GraphFuser
         LayerFusion.NormalizationWeights,
         AttentionFusion.Attention,
         LayerFusion.Linear,
+        CrossEntropyFusion.CrossEntropy,
         ActivationFusion.InPlaceRelu,
     ];
 

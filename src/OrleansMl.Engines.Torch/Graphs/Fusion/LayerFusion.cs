@@ -52,7 +52,15 @@ internal static class LayerFusion
                 && first == second
                 && Centering(graph, first) == (x, axis)
             )
-                return Replace(node, NormalizationKind, [x], op => Normalize(op, axis, epsilon));
+                return Replace(
+                    node,
+                    NormalizationKind,
+                    [x],
+                    op => Normalize(op, axis, epsilon)
+                ) with
+                {
+                    NormalizesLastAxis = axis == -1,
+                };
         }
         return null;
     }

@@ -8,20 +8,9 @@ namespace OrleansMl.Engines.Torch.Graphs.Operators;
 /// <summary>Operators that select or replace elements by index.</summary>
 internal static class IndexOperators
 {
-    public static Tensor Gather(NodeCall op)
-    {
-        var (x, axis) = (op[0], op.Axis(0));
-        var shape = x.shape;
-        var padding = x.requires_grad ? op.Node.Source.PaddingIndex() : null;
-        if (padding is null && op.IsNumber(1) && op.Value(1).Tensor.ndim == 0)
-            return x.select(axis, op.Integers(1)[0]);
-
-        var indices = Resolve(op, op.Value(1).Tensor, shape[axis]);
-        var rows = x.index_select(axis, indices.reshape(-1));
-        if (padding is { } row)
-            rows = where(indices.reshape(-1).eq(row).Along(rows, 0), rows.detach(), rows);
-        return rows.reshape([.. shape[..axis], .. indices.shape, .. shape[(axis + 1)..]]);
-    }
+    // A frozen table may be held in BF16.
+    public static Tensor Gather(NodeCall op) =>
+        op[0].requires_grad ? Select(op) : Select(op).Widened();
 
     public static Tensor GatherElements(NodeCall op) =>
         op[0].gather(op.Axis(0), ElementIndices(op));
@@ -83,6 +72,21 @@ internal static class IndexOperators
             .Along(x, x.Axis(op.Int("batch_axis", 1)));
         var steps = arange(size, ScalarType.Int64, op.Device).Along(x, time);
         return x.gather(time, where(steps.lt(lengths), lengths - steps - 1, steps).expand(x.shape));
+    }
+
+    private static Tensor Select(NodeCall op)
+    {
+        var (x, axis) = (op[0], op.Axis(0));
+        var shape = x.shape;
+        var padding = x.requires_grad ? op.Node.Source.PaddingIndex() : null;
+        if (padding is null && op.IsNumber(1) && op.Value(1).Tensor.ndim == 0)
+            return x.select(axis, op.Integers(1)[0]);
+
+        var indices = Resolve(op, op.Value(1).Tensor, shape[axis]);
+        var rows = x.index_select(axis, indices.reshape(-1));
+        if (padding is { } row)
+            rows = where(indices.reshape(-1).eq(row).Along(rows, 0), rows.detach(), rows);
+        return rows.reshape([.. shape[..axis], .. indices.shape, .. shape[(axis + 1)..]]);
     }
 
     private static Tensor ElementIndices(NodeCall op) =>
