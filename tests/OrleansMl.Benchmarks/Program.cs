@@ -23,6 +23,7 @@ return await BenchCommand.RunAsync(
         ["training"] = TrainingBench.RunAsync,
         ["graphs"] = GraphsBench.RunAsync,
         ["pretrained"] = PretrainedBench.RunAsync,
+        ["tasks"] = TasksBench.RunAsync,
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
         ["text"] = TextBench.RunAsync,
