@@ -41,6 +41,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly StepExtensions _extensions;
     private readonly NetworkRecorder? _recorder;
     private readonly CpuNetwork? _cpu;
+    private readonly HeapTrimmer? _trimmer;
     private readonly TrainingPart _part;
     private readonly WorkersConfig? _workers;
     private readonly LeadingRounds? _rounds;
@@ -102,6 +103,7 @@ internal sealed class Trainer : TrainingAttempt
         if (plan.Model.RunsEncoders())
             _optimizer.SetShares(_multipliers);
         _extensions = new(context);
+        _trimmer = Network is Network ? null : new();
         _recorder = record?.Invoke(context);
         if (rounds is not null && _workers is not null && !_part.Follows)
             _rounds = new LeadingRounds(
@@ -270,6 +272,7 @@ internal sealed class Trainer : TrainingAttempt
         _optimizer.Step(RateAt(_step), OptimizerStep);
         EndStep(batch.Rows);
         _meter.Add(_step, loss, outputs, batch);
+        _trimmer?.AfterStep();
     }
 
     private void StepWithKernels(CpuNetwork network, Batch batch, long? seed)

@@ -19,7 +19,7 @@ TUNING_RATE = 1e-4
 # The cluster's rate for a layer that it adds to a pretrained model.
 HEAD_RATE = 1e-3
 TUNING_BATCH = 32
-POLL_SECONDS = 0.2
+POLL_SECONDS = 0.5
 
 
 def memory_of(process, key):
