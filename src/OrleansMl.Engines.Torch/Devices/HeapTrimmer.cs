@@ -10,17 +10,19 @@ internal sealed class HeapTrimmer
 {
     private const double MaxGrowth = 1.15;
 
-    /// <summary>The resident bytes after the first step since the heap was trimmed.</summary>
-    private long? _needed;
+    /// <summary>The most resident bytes that one step has needed, starting from a trimmed heap.</summary>
+    private long _needed;
+    private bool _isTrimmed = true;
 
     /// <summary>Trims the heap if the process has grown well beyond what one step needs.</summary>
     public void AfterStep()
     {
         var resident = Environment.WorkingSet;
-        if (resident <= MaxGrowth * (_needed ??= resident))
-            return;
+        if (_isTrimmed)
+            _needed = Math.Max(_needed, resident);
 
-        NativeHeap.Trim();
-        _needed = null;
+        _isTrimmed = resident > MaxGrowth * _needed;
+        if (_isTrimmed)
+            NativeHeap.Trim();
     }
 }
