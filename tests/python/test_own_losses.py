@@ -9,6 +9,7 @@ import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
+import task_consumers
 import task_parity as parity
 import tokenizers
 import torch
@@ -231,6 +232,11 @@ def test_python_and_node_devices_encode_prompts_and_completions_as_pytorch_does(
     for rows, prediction in zip((first, second), predictions, strict=True):
         logits = expected(torch.tensor([tokenizer.encode(rows.prompt.iloc[0])])).logits[0, -1].detach()
         np.testing.assert_allclose(prediction["next_token_logits"], logits, atol=1e-3)
+
+
+@pytest.mark.parametrize("name", ["per_row", "causal_lm"])
+def test_the_consumers_of_models_agree(silo, client, name, tmp_path, request):
+    task_consumers.check(silo, client, request.getfixturevalue(name), tmp_path)
 
 
 def test_dp_sgd_trains_a_loss_per_row_and_rejects_a_scalar(client, per_row, scalar):

@@ -10,6 +10,7 @@ import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
+import task_consumers
 import task_parity as parity
 import tokenizers
 import torch
@@ -242,6 +243,10 @@ def test_served_spans_are_right_for_accents_emoji_and_long_texts(silo, client, t
     assert [ranges(json.loads(spans)) for spans in pd.read_csv(tmp_path / "spans.csv").predicted_entities] == [
         row["entities"] for row in rows
     ]
+
+
+def test_the_consumers_of_models_agree(silo, client, task, tmp_path):
+    task_consumers.check(silo, client, task, tmp_path)
 
 
 def test_conll_files_become_spans_that_seqeval_finds_too(silo, client, tmp_path):

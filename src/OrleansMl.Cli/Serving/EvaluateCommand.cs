@@ -111,7 +111,7 @@ internal static class EvaluateCommand
             var version = await ResolveAsync(session.Client, served, session.Stopping);
             if (version.Signature.Objective is { } objective)
                 throw new InvalidInputException(
-                    $"{version.Id} has an output of type {objective}, which this command cannot score. Its metrics are shown by: oml model show {version.Id}"
+                    $"{version.Id} has an output of type {objective}, which this command cannot score. To score it on a dataset, run: oml model compare {version.Id} --dataset DATASET"
                 );
 
             var report = await EvaluationReport.CreateAsync(

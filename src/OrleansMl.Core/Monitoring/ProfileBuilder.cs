@@ -135,7 +135,8 @@ public static class ProfileBuilder
         List<string> problems
     )
     {
-        var found = columns.Find(tensor.Name);
+        var isTaskOutput = isOutput && columns.HasObjective;
+        var found = isTaskOutput ? null : columns.Find(tensor.Name);
         var isDescribed = !isOutput && DescriptorPlan.Covers(tensor);
         var isText = !isDescribed && tensor.Datatype is TensorDatatypes.Bytes or "BOOL";
         var feature = new FeatureProfile
@@ -159,7 +160,11 @@ public static class ProfileBuilder
                         Edges = [.. Enumerable.Range(1, 9).Select(i => i / 10.0)],
                     }
                     : feature;
-            if (columns.Known)
+            if (isTaskOutput)
+                problems.Add(
+                    $"Output '{tensor.Name}' is not checked for drift or quality: it is not one label per row."
+                );
+            else if (columns.Known)
                 problems.Add(
                     $"{(isOutput ? "Output" : "Input")} '{tensor.Name}' is not checked for drift: the reference dataset has no such column; {MappingHint(tensor, isOutput)}."
                 );

@@ -46,6 +46,9 @@ internal sealed class ReferenceColumns
     /// <summary>Whether there is anything to compare with.</summary>
     public bool Known => _statistics is not null;
 
+    /// <summary>Whether the version has its own loss or a named task, whose outputs have no distribution in common with their targets.</summary>
+    public bool HasObjective => _version.Signature.Objective is not null;
+
     /// <summary>Whether the version comes from a training run.</summary>
     public bool IsFromTrainingRun =>
         (_version.Lineage.Run ?? _version.Lineage.Bundle?.Run) is not null;

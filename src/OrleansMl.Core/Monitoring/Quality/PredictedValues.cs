@@ -41,8 +41,9 @@ public static class PredictedValues
             if (ModelOutputs.FindClasses(signature, outputs) is { } classes)
                 return OfClassifier(signature, classes);
 
+            // A named task's text, such as a list of spans, is not a class.
             var label = outputs.FirstOrDefault(output => IsLabel(output) && IsOne(output));
-            if (label is not null)
+            if (label is not null && signature.Objective is null)
                 return [.. Texts(label).Select(text => new PredictedValue { Label = text ?? "" })];
         }
         var number = outputs.FirstOrDefault(output => IsScore(output) && IsOne(output));
