@@ -7,6 +7,10 @@ namespace OrleansMl.Cli;
 /// <summary>Displays a stream of changes as a progress bar on a terminal, lines elsewhere, or JSON on request.</summary>
 internal static class Follower
 {
+    /// <summary>Shows a spinner on a terminal during a long request that reports no progress.</summary>
+    public static Task<T> SpinAsync<T>(this CliSession session, string activity, Task<T> request) =>
+        session.Live ? session.Console.Status().StartAsync(activity, _ => request) : request;
+
     /// <param name="changes">The stream of changes, which ends when the followed operation does.</param>
     /// <param name="asJson">Whether --json prints every change.</param>
     /// <param name="report">Prints a change as plain lines.</param>

@@ -96,7 +96,8 @@ public sealed class TorchTrainingEngine
                 job.ParseConfig(File.OpenRead),
                 _reader,
                 job,
-                new WorkerPulse(BudgetOf(job), observer)
+                new WorkerPulse(BudgetOf(job), observer),
+                activity => new(observer, _time, activity, job.Dataset.Rows)
             ),
             job.Dataset,
             dataDecides: job.DataDecides,
@@ -180,6 +181,7 @@ public sealed class TorchTrainingEngine
         {
             Embeddings = embeddings,
             Images = job.OpenImages(),
+            StartProgress = () => new(observer, _time, "loading", job.Dataset.Rows),
         };
         Directory.CreateDirectory(job.ScratchDirectory);
         var preflights = GraphPreflight.For(job, plan, BudgetOf(job), () => batcher.Value.Device);

@@ -1,9 +1,6 @@
 using System.CommandLine;
-using System.Text.Json;
 using OrleansMl.Cli.Work;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Screening;
-using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Screening;
 
 namespace OrleansMl.Cli.Datasets;
@@ -54,9 +51,11 @@ internal static class ScreenCommand
                 ["min_score"] = session.Get(minScore),
                 ["save_as"] = session.Get(saveAs),
             };
-            var work = await RunAsync(
+            var work = await TaskRunner.RunAsync(
                 session,
-                JsonSerializer.Serialize(keys.Where(key => key.Value is not null).ToDictionary())
+                ScreeningDocument.Kind,
+                "screening",
+                keys
             );
             if (session.Get(output) is { } path)
                 await session.Client.Work.DownloadAsync(
@@ -66,41 +65,8 @@ internal static class ScreenCommand
                     session.Stopping
                 );
 
-            var result = JsonSerializer.Deserialize<ScreeningResult>(
-                work.Result!,
-                ContractsJson.Options
-            )!;
+            var result = work.ResultAs<ScreeningResult>();
             session.Result(result, () => ScreeningText.Show(session, result));
         });
-    }
-
-    private static async Task<WorkSnapshot> RunAsync(CliSession session, string document)
-    {
-        var work = await session.Client.Work.SubmitAsync(
-            ScreeningDocument.Kind,
-            document,
-            cancellationToken: session.Stopping
-        );
-        if (work.Phase is not WorkPhase.Succeeded && !session.Json)
-            session.Note($"screening as task {work.Id}; stop it with: oml task cancel {work.Id}");
-
-        var shownTenths = 0L;
-        await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))
-        {
-            work = next;
-            if (
-                !session.Json
-                && work is { Phase: WorkPhase.Running, Progress: { Total: long total } progress }
-                && total > 0
-                && 10 * progress.Done / total > shownTenths
-            )
-            {
-                shownTenths = 10 * progress.Done / total;
-                session.Note($"trained {progress.Done} of {total} models");
-            }
-        }
-        return work.Phase is WorkPhase.Succeeded
-            ? work
-            : throw new InvalidInputException(work.Error ?? "the screening was cancelled");
     }
 }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Deletion;
-using Spectre.Console;
 
 namespace OrleansMl.Cli.Labeling;
 
@@ -125,8 +124,7 @@ internal static class LabelCommand
         );
         return command.Shows(
             session =>
-                WaitAsync(
-                    session,
+                session.SpinAsync(
                     "analyzing",
                     session.Client.Labelings.AnalyzeAsync(
                         session.Get(name),
@@ -151,8 +149,7 @@ internal static class LabelCommand
         command.Examples($"oml labeling apply {Example}");
         return command.Shows(
             session =>
-                WaitAsync(
-                    session,
+                session.SpinAsync(
                     "labeling",
                     session.Client.Labelings.ApplyAsync(
                         session.Get(name),
@@ -187,9 +184,6 @@ internal static class LabelCommand
             }
         );
     }
-
-    private static Task<T> WaitAsync<T>(CliSession session, string activity, Task<T> task) =>
-        session.Live ? session.Console.Status().StartAsync(activity, _ => task) : task;
 
     private static Option<string?> Dataset(Command command) =>
         command.Option<string?>(

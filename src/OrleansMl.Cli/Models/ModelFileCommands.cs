@@ -95,7 +95,7 @@ internal static class ModelFileCommands
             var isFile = File.Exists(names);
             var columnNames = session.Get(columns);
             var hasColumnFile = File.Exists(columnNames);
-            var version = await session.Client.Models.ImportAsync(
+            var import = session.Client.Models.ImportAsync(
                 ModelReference.Parse(session.Get(model)).Name,
                 path,
                 new ModelImportOptions
@@ -119,6 +119,7 @@ internal static class ModelFileCommands
                 },
                 cancellationToken: session.Stopping
             );
+            var version = await session.SpinAsync("importing and checking the model", import);
             session.Result(version, () => ModelText.Show(session, version));
             if (Encoders.InputOf(version.Signature) is not null && !session.Json)
                 session.Line(

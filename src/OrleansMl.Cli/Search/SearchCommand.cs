@@ -36,7 +36,7 @@ internal static class SearchCommand
             One.Runs(
                 "watch",
                 "Watch a search until it ends. Exit with code 1 if the search does not succeed.",
-                WatchAsync
+                async (session, id) => Report(session, await SearchFollower.WatchAsync(session, id))
             ),
             One.Shows(
                 "cancel",
@@ -142,9 +142,11 @@ internal static class SearchCommand
         });
     }
 
-    private static async Task<int> WatchAsync(CliSession session, string id)
+    private static async Task<int> WatchAsync(CliSession session, string id) =>
+        Report(session, await SearchFollower.FollowAsync(session, id));
+
+    private static int Report(CliSession session, WorkSnapshot ended)
     {
-        var ended = await SearchFollower.FollowAsync(session, id);
         session.Result(ended, () => SearchText.Show(session, ended));
         return ended.Phase is WorkPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
     }

@@ -10,14 +10,7 @@ internal static class SearchFollower
     {
         try
         {
-            return session.Live
-                ? await session
-                    .Console.Status()
-                    .StartAsync(
-                        "search",
-                        status => WatchAsync(line => status.Status(Markup.Escape(line)))
-                    )
-                : await WatchAsync(session.Json ? _ => { } : session.Line);
+            return await WatchAsync(session, id);
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
@@ -29,8 +22,21 @@ internal static class SearchFollower
             session.Note($"Stopped. Resume the search with: oml search resume {id}");
             throw;
         }
+    }
 
-        async Task<WorkSnapshot> WatchAsync(Action<string> report)
+    /// <summary>Shows a search's progress and returns its final state. An interrupt leaves the search running.</summary>
+    public static async Task<WorkSnapshot> WatchAsync(CliSession session, string id)
+    {
+        return session.Live
+            ? await session
+                .Console.Status()
+                .StartAsync(
+                    "search",
+                    status => ReportAsync(line => status.Status(Markup.Escape(line)))
+                )
+            : await ReportAsync(session.Json ? _ => { } : session.Line);
+
+        async Task<WorkSnapshot> ReportAsync(Action<string> report)
         {
             WorkSnapshot? newest = null;
             var reported = "";

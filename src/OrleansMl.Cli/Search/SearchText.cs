@@ -1,8 +1,10 @@
 using OrleansMl.Cli.Training;
+using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code.Search;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Cli.Search;
 
@@ -15,6 +17,8 @@ internal static class SearchText
     {
         if (CodeLeaderboard.Read(work) is { } code)
             return CodeSearchText.Line(code);
+        if (work is { Phase: WorkPhase.Running, Progress.Unit: ProgressText.PreparedRows })
+            return $"search {work.Id}: {WorkText.Progress(work.Progress)}";
         if (Leaderboard.Of(work) is not { State: var state } board)
             return $"search {work.Id}: {work.Phase.ToString().ToLowerInvariant()}";
         var metric = state.Metrics[0];

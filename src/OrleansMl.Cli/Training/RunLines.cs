@@ -16,6 +16,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     private readonly List<string> _held = [];
     private readonly HashSet<string> _findings = [];
     private long _written;
+    private string? _activity;
     private (bool IsRound, long Number) _period;
     private bool _isShown;
     private bool _hasFolds;
@@ -52,6 +53,14 @@ internal sealed class RunLines(TimeProvider timeProvider)
                     .Findings.Where(finding => _findings.Add(finding.Code))
                     .Select(finding => $"found {finding.Code}: {finding.Message}")
             );
+
+        // The next event of a preparation may be minutes away, so its first one is never held back.
+        var preparation =
+            e.Run.Phase is TrainingRunPhase.Running ? e.Run.Progress?.Preparation : null;
+        var activity = preparation?.Split(':')[0];
+        if (preparation is not null && activity != _activity)
+            lines.Add(preparation);
+        _activity = activity;
         if (
             lines.Count == 0
             && e.Run.Phase == TrainingRunPhase.Running

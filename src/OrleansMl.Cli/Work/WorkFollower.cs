@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Work;
 
-/// <summary>Follows a task until it ends. Updates one line on a terminal; elsewhere prints a line periodically and on each phase or attempt change.</summary>
+/// <summary>Follows a task until it ends. Updates one line on a terminal; elsewhere prints a line periodically and on each phase or attempt change and for the first progress.</summary>
 internal static class WorkFollower
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
@@ -48,11 +48,11 @@ internal static class WorkFollower
     private static Action<WorkSnapshot> Lines(CliSession session, Action<string> print)
     {
         var time = session.Environment.TimeProvider;
-        (WorkPhase Phase, int Attempt)? reported = null;
+        (WorkPhase Phase, int Attempt, bool HasProgress)? reported = null;
         var toldAt = 0L;
         return work =>
         {
-            var state = (work.Phase, work.Attempt);
+            var state = (work.Phase, work.Attempt, work.Progress is not null);
             // The summary that follows begins with the same line.
             if (WorkStateMachine.HasEnded(work.Phase))
                 return;

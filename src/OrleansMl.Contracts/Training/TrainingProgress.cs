@@ -31,4 +31,9 @@ public sealed record TrainingProgress
     [Id(5)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Preparation { get; init; }
+
+    /// <summary>The number of the dataset's rows that the current <see cref="Preparation"/> has passed; null if there is none.</summary>
+    [Id(6)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? PreparedRows { get; init; }
 }

@@ -6,6 +6,9 @@ namespace OrleansMl.Core.Work;
 /// <summary>Formats progress for display.</summary>
 public static class ProgressText
 {
+    /// <summary>The unit of a task's progress while it embeds or loads the rows for its first model.</summary>
+    public const string PreparedRows = "rows prepared";
+
     /// <summary><c>1.5 MiB of 6 MiB (25%), 1,200 rows</c>.</summary>
     /// <param name="bytes">Formats a byte count.</param>
     public static string Of(WorkProgress progress, Func<long, string> bytes)

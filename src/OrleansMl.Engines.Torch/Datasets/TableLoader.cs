@@ -22,6 +22,8 @@ internal sealed class TableLoader(
     /// <summary>Rows kept raw, to check the exported model with.</summary>
     public const int RawRows = 16;
 
+    private const int RowsPerReport = 64;
+
     private static readonly string[] Splits = ["train", "validation", "test"];
 
     /// <summary>Whether a dataset without usable training rows is loaded instead of rejected.</summary>
@@ -32,6 +34,9 @@ internal sealed class TableLoader(
 
     /// <summary>The dataset's image files.</summary>
     public IImageFiles? Images { get; init; }
+
+    /// <summary>Starts the progress report of one load.</summary>
+    public Func<PreparationProgress>? StartProgress { get; init; }
 
     /// <param name="dataset">Schema and rows of each split.</param>
     /// <param name="shards">The local shard paths, in order.</param>
@@ -107,6 +112,7 @@ internal sealed class TableLoader(
             Images = Images,
         };
         var position = 0L;
+        var progress = StartProgress?.Invoke();
         for (var i = 0; i < shards.Count; i++)
         {
             filler.Version = dataset.Shards[i].SinceVersion;
@@ -114,16 +120,19 @@ internal sealed class TableLoader(
             {
                 Heartbeat(stop);
                 var batch = Embeddings?.AddTo(stored, plan, position) ?? stored;
-                position += batch.Rows;
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (decodes)
                         Heartbeat(stop);
+                    if (decodes || row % RowsPerReport == 0)
+                        progress?.Report(position + row);
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)
                         raw.Add(batch.Columns, row);
                 }
+                position += batch.Rows;
             }
         }
+        progress?.End();
         var filled = filler.Complete();
         if (filled[0].Rows == 0 && !AllowsEmpty)
             throw new InvalidInputException(

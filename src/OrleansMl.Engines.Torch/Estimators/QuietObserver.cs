@@ -3,7 +3,7 @@ using OrleansMl.Core.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Forwards only liveness from a nested training. The outer run checks for hand-over after the nested one ends.</summary>
+/// <summary>Forwards only liveness and the preparation of rows from a nested training. The outer run checks for hand-over after the nested one ends.</summary>
 internal sealed class QuietObserver(ITrainingObserver observer, Func<TrainingProgress> progress)
     : ITrainingObserver
 {
@@ -15,7 +15,7 @@ internal sealed class QuietObserver(ITrainingObserver observer, Func<TrainingPro
 
     /// <inheritdoc/>
     public void OnProgress(TrainingProgress part, IReadOnlyList<MetricPoint> points) =>
-        observer.OnProgress(progress(), []);
+        observer.OnProgress(part.Preparation is null ? progress() : part, []);
 
     /// <inheritdoc/>
     public void OnCheckpoint(string path, long step) => File.Delete(path);

@@ -49,7 +49,10 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
         };
         var outcome = await slot.RunAsync(
             job,
-            progress => work.ReportAsync(progress.Step, progress.TotalSteps, "models")
+            progress =>
+                progress.PreparedRows is { } prepared
+                    ? work.ReportAsync(prepared, dataset.Rows, ProgressText.PreparedRows)
+                    : work.ReportAsync(progress.Step, progress.TotalSteps, "models")
         );
 
         await using var rows = File.OpenRead(outcome.RowsPath);

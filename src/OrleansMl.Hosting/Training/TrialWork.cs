@@ -129,7 +129,15 @@ internal sealed class TrialWork(
                 workerCancellation,
                 received => verdict = received,
                 (channel, process, watch) =>
-                    ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict, stop),
+                    ReadWorkerMessagesAsync(
+                        work,
+                        dataset.Rows,
+                        channel,
+                        process,
+                        watch,
+                        () => verdict,
+                        stop
+                    ),
                 lowPriority: true
             );
             var result = await devices.GuardAsync(device, worker, stop);
@@ -144,6 +152,7 @@ internal sealed class TrialWork(
     /// <summary>Handles the worker's messages until the trial completes or fails. Returns null if the worker stopped on request.</summary>
     private async Task<TrialResult?> ReadWorkerMessagesAsync(
         WorkContext<TrialDocument, TrialResult> work,
+        long rows,
         WorkerChannel channel,
         WorkerProcess process,
         WorkerWatch watch,
@@ -174,6 +183,9 @@ internal sealed class TrialWork(
                         // Throwing discards the worker, which must not be reused after a failure.
                         throw new OperationCanceledException(stop);
                     case not null when stop.IsCancellationRequested:
+                        break;
+                    case WorkerProgress { Progress.PreparedRows: { } prepared, Points: [] }:
+                        await work.ReportAsync(prepared, rows, ProgressText.PreparedRows);
                         break;
                     case WorkerProgress { Points: var points }
                         when _services.Time.GetElapsedTime(startedAt) < ScoreReportPeriod:

@@ -39,6 +39,7 @@ internal sealed class SearchTrials(
     public async Task<SearchTrial> RunAsync(
         SearchTrial trial,
         PruningBaseline? rival,
+        Func<WorkProgress, Task> report,
         CancellationToken cancellationToken
     )
     {
@@ -66,7 +67,7 @@ internal sealed class SearchTrials(
 
         return WithResult(
             trial,
-            await _tasks.DoAsync(trial.Number, until, spec, cancellationToken)
+            await _tasks.DoAsync(trial.Number, until, spec, report, cancellationToken)
         );
     }
 

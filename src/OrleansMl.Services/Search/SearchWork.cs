@@ -207,6 +207,9 @@ public sealed partial class SearchWork(
                 trials.RunAsync(
                     trial,
                     plan.FindPruningBaseline(trial, current.Trials),
+                    HasFirstScores(current, requiredTrials)
+                        ? _ => Task.CompletedTask
+                        : ShowPreparation(work, current),
                     trialCancellation.Token
                 )
             );
@@ -251,6 +254,31 @@ public sealed partial class SearchWork(
             }
             return current;
         }
+    }
+
+    /// <summary>Shows a trial's preparation of the rows as the search's progress, because embedding them can take hours.</summary>
+    private static Func<WorkProgress, Task> ShowPreparation(
+        WorkContext<SearchDocument, SearchState> work,
+        SearchState state
+    )
+    {
+        var hasPrepared = false;
+        return progress =>
+        {
+            if (progress.Unit == ProgressText.PreparedRows)
+            {
+                hasPrepared = true;
+                return work.ReportAsync(progress);
+            }
+
+            return hasPrepared
+                ? work.ReportAsync(
+                    state.Trials.Count(t => t.IsEnded),
+                    work.Document.Trials,
+                    "trials"
+                )
+                : Task.CompletedTask;
+        };
     }
 
     /// <summary>The first trial computes the embeddings, and must not lose to a quicker one that does without them.</summary>

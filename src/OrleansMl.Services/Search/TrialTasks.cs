@@ -19,6 +19,7 @@ internal sealed class TrialTasks(IGrainFactory grains, string search, TimeProvid
         int trial,
         int until,
         WorkSpec spec,
+        Func<WorkProgress, Task> report,
         CancellationToken cancellationToken
     )
     {
@@ -32,7 +33,13 @@ internal sealed class TrialTasks(IGrainFactory grains, string search, TimeProvid
         }
 
         Task<WorkSnapshot> SubmitAsync(char letter) =>
-            AwaitedWork.DoAsync(TaskOf(letter, trial, until), spec, time, cancellationToken);
+            AwaitedWork.DoAsync(
+                TaskOf(letter, trial, until),
+                spec,
+                report,
+                time,
+                cancellationToken
+            );
     }
 
     /// <summary>Cancels a trial's task, whichever id it has.</summary>

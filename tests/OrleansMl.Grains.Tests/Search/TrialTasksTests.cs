@@ -16,7 +16,7 @@ public sealed class TrialTasksTests
         var spec = new WorkSpec { Kind = "count", Document = "{ to: 3, pause: 0 }" };
 
         var ended = await world.Cluster.DriveAsync(
-            tasks.DoAsync(trial: 1, until: 5, spec, GrainCluster.Cancel)
+            tasks.DoAsync(trial: 1, until: 5, spec, _ => Task.CompletedTask, GrainCluster.Cancel)
         );
 
         Assert.Equal(3, WorkWorld.Counted(ended).Count);

@@ -1,4 +1,3 @@
-using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -16,14 +15,6 @@ internal sealed class FrozenEmbeddings(
     TimeProvider time
 ) : IDisposable
 {
-    private static readonly TrainingProgress NoSteps = new()
-    {
-        Step = 0,
-        TotalSteps = 0,
-        Epoch = 0,
-        Epochs = 0,
-    };
-
     private readonly Dictionary<string, EmbeddedColumn> _columns = [];
     private readonly WorkerPulse _pulse = new(budget, observer);
 
@@ -80,7 +71,7 @@ internal sealed class FrozenEmbeddings(
             notes.Add(
                 $"The embeddings could not be cached, so the next run computes them again: {error}"
             );
-        observer.OnProgress(NoSteps, []);
+        observer.OnProgress(PreparationProgress.None, []);
         Seconds = time.GetElapsedTime(startedAt).TotalSeconds;
         return Standardize(plan) with { Notes = notes };
     }
@@ -141,11 +132,7 @@ internal sealed class FrozenEmbeddings(
                 return null;
 
             observer.OnProgress(
-                NoSteps with
-                {
-                    Preparation =
-                        $"embedding '{input.Name}': {done:N0} of {job.Dataset.Rows:N0} rows",
-                },
+                PreparationProgress.Of($"embedding '{input.Name}'", done, job.Dataset.Rows),
                 []
             );
             var embeddings = embedder.Embed(rows.Select(row => row.Cell).OfType<string>());

@@ -14,7 +14,8 @@ internal static class DocumentFrequencies
         TrainingConfig config,
         IDatasetReader reader,
         TrainingJob job,
-        WorkerPulse pulse
+        WorkerPulse pulse,
+        Func<string, PreparationProgress> startProgress
     )
     {
         // The frequencies are stored in the model, and no privacy guarantee would cover them.
@@ -29,7 +30,13 @@ internal static class DocumentFrequencies
                 ?? (
                     fitted[(input.Column, text)] = TermFrequencies.Fit(
                         text,
-                        Read(input.Column, reader, job, pulse)
+                        Read(
+                            input.Column,
+                            reader,
+                            job,
+                            pulse,
+                            startProgress($"counting the terms of '{input.Column}'")
+                        )
                     )
                 ),
         };
@@ -55,9 +62,11 @@ internal static class DocumentFrequencies
         string column,
         IDatasetReader reader,
         TrainingJob job,
-        WorkerPulse pulse
+        WorkerPulse pulse,
+        PreparationProgress progress
     )
     {
+        var position = 0L;
         foreach (
             var batch in job.ShardPaths.SelectMany(path =>
                 reader.ReadShard(path, job.Dataset.Schema, [column])
@@ -66,7 +75,12 @@ internal static class DocumentFrequencies
         {
             pulse.Beat();
             foreach (var row in batch.RowsOf("train"))
+            {
+                progress.Report(position + row);
                 yield return batch.Columns[0].Texts![row];
+            }
+            position += batch.Rows;
         }
+        progress.End();
     }
 }
