@@ -48,13 +48,12 @@ internal static class UnknownCommand
         {
             "get" or "describe" or "view" or "info" => "show",
             "add" or "new" or "apply" or "update" or "edit" => "create",
-            "remove" => "delete",
+            "remove" or "rm" => "delete",
+            "ls" => "list",
             "stop" => "cancel",
             _ => word,
         };
-        return (names.Find(name => name == synonym) ?? NearestName.Find(word, names)) is { } meant
-            ? $" Did you mean '{meant}'?"
-            : "";
+        return NearestName.Find(synonym, names) is { } meant ? $" Did you mean '{meant}'?" : "";
     }
 
     private static string PathOf(CommandResult command) =>

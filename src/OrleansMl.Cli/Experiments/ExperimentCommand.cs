@@ -1,7 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Experiments;
 
 namespace OrleansMl.Cli.Experiments;
 
@@ -38,17 +37,6 @@ internal static class ExperimentCommand
         var command = new Command("show", "Show an experiment's newest runs.");
         var name = command.Argument<string>("NAME", "The experiment's name.");
         command.Examples("oml experiment show churn");
-        return command.Shows(
-            session =>
-                session.Client.Experiments.CompareRunsAsync(
-                    new ExperimentRunQuery
-                    {
-                        Experiments = [session.Get(name)],
-                        Limit = TrackedRunCommand.DefaultRuns,
-                    },
-                    session.Stopping
-                ),
-            (session, table) => RunTableText.List(session, table, [])
-        );
+        return TrackedRunCommand.ListsRuns(command, session => [session.Get(name)]);
     }
 }

@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Experiments;
 /// <summary><c>oml tracked-run</c>.</summary>
 internal static class TrackedRunCommand
 {
-    public const int DefaultRuns = 50;
+    private const int DefaultRuns = 50;
 
     public static Command Build() =>
         new Command(
@@ -40,6 +40,16 @@ internal static class TrackedRunCommand
             "The experiments' names; default: all experiments.",
             ArgumentArity.ZeroOrMore
         );
+        command.Examples(
+            "oml tracked-run list churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
+            "oml tracked-run list churn --filter \"tags.oml.kind = 'trial'\" --csv trials.csv"
+        );
+        return ListsRuns(command, session => session.Get(experiments));
+    }
+
+    /// <summary>Adds the options that filter, sort and export runs to a command, and makes it list them.</summary>
+    public static Command ListsRuns(Command command, Func<CliSession, string[]> experiments)
+    {
         var filter = command.Option<string?>(
             "--filter FILTER",
             "A filter in MLflow's syntax, such as \"metrics.rmse < 3 and params.depth = '4'\"."
@@ -67,16 +77,12 @@ internal static class TrackedRunCommand
                     "--column cannot be combined with --csv: the CSV file always contains all columns."
                 );
         });
-        command.Examples(
-            "oml tracked-run list churn --sort \"metrics.test_roc_auc DESC\" --limit 10",
-            "oml tracked-run list churn --filter \"tags.oml.kind = 'trial'\" --csv trials.csv"
-        );
 
         return command.Runs(async session =>
         {
             var query = new ExperimentRunQuery
             {
-                Experiments = session.Get(experiments),
+                Experiments = experiments(session),
                 Filter = session.Get(filter),
                 OrderBy = session.Get(sort),
                 Limit = session.Get(limit),

@@ -24,7 +24,14 @@ internal static class ComparisonCommands
                 (
                     await TaskRunner.RunAsync(session, "evaluate", "comparing", comparison(session))
                 ).ResultAs<ModelComparison>(),
-            ComparisonText.Show
+            (session, result) =>
+            {
+                ComparisonText.Show(session, result);
+                if (result.Against is null)
+                    session.Line(
+                        "there is no other version to compare with; name one with --against"
+                    );
+            }
         );
     }
 
