@@ -41,7 +41,7 @@ internal sealed class SlotSession : IDisposable
     public AttemptFiles Files { get; }
 
     /// <summary>Runs a job at a low priority, with the slot's device, folder and limits.</summary>
-    /// <param name="report">Receives each step that the job completes.</param>
+    /// <param name="report">Receives each step that the job completes, and its preparation of the rows.</param>
     /// <param name="receive">Handles the job's own messages, and may reply on the channel. No other message is read in the meantime.</param>
     /// <exception cref="InvalidInputException">The job failed in a way that another attempt would repeat.</exception>
     /// <exception cref="DeviceFailureException">The slot's device failed.</exception>
@@ -109,8 +109,9 @@ internal sealed class SlotSession : IDisposable
                 switch (message)
                 {
                     case WorkerProgress { Progress: var progress }
-                        when report is not null && progress.Step > reported:
-                        reported = progress.Step;
+                        when report is not null
+                            && (progress.Step > reported || progress.PreparedRows is not null):
+                        reported = Math.Max(reported, progress.Step);
                         await report(progress);
                         break;
                     case JobMessage own when receive is not null:
