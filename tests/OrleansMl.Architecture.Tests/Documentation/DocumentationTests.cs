@@ -32,7 +32,7 @@ public sealed partial class DocumentationTests
 
     [Fact]
     public void Every_oml_command_that_is_shown_parses() =>
-        Assert.Empty(Pages.SelectMany(page => WrongCommands(page.Path, page.Text)));
+        Assert.Empty(Pages.SelectMany(page => WrongCommands(page.Path, CurrentText(page))));
 
     [Fact]
     public void Every_documented_configuration_key_exists()
@@ -123,6 +123,15 @@ public sealed partial class DocumentationTests
         known == key
         || known.StartsWith($"{key}:", StringComparison.Ordinal)
         || key.StartsWith($"{known}:", StringComparison.Ordinal);
+
+    // The changelog's sections on released versions keep the spellings of those versions.
+    private static string CurrentText((string Path, string Text) page) =>
+        page.Path == "CHANGELOG.md"
+            ? string.Concat(
+                page.Text.Split("\n## ")
+                    .Where(section => section.StartsWith("Unreleased", StringComparison.Ordinal))
+            )
+            : page.Text;
 
     private static IEnumerable<string> WrongCommands(string page, string text)
     {
