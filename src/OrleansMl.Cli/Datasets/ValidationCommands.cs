@@ -59,7 +59,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "validate",
-            "Validate the new rows of a dataset version by comparing them with the earlier rows. Exit with code 1 if an anomaly is serious enough to block the version."
+            "Compare a dataset version's new rows with the earlier ones. Exit with code 1 if an anomaly would block the version."
         ).Examples(
             "oml dataset validate parcels@2",
             "oml dataset validate march --against parcels"
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version, so that training and scoring skip it unless you give its version number. Later versions may have inherited the blocked rows. In that case, the command also creates a new version without those rows."
+                "Block a dataset version, so that training and scoring skip it unless you give its number. If later versions inherited its rows, create a version without them."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

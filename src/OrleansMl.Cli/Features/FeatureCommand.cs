@@ -142,7 +142,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "publish",
-            "Start serving the latest feature data now. Without this command, the cluster starts serving new data within a minute."
+            "Serve the latest feature data now, instead of within a minute."
         );
         var views = command.Argument<string[]>(
             "VIEW",

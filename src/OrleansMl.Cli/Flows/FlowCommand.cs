@@ -115,7 +115,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "from-run",
-            "Create a retraining flow from an existing training run. The flow validates new data, retrains, and serves the new model if it performs better."
+            "Turn a training run into a flow that validates new data, retrains, and serves the new model if it is better."
         );
         var name = Name(command);
         var run = command.Argument<string>("RUN", "The run's id.");
@@ -257,7 +257,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Backfill a flow: run it for earlier dataset versions, or for scheduled times in the past. The command shows the progress of the runs."
+            "Run a flow for earlier dataset versions or past scheduled times, and watch the runs."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(

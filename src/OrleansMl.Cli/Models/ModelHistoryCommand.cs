@@ -11,7 +11,7 @@ internal static class ModelHistoryCommand
     {
         var command = new Command(
             "history",
-            "Show how each version of a model scores on older and newer test rows. The test rows are grouped by the dataset version that added them, and each group is scored separately. The scores show whether new data helped and whether the model forgot earlier data."
+            "Score each version on the test rows that each dataset version added, to show whether new data helped and earlier data was forgotten."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var limit = command.Option(

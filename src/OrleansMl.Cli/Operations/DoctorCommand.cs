@@ -13,7 +13,7 @@ internal static class DoctorCommand
     {
         var command = new Command(
             "doctor",
-            "Check that this machine can run a silo as configured. The command tests the libraries, database and artifact store, and trains a small model on each slot. The command works whether or not the silo is running. Exits with 1 if a check fails."
+            "Test this machine's libraries, database and artifact store, and train a small model on each slot, with or without a running silo. Exit with code 1 if a check fails."
         );
         var data = command.Option<string?>(
             "--data DIR",

@@ -12,7 +12,7 @@ internal static class DownCommand
     {
         var command = new Command(
             "down",
-            "Stop a local silo, identified by its data folder. Before it stops, the silo saves a checkpoint of each training run, so that the cluster can resume the runs."
+            "Stop a local silo, identified by its data folder. Its training runs save checkpoints, from which the cluster resumes them."
         );
         var data = command.Option<string>(
             "--data DIR",

@@ -15,7 +15,7 @@ internal static class ReportCommand
     {
         var command = new Command(
             "report",
-            "Report on a model version: findings, performance, debugging, interpretability, robustness and privacy. Without options, this command shows the version's stored report."
+            "Report on a model version: findings, performance, debugging, interpretability, robustness and privacy. Without options, show the stored report."
         );
         var model = command.Argument<string>(
             "MODEL",

@@ -14,7 +14,7 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Evaluate a served model by sending it HTTP requests. The command compares the resulting metrics with a baseline and with the metrics reported during training."
+            "Evaluate a served model over HTTP, and compare its metrics with a baseline and with those from training."
         );
         var model = command.Argument<string>(
             "MODEL",

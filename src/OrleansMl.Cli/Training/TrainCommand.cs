@@ -12,7 +12,7 @@ internal static class TrainCommand
     {
         var command = new Command(
             name,
-            "Submit a training run. This command can also validate or generate a training configuration."
+            "Submit a training run, or validate or generate its configuration."
         );
         var config = command.Argument<string?>(
             "CONFIG",
