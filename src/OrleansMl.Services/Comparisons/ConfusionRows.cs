@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -117,7 +118,7 @@ public sealed class ConfusionRows(
     private async IAsyncEnumerable<(DatasetBatch Batch, long First)> ReadAsync(
         DatasetManifest dataset,
         long from,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
+        [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         foreach (var (shard, start) in ShardScan.Locate(dataset.Shards))

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Console.Tests.ActionForms;
 
@@ -187,15 +188,29 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
     [Fact]
     public async Task A_quantization_ends_on_a_page_that_compares_the_versions()
     {
-        var form = await Site.Viewer.OpenAsync("models/shop.rolling/quantize");
+        var (client, run) = (Site.Own.Client, new TrainingRunId("shop.wide"));
+        await client.Runs.SubmitAsync(
+            """
+            model: shop.wide
+            dataset: shop.rows@1
+            input_features: [{ name: x, type: number }]
+            output_features: [{ name: side, type: category }]
+            combiner: { type: concat, hidden: [64, 64] }
+            trainer: { epochs: 1 }
+            """,
+            run,
+            Token
+        );
+        await client.Runs.WaitAsync(run, Token);
+
+        var form = await Site.Viewer.OpenAsync("models/shop.wide/quantize");
         var page = await SubmitAsync(form, "run", new() { ["version"] = "1" });
         var id = page.QuerySelector("code")!.TextContent;
-        var task = await Site.Own.WaitForTaskAsync(id);
+        await Site.Own.WaitForTaskAsync(id);
 
-        Assert.Contains(
-            task.Error ?? "INT8 version shop.rolling@3",
-            (await Site.Viewer.OpenAsync($"work/{id}")).Words()
-        );
+        var result = await Site.Viewer.OpenAsync($"work/{id}");
+        Assert.Contains("INT8 version shop.wide@2 of shop.wide@1", result.Words());
+        await AssertRunsAsync(form);
     }
 
     private Task<IElement> SubmitAsync(

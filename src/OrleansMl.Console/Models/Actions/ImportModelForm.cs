@@ -24,11 +24,7 @@ internal static class ImportModelForm
         {
             Hint = "Optional YAML that says how images are resized or texts are tokenized.",
         },
-        new("name", "Model name")
-        {
-            IsRequired = true,
-            Hint = "New, or to add a version to.",
-        },
+        new("name", "Model name") { IsRequired = true, Hint = "New, or to add a version to." },
         Advanced("labels", "Class labels", "in index order, separated by commas"),
         Advanced("columns", "Input columns", "in training order, separated by commas"),
         Advanced("target", "Target column", null),

@@ -20,6 +20,7 @@ internal static class ColumnSummary
                 " × ",
                 column.Shape
             ),
+            ColumnKind.ImageFile => "image files",
             ColumnKind.Text or ColumnKind.Boolean => Values(column, train),
             ColumnKind.Date => $"{Date(train.Minimum)} to {Date(train.Maximum)}",
             _ => $"{Number(train.Minimum)} to {Number(train.Maximum)}",

@@ -31,13 +31,7 @@ internal sealed class RetentionPlanner(
         RetentionSetting? proposed = null
     )
     {
-        var settings = (
-            await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)
-        ).ToDictionary(setting => setting.Resource);
-        if (proposed is { Policy: not null })
-            settings[proposed.Resource] = proposed;
-        else if (proposed is not null)
-            settings.Remove(proposed.Resource);
+        var settings = await ReadSettingsAsync(scan, proposed);
 
         // With an outdated list of projects, the default project's policy would apply to a new project.
         if (settings.Count == 0 || !projects.IsCurrent)
@@ -94,6 +88,22 @@ internal sealed class RetentionPlanner(
                 ? null
                 : settings.GetValueOrDefault(scope) ?? settings.GetValueOrDefault(project);
         }
+    }
+
+    private static async Task<Dictionary<ResourceRef, RetentionSetting>> ReadSettingsAsync(
+        ClusterScan scan,
+        RetentionSetting? proposed
+    )
+    {
+        var settings = (
+            await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)
+        ).ToDictionary(setting => setting.Resource);
+        if (proposed is { Policy: not null })
+            settings[proposed.Resource] = proposed;
+        else if (proposed is not null)
+            settings.Remove(proposed.Resource);
+
+        return settings;
     }
 
     private IEnumerable<ListedResource> SelectExpired(
