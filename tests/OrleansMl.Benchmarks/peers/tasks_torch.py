@@ -54,7 +54,8 @@ def measure_run(client, silo, config):
         return time.perf_counter(), sum(map(cpu_seconds_of, [silo, *workers_of(silo)]))
 
     start, steps, worker_peak, total_peak = clocks(), {}, 0, 0
-    run = client.train(config, wait=False)
+    # The peers save no checkpoints either. This is the Trainer's default interval, which no run here reaches.
+    run = client.train(config | {"checkpoints": {"every_steps": 500}}, wait=False)
     while not run.refresh().done:
         steps.setdefault((run.raw.get("progress") or {}).get("step", 0), clocks())
         workers = workers_of(silo)
