@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Net;
+using System.Net.Http.Json;
 using AngleSharp.Dom;
 using OrleansMl.Client.Models;
 using OrleansMl.Console.ActionForms;
@@ -116,14 +118,11 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
         };
 
         var review = await SubmitAsync(await Site.Viewer.OpenAsync("retention"), "review", values);
-        Assert.Equal("dataset 'shop.aging@1'", review.QuerySelector(".action-items")!.Words());
+        Assert.Equal(["dataset 'shop.aging@1'"], ListDatasets(review));
 
         values["keep-last"] = "1";
         review = await SubmitAsync(review, "run", values);
-        Assert.Equal(
-            "dataset 'shop.aging@1' dataset 'shop.aging@2'",
-            review.QuerySelector(".action-items")!.Words()
-        );
+        Assert.Equal(["dataset 'shop.aging@1'", "dataset 'shop.aging@2'"], ListDatasets(review));
         Assert.DoesNotContain(
             await Site.Own.Client.Deletion.ListRetentionAsync(Token),
             setting => setting.Resource.Name == "shop.aging"
@@ -175,7 +174,9 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
                 Authorization = new("Bearer", issued.QuerySelector("pre")!.TextContent),
             },
         };
-        using var body = new StringContent("{}", null, "application/json");
+        using var body = JsonContent.Create(
+            new { secret = Base64Url.EncodeToString(new byte[32]) }
+        );
         using var registered = await device.PostAsync($"{Gateway}fl/v1/devices", body, Token);
         Assert.True(
             registered.IsSuccessStatusCode,
@@ -212,6 +213,12 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
         Assert.Contains("INT8 version shop.wide@2 of shop.wide@1", result.Words());
         await AssertRunsAsync(form);
     }
+
+    private static IEnumerable<string> ListDatasets(IElement review) =>
+        review
+            .QuerySelectorAll(".action-items li")
+            .Select(item => item.TextContent)
+            .Where(item => item.StartsWith("dataset", StringComparison.Ordinal));
 
     private Task<IElement> SubmitAsync(
         IElement page,
