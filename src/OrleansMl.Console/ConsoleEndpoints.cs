@@ -64,6 +64,7 @@ public static class ConsoleEndpoints
         ExperimentPages.Map(pages);
         ModelPages.Map(pages);
         ReportPages.Map(pages);
+        MisclassifiedPages.Map(pages);
         FederatedPages.Map(pages);
         WorkPages.Map(pages);
         NotebookPages.Map(pages);

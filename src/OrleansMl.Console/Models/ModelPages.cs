@@ -22,7 +22,6 @@ internal static class ModelPages
     public static void Map(RouteGroupBuilder pages)
     {
         Actions.ModelActionPages.Map(pages);
-        Errors.ErrorPages.Map(pages);
         pages.MapGet("/models", context => Page.WriteAsync<ModelList>(context)).FiltersByProject();
         pages
             .MapGet(

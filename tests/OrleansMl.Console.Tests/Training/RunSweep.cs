@@ -64,7 +64,10 @@ public sealed class RunSweep(SweepSite site, Browser browser)
 
         var id = new TrainingRunId(Assert.Single(addresses.Distinct()).Segments[^1]);
         var run = await Site.Own.Client.Runs.WaitAsync(id, Token);
-        Assert.Equal(preview.QuerySelector("#train-preview code")!.TextContent, run.Spec.Config);
+        Assert.Equal(
+            preview.QuerySelector("#train-preview code")!.TextContent,
+            $"oml train - <<'EOF'\n{run.Spec.Config}EOF"
+        );
         Assert.Equal("shop.from-form@1", $"{run.Version}");
 
         await Site.Own.Client.Reports.ComputeAsync(

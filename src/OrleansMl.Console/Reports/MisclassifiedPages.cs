@@ -2,13 +2,12 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Security;
 
-namespace OrleansMl.Console.Models.Errors;
+namespace OrleansMl.Console.Reports;
 
 /// <summary>The page with the rows behind a confusion matrix.</summary>
-internal static class ErrorPages
+internal static class MisclassifiedPages
 {
     // Like the API's predictions for a dataset, it needs the permissions to predict and to read the rows.
     public static void Map(RouteGroupBuilder pages) =>
@@ -26,12 +25,4 @@ internal static class ErrorPages
                     )
             )
             .Needs(OperationAccess.Predict);
-
-    /// <summary>Returns the page's address for a version; null if the viewer may not open it.</summary>
-    public static string? AddressOf(HttpContext context, ModelVersionSnapshot version) =>
-        version.Lineage.Dataset is { } dataset
-        && Caller.May(context, OperationAccess.Predict.Any, ResourceKind.Model, version.Id.Name)
-        && Caller.May(context, Permission.Read, ResourceKind.Dataset, dataset.Name)
-            ? $"models/{version.Id.Name}/versions/{version.Id.Version}/errors"
-            : null;
 }
