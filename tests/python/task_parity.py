@@ -35,9 +35,6 @@ class Task:
     rate: float = 0.05
     job_keys: dict = field(default_factory=dict)
     """Further keys of a job's `model`."""
-    served: list[str] | None = None
-    """The columns that a trained version takes, if not all of `inputs`."""
-
     name: str = ""
     """The prefix of its dataset and models, if several tasks share a start."""
 

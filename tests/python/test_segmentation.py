@@ -11,6 +11,7 @@ import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
+import task_consumers
 import task_parity as parity
 import torch
 import transformers
@@ -182,6 +183,10 @@ def test_all_three_sdks_train_on_raw_masks_with_secure_aggregation(silo, client,
     expected.load_state_dict({name: sum(state[name] for state in states) / len(states) for name in states[0]})
     assert [device.wait(400) for device in devices] == [0, 0, 0]
     assert parity.update_error(client, f"{job}@1", task, expected) < TOLERANCE
+
+
+def test_the_consumers_of_models_agree(silo, client, task, tmp_path):
+    task_consumers.check(silo, client, task, tmp_path, kinds=FILES)
 
 
 def test_served_masks_have_the_size_of_their_upright_images(silo, client, task, tmp_path):

@@ -10,6 +10,7 @@ import javascript_devices
 import numpy as np
 import pandas as pd
 import pytest
+import task_consumers
 import task_parity as parity
 import torch
 import transformers
@@ -205,6 +206,10 @@ def test_a_secure_round_on_three_sdks_agrees_with_pytorch(silo, client, task, tm
     for site, rows in task.rows.groupby(sites):
         [printed] = json.loads((tmp_path / f"{site}.log").read_text().splitlines()[-1]).values()
         np.testing.assert_allclose(np.ravel(printed), predict(task, expected, rows[:1]).ravel(), atol=1e-3)
+
+
+def test_the_consumers_of_models_agree(silo, client, task, tmp_path):
+    task_consumers.check(silo, client, task, tmp_path)
 
 
 def test_lora_continues_a_version_centrally_and_on_devices(silo, client, task, tmp_path):
