@@ -209,6 +209,11 @@ def test_a_secure_round_on_three_sdks_agrees_with_pytorch(silo, client, task, tm
 
 
 def test_the_consumers_of_models_agree(silo, client, task, tmp_path):
+    if task.output is EMBEDDING:
+        # An encoder's input is not tied to the column that it was trained on.
+        rows = task.rows.rename(columns={"anchor": "text"})
+        task = replace(task, name="pairs-texts", rows=rows, inputs=["text"], job_keys={}).store(client)
+
     task_consumers.check(silo, client, task, tmp_path)
 
 
