@@ -20,6 +20,9 @@ internal sealed class TablePlacement(
     /// <summary>What the order of new and replayed rows needs per row.</summary>
     private const int ReplayBytesPerRow = 24;
 
+    /// <summary>Scoring all training rows with a pretrained encoder would cost a third of an epoch.</summary>
+    private const int EncodedTrainRows = 2_048;
+
     private readonly WorkerPulse _pulse = new(budget, observer);
     private readonly List<string> _notes = [];
     private bool _isDecided;
@@ -71,15 +74,22 @@ internal sealed class TablePlacement(
         return Spill = new SpillDirectory(job.ScratchDirectory, budget, _pulse);
     }
 
-    /// <summary>Returns the tables with samples to score in place of the streamed splits that have too many rows.</summary>
+    /// <summary>Returns the tables with samples to score in place of the splits that have too many rows.</summary>
     public TrainingTables SampleForScoring(TrainingTables tables)
     {
+        // A named task may rank rows against each other, which a sample would make easier.
+        var trainSample =
+            plan.Model.RunsEncoders()
+            && plan is { CrossValidation: null, Model.Graph: null or { Objective: null } }
+            && tables.Train.Rows > EncodedTrainRows
+                ? Sample(tables.Train, EncodedTrainRows, "to save time")
+                : null;
         if (Spill is null)
-            return tables;
+            return tables with { TrainSample = trainSample };
 
         var sampled = tables with
         {
-            TrainSample = Sample(tables.Train),
+            TrainSample = trainSample ?? Sample(tables.Train),
             Validation = Sample(tables.Validation),
             AllValidation = tables.Validation,
             Test = Sample(tables.Test),
@@ -101,14 +111,16 @@ internal sealed class TablePlacement(
         Spill?.Dispose();
     }
 
-    private SplitTable Sample(SplitTable table)
+    private SplitTable Sample(SplitTable table) =>
+        Sample(table, budget.ScoredRows(plan.Model), "to stay within the memory limit");
+
+    private SplitTable Sample(SplitTable table, int count, string reason)
     {
-        var count = budget.ScoredRows(plan.Model);
         if (table.Rows <= count)
             return table;
 
         _notes.Add(
-            $"The {table.Split} scores come from a random sample of {count:N0} of the {table.Rows:N0} {table.Split} rows, to stay within the memory limit."
+            $"The {table.Split} scores come from a random sample of {count:N0} of the {table.Rows:N0} {table.Split} rows, {reason}."
         );
         return table.Sample(count);
     }

@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Solvers;
 /// </summary>
 internal static class LinearProbe
 {
-    private const int MaxRows = 8_192;
+    private const int MaxRows = 2_048;
     private const int MaxValues = 1 << 23;
     private const int MaxSteps = 8;
 

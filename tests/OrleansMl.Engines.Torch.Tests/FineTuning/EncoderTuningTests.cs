@@ -80,6 +80,21 @@ public sealed class EncoderTuningTests : IDisposable
     public void The_head_is_fitted_before_the_first_step() =>
         CheckLearnsAndServes(Train(Data(80, 40), Note, "trainer: { max_steps: 1 }"));
 
+    [Fact]
+    public void Many_training_rows_are_scored_on_a_sample_with_a_note()
+    {
+        var data = MemoryDataset
+            .OfVersions(4_000)
+            .Text("note", row => $"{RandomEncoders.Sentence(row % 3, row)} {row}")
+            .Text("color", row => RandomEncoders.Colors[row % 3]);
+
+        var outcome = Train(data, Note, "trainer: { max_steps: 1 }");
+
+        CheckLearnsAndServes(outcome);
+        Assert.Equal(2_048, outcome.Evaluations.Single(each => each.Split == "train").Examples);
+        Assert.Contains(outcome.Notes, note => note.Contains("sample of 2,048"));
+    }
+
     [Theory]
     [InlineData(Photo, "")]
     [InlineData(Photo, "lora: 2")]
