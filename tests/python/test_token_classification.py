@@ -26,7 +26,7 @@ import orleansml
 OUTPUT = {"name": "entities", "type": "token_classification"}
 TAGS = ["O", "B-person", "I-person", "B-place", "I-place"]
 NAMES = {"person": ["Zoë", "Jose\u0301 Silva", "Ada King"], "place": ["Köln", "São Paulo", "東京"]}
-FILLERS = ["we", "met", "in", "and", "saw", "😀", "🎉", ",", "cafe\u0301", "@we", "#met"]
+FILLERS = ["we", "met", "in", "and", "saw", "😀", "🎉", ",", "cafe\u0301"]
 VOCABULARY = [
     *("[PAD]", "[UNK]", "[CLS]", "[SEP]", "we", "met", "in", "and", "saw", ",", "東", "京", "😀"),
     *string.ascii_lowercase,

@@ -35,7 +35,10 @@ internal readonly record struct TextWord(int Token, int Start, int End)
             while (end < text.Length && IsMark(text[end]))
                 end++;
 
-            if (words is [.., var last] && (start < last.End || Continues(text, start)))
+            if (
+                words is [.., var last]
+                && (start < last.End || (Joins(text[start - 1]) && Joins(text[start])))
+            )
                 words[^1] = last with { End = Math.Max(last.End, end) };
             else
                 words.Add(new(position, start, end));
@@ -43,14 +46,6 @@ internal readonly record struct TextWord(int Token, int Start, int End)
 
         return words;
     }
-
-    // Mentions and hashtags are single words, as in the tokenizers that social media corpora are labeled with.
-    private static bool Continues(Rune[] text, int start) =>
-        Joins(text[start])
-        && (
-            Joins(text[start - 1])
-            || (text[start - 1].Value is '@' or '#' && (start == 1 || !Joins(text[start - 2])))
-        );
 
     private static bool IsMark(Rune letter) =>
         Rune.GetUnicodeCategory(letter)

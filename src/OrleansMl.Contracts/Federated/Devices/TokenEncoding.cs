@@ -15,8 +15,7 @@ public sealed record TokenEncoding
     /// <c>end</c> and <c>label</c>, or of such triples. Offsets count code points. The text is tokenized like any other. A token's range
     /// excludes surrounding white space and includes the combining marks after it; a token whose range is then empty is in no word. A token
     /// continues a word if it overlaps it, or if the characters on both sides of its start are letters, decimal digits or marks outside
-    /// U+0E00–0EFF, U+3000–9FFF, U+F900–FAFF and U+20000–3FFFF. An <c>@</c> or <c>#</c> that follows no such character
-    /// also joins the next one. A word belongs to the first span that overlaps it. Only its first token
+    /// U+0E00–0EFF, U+3000–9FFF, U+F900–FAFF and U+20000–3FFFF. A word belongs to the first span that overlaps it. Only its first token
     /// has a label: the index in <see cref="Tags"/> of <c>O</c>, or of the span's label with the first prefix that exists of S, B, I, E (only
     /// word), B, I, S, E (first), E, I, B, S (last) or I, B, S, E. U counts as S, L as E, and no prefix as I, or as S if there is no <c>O</c>.
     /// </summary>

@@ -56,16 +56,11 @@ def _find_words(text: str, ranges: Sequence[tuple[int, int]]) -> list[_Word]:
         while end < len(text) and unicodedata.category(text[end])[0] == "M":
             end += 1
 
-        if words and (start < words[-1].end or _continues(text, start)):
+        if words and (start < words[-1].end or (_joins(text[start - 1]) and _joins(text[start]))):
             words[-1] = words[-1]._replace(end=max(words[-1].end, end))
         else:
             words.append(_Word(token, start, end))
     return words
-
-
-def _continues(text: str, start: int) -> bool:
-    is_mention_or_hashtag = text[start - 1] in "@#" and (start == 1 or not _joins(text[start - 2]))
-    return _joins(text[start]) and (_joins(text[start - 1]) or is_mention_or_hashtag)
 
 
 def _joins(letter: str) -> bool:

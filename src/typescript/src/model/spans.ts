@@ -10,7 +10,7 @@ export interface Word {
 }
 
 const JOINING = String.raw`(?![\u{E00}-\u{EFF}\u{3000}-\u{9FFF}\u{F900}-\u{FAFF}\u{20000}-\u{3FFFF}])[\p{L}\p{Nd}\p{M}]`;
-const PIECE = new RegExp(String.raw`(?:(?<!${JOINING})[@#])?(?:${JOINING})+|\P{White_Space}\p{M}*`, "gu");
+const PIECE = new RegExp(String.raw`(?:${JOINING})+|\P{White_Space}\p{M}*`, "gu");
 
 /**
  * Groups a text's tokens into words. The tokenizer has no offsets, but a token begins at a position exactly if the
