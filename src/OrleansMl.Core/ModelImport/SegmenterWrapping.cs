@@ -49,7 +49,7 @@ internal static class SegmenterWrapping
             );
 
         int[] values = [.. Enumerable.Range(0, (int)Math.Max(2, row[0]))];
-        IReadOnlyList<string> names = files.Labels();
+        var names = files.Labels();
         if (names.Count == 1 && row[0] == 1)
             names = ["background", names[0]];
         if (names.Count > 0 && names.Count != values.Length)

@@ -89,6 +89,7 @@ public sealed class AzuriteServer : IAsyncDisposable
             new ProcessStartInfo("node", [script, .. Options.Split(' ')])
             {
                 WorkingDirectory = _folder,
+                UseShellExecute = false,
                 RedirectStandardOutput = true,
             }
         )!;

@@ -122,7 +122,7 @@ public sealed class PostgreSqlTokenTests(PostgresServer postgres) : IAsyncLifeti
 
         // Group commits open their sessions synchronously.
         ((NpgsqlDataSource)database.DataSource).Clear();
-        await Task.Run(() => database.DataSource.OpenConnection().Dispose(), Token);
+        await Task.Run(() => OpenSynchronously(database), Token);
 
         var membership = silo.GetRequiredService<IOrleansDatabase>().MembershipDataSource;
         await (await membership.OpenConnectionAsync(Token)).DisposeAsync();
@@ -190,4 +190,7 @@ public sealed class PostgreSqlTokenTests(PostgresServer postgres) : IAsyncLifeti
 
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
     }
+
+    private static void OpenSynchronously(Database database) =>
+        database.DataSource.OpenConnection().Dispose();
 }

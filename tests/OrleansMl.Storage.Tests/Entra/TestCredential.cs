@@ -13,5 +13,5 @@ internal sealed class TestCredential(Func<string, AccessToken> issue) : TokenCre
     public override ValueTask<AccessToken> GetTokenAsync(
         TokenRequestContext requestContext,
         CancellationToken cancellationToken
-    ) => new(GetToken(requestContext, cancellationToken));
+    ) => new(issue(requestContext.Scopes.Single()));
 }

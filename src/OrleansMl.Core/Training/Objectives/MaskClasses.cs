@@ -121,7 +121,7 @@ internal sealed record MaskClasses(
         && found.All(value => own.Values.Contains(value) || value == own.IgnoreIndex)
         && (!IsBlackAndWhite(found) || own.Values.Contains(White));
 
-    private static IReadOnlyList<int> DeriveValues(
+    private static List<int> DeriveValues(
         OutputFeatureConfig output,
         IReadOnlyList<int> found,
         int count

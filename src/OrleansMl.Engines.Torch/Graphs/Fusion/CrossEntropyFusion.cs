@@ -64,7 +64,7 @@ internal static class CrossEntropyFusion
             && matrix
                 is { ndim: 2, requires_grad: false, device_type: DeviceType.CPU or DeviceType.CUDA }
             && (bias is null || (!bias.requires_grad && bias.numel() == matrix.shape[1]))
-            && isLabeled.shape.SequenceEqual(x.shape[..2])
+            && isLabeled.shape.SequenceEqual(x.shape.AsSpan(..2))
             && classes.shape.SequenceEqual([.. isLabeled.shape, 1]);
         if (!fits)
         {
