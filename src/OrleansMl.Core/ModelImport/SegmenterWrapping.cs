@@ -50,11 +50,11 @@ internal static class SegmenterWrapping
 
         int[] values = [.. Enumerable.Range(0, (int)Math.Max(2, row[0]))];
         var names = files.Labels();
-        if (names.Count == 1 && row[0] == 1)
+        if (names.Length == 1 && row[0] == 1)
             names = ["background", names[0]];
-        if (names.Count > 0 && names.Count != values.Length)
+        if (names.Length > 0 && names.Length != values.Length)
             throw new InvalidInputException(
-                $"config.json has {names.Count} labels in id2label, but the output '{result.Name}' has {row[0]} scores per pixel."
+                $"config.json has {names.Length} labels in id2label, but the output '{result.Name}' has {row[0]} scores per pixel."
             );
 
         graph.AddOutput(MaskOutput.Logits, logits, row);
@@ -65,7 +65,7 @@ internal static class SegmenterWrapping
             MaskOutput.Mask,
             input.Preprocessing.Name,
             MaskOutput.Logits,
-            names.Count > 0 ? names : Array.ConvertAll(values, value => $"{value}"),
+            names.Length > 0 ? names : Array.ConvertAll(values, value => $"{value}"),
             values
         );
     }
