@@ -136,4 +136,6 @@ def entra(tmp_path, monkeypatch):
         monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "ca.crt"))
         yield state
 
+    # urlopen keeps the proxies that it found on its first call.
+    urllib.request.install_opener(None)
     assert state.strays == []
