@@ -60,7 +60,7 @@ def check(silo, client, task, folder, kinds=None):
     if not kinds:
         rows.to_parquet(folder / "rows.parquet")
         oml("predict", name, "--file", folder / "rows.parquet", "--output", folder / "predicted.csv")
-        assert_same(pd.read_csv(folder / "predicted.csv").filter(like="predicted_").to_numpy(), expected)
+        assert_same(pd.read_csv(folder / "predicted.csv")[f"predicted_{output}"], expected)
 
     def monitor():
         version.predict(rows)
