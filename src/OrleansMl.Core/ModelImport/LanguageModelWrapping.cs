@@ -17,17 +17,7 @@ internal static class LanguageModelWrapping
         ModelConfiguration files,
         IReadOnlyList<InferenceTensor> results
     ) =>
-        files.Settings is { Output: null, Pooling: null }
-        && files
-            .Model["architectures"]
-            .Items()
-            .Any(name =>
-                name.Text() is { } text
-                && (
-                    text.EndsWith("ForCausalLM", StringComparison.Ordinal)
-                    || text.EndsWith("LMHeadModel", StringComparison.Ordinal)
-                )
-            )
+        files.IsForTask("ForCausalLM") || files.IsForTask("LMHeadModel")
             ? results.FirstOrDefault(result => result is { Name: "logits", Shape: [1, _, _] })
             : null;
 

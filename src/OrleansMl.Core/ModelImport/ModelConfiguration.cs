@@ -45,6 +45,13 @@ public sealed class ModelConfiguration
     public static bool Includes(string name) =>
         name is DocumentName or "vocab.txt" || name.EndsWith(".json", StringComparison.Ordinal);
 
+    /// <summary>Returns whether an architecture's name ends with a task's suffix, and the settings select no other output.</summary>
+    internal bool IsForTask(string suffix) =>
+        Settings is { Output: null, Pooling: null }
+        && Model["architectures"]
+            .Items()
+            .Any(name => name.Text()?.EndsWith(suffix, StringComparison.Ordinal) == true);
+
     internal string? Text(string name) => _files.GetValueOrDefault(name)?.TrimStart('\uFEFF');
 
     internal ConfigValue Json(string name) => ConfigValue.Parse(name, Text(name));

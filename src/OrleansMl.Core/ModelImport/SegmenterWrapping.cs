@@ -13,17 +13,7 @@ internal static class SegmenterWrapping
 {
     /// <summary>Returns whether the files describe such a model.</summary>
     public static bool Applies(ModelConfiguration files) =>
-        files.Settings.Segmentation
-        ?? (
-            files.Settings is { Output: null, Pooling: null }
-            && files
-                .Model["architectures"]
-                .Items()
-                .Any(name =>
-                    name.Text()?.EndsWith("ForSemanticSegmentation", StringComparison.Ordinal)
-                    == true
-                )
-        );
+        files.Settings.Segmentation ?? files.IsForTask("ForSemanticSegmentation");
 
     /// <summary>Adds the graph's output, and returns the step that decodes it.</summary>
     public static MaskOutput Apply(

@@ -13,13 +13,7 @@ internal static class TokenClassifierWrapping
         ModelConfiguration files,
         IReadOnlyList<InferenceTensor> results
     ) =>
-        files.Settings is { Output: null, Pooling: null }
-        && files
-            .Model["architectures"]
-            .Items()
-            .Any(name =>
-                name.Text()?.EndsWith("ForTokenClassification", StringComparison.Ordinal) == true
-            )
+        files.IsForTask("ForTokenClassification")
             ? results.FirstOrDefault(result => result is { Name: "logits", Shape: [1, _, _] })
             : null;
 
