@@ -273,3 +273,11 @@ def test_an_imported_cross_encoder_serves_pairs_and_keeps_its_layer(silo, client
 def test_settings_that_cannot_work_are_rejected(client, request, name, keys, message):
     with pytest.raises(orleansml.InvalidInputError, match=message):
         parity.train_centrally(client, request.getfixturevalue(name), **keys)
+
+
+def test_a_federated_batch_without_negatives_is_rejected(silo, embedding):
+    sections = parity.job_of(embedding, "pairs-alone")
+    sections["work"]["batch"] = 1
+
+    with pytest.raises(AssertionError, match=r"work\.batch: in-batch negatives need at least 2 examples"):
+        submit(silo, silo.key, "pairs-alone", 3, 1, **sections)

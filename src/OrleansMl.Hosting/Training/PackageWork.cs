@@ -25,7 +25,7 @@ internal sealed class PackageWork(SupervisorServices services, PackageStarts sta
     {
         using var slot = new SlotSession(services, work.Slots[0], work.Id, work.Attempt, stop);
         var request = work.Document;
-        var (start, encoders) = await starts.PlanAsync(request, stop);
+        var (start, encoders, _) = await starts.PlanAsync(request, stop);
         var job = new PackageJob
         {
             Start = await slot.Files.FetchAsync(start),

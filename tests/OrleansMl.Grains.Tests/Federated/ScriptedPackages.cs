@@ -12,6 +12,7 @@ internal sealed class ScriptedPackages : IDevicePackages
     public Task CheckAsync(
         ModelVersionId start,
         string? tuning,
+        int batch,
         CancellationToken cancellationToken
     ) =>
         Package is null

@@ -7,8 +7,14 @@ namespace OrleansMl.Core.Federated.Packaging;
 public interface IDevicePackages
 {
     /// <summary>Checks a version and the result of <see cref="ModelTuning.ToJson"/> without a worker process.</summary>
+    /// <param name="batch">The devices' batch size.</param>
     /// <exception cref="InvalidInputException">Devices cannot train the version. The message names the key or the operator.</exception>
-    Task CheckAsync(ModelVersionId start, string? tuning, CancellationToken cancellationToken);
+    Task CheckAsync(
+        ModelVersionId start,
+        string? tuning,
+        int batch,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Builds and verifies the files on a compute slot. A repeated call finds the same task, and retries it if it has failed.</summary>
     /// <exception cref="InvalidInputException">The task failed.</exception>

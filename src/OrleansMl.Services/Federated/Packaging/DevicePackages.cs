@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
@@ -22,11 +23,24 @@ internal sealed class DevicePackages(
 {
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
-    public Task CheckAsync(
+    public async Task CheckAsync(
         ModelVersionId start,
         string? tuning,
+        int batch,
         CancellationToken cancellationToken
-    ) => starts.PlanAsync(new PackageRequest(start, tuning), cancellationToken);
+    )
+    {
+        var (_, _, plan) = await starts.PlanAsync(
+            new PackageRequest(start, tuning),
+            cancellationToken
+        );
+
+        // The loss would always be 0, and the job would succeed without changing a weight.
+        if (batch == 1 && plan.Model.Graph?.Objective is TextEmbedding)
+            throw new InvalidInputException(
+                "work.batch: in-batch negatives need at least 2 examples, or 0 for the full batch, got 1."
+            );
+    }
 
     public async Task<DevicePackage> BuildAsync(
         string job,

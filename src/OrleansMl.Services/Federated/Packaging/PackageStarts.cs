@@ -14,12 +14,13 @@ internal sealed class PackageStarts(
     TrainingEncoders encoders
 )
 {
-    /// <summary>Plans a job's model, and returns what a worker needs to do the same.</summary>
+    /// <summary>Plans a job's model, and also returns what a worker needs to do the same.</summary>
     /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
-    public async Task<(TrainingStart Start, IReadOnlyList<PinnedEncoder> Encoders)> PlanAsync(
-        PackageRequest request,
-        CancellationToken cancellationToken
-    )
+    public async Task<(
+        TrainingStart Start,
+        IReadOnlyList<PinnedEncoder> Encoders,
+        PackagePlan Plan
+    )> PlanAsync(PackageRequest request, CancellationToken cancellationToken)
     {
         var version = await FindAsync(request.Start, cancellationToken);
         if (version.Lineage.QuantizedFrom is { } original)
@@ -48,7 +49,7 @@ internal sealed class PackageStarts(
             plan.Model.Heads.Select(head => head.Type),
             cancellationToken
         );
-        return (start, pinned);
+        return (start, pinned, plan);
     }
 
     /// <summary>Returns a version's record.</summary>

@@ -34,7 +34,7 @@ internal sealed class TrainingGraphs(
             );
 
         if (spec.Model.Start is { } start)
-            await Packages.CheckAsync(start, TuningOf(spec), cancellationToken);
+            await Packages.CheckAsync(start, TuningOf(spec), spec.Work.Batch, cancellationToken);
     }
 
     /// <summary>Builds the graph. If the job can do without it, a failure becomes a note.</summary>
