@@ -1,4 +1,4 @@
-# Traffic between silos is not authenticated (Silo:TrustedNetwork), so only this cluster's pods may reach the silo ports. Labelled apps
+# Traffic between silos is not authenticated (Silo:TrustedNetwork), so only this cluster's pods may reach the silo ports. Labeled apps
 # in this namespace may also reach Orleans' gateway port. HTTP, gRPC and /metrics are open, because they require API keys.
 # Egress (DNS, database, object storage, the API server) is not restricted.
 apiVersion: networking.k8s.io/v1

@@ -17,7 +17,7 @@ BATCH_SIZE = 32
 
 
 def make_points(count: int, seed: int) -> tuple[torch.Tensor, torch.Tensor]:
-    """Returns random points, labelled 1 inside the unit circle."""
+    """Returns random points, labeled 1 inside the unit circle."""
     points = torch.randn(count, 2, generator=torch.Generator().manual_seed(seed))
     return points, (points.norm(dim=1) < 1).long()
 

@@ -1,4 +1,4 @@
-# A linear model trained on 1,000 labelled images, using embeddings from a self-supervised encoder.
+# A linear model trained on 1,000 labeled images, using embeddings from a self-supervised encoder.
 model: fashion-few
 dataset: fashion-few
 features: [fashion-code]

@@ -1,4 +1,4 @@
-# Transfer learning: with a pretrained trunk, 200 labelled images are enough to learn custom classes.
+# Transfer learning: with a pretrained trunk, 200 labeled images are enough to learn custom classes.
 model: fashion-shelves
 dataset: shelves
 start_from: { model: fashion-shared, take: trunk, rates: { trunk: 0 } }

@@ -10,7 +10,7 @@ oml dataset import fashion "$data"/train-images-idx3-ubyte*
 oml train "$here/fashion-code.yaml" --follow
 oml feature-view create fashion-code "$here/fashion-code-view.yaml"
 
-# 1,000 labelled images for training, 9,000 for evaluation. Under their original name, t10k, all would go to the test split.
+# 1,000 labeled images for training, 9,000 for evaluation. Under their original name, t10k, all would go to the test split.
 few=$(mktemp -d)
 trap 'rm -r "$few"' EXIT
 for file in "$data"/t10k-*-ubyte*; do

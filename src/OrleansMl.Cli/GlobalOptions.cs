@@ -36,7 +36,7 @@ internal static class GlobalOptions
     public static Option<bool> NoColor { get; } =
         new("--no-color")
         {
-            Description = "Disable colours, as the NO_COLOR variable does.",
+            Description = "Disable colors, as the NO_COLOR variable does.",
             Recursive = true,
         };
 }

@@ -84,7 +84,7 @@ public static class GrainsSiloBuilderExtensions
     /// <remarks>
     /// The silo must also provide grain storage named <see cref="Core.Operations.GrainStorageNames.Default"/>, silo metadata
     /// (<see cref="Core.Operations.SiloMetadataKeys"/>), a <see cref="TimeProvider"/>,
-    /// the catalogue, artifact references and the metrics store. The serve role also requires local artifacts, the artifact store and
+    /// the catalog, artifact references and the metrics store. The serve role also requires local artifacts, the artifact store and
     /// an inference engine; the train role requires a worker supervisor.
     /// </remarks>
     public static ISiloBuilder AddOrleansMlGrains(this ISiloBuilder builder)

@@ -22,7 +22,7 @@ internal static class EvaluateCommand
         );
         var file = command.Argument<string?>(
             "FILE",
-            "A table of labelled rows in any importable format (CSV, Excel, Parquet, …), or a folder of images with one subfolder per class.",
+            "A table of labeled rows in any importable format (CSV, Excel, Parquet, …), or a folder of images with one subfolder per class.",
             arity: ArgumentArity.ZeroOrOne
         );
         var dataset = command.Option<string?>(

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>Labelled examples and the requests that predict them.</summary>
+/// <summary>Labeled examples and the requests that predict them.</summary>
 internal interface IEvaluationSource
 {
     /// <summary>The number of examples so far that the model could not predict.</summary>

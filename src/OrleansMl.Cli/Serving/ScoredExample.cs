@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Cli.Serving;
 
-/// <summary>A labelled example with the model's prediction.</summary>
+/// <summary>A labeled example with the model's prediction.</summary>
 /// <param name="Truth">The ground truth as it appears in the data.</param>
 /// <param name="Label">Classifiers: the predicted class.</param>
 /// <param name="Scores">One probability per class, or only that of true for a binary output. For a vector target, its predicted values. Otherwise empty.</param>

@@ -8,7 +8,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Console.Schedules;
 
-/// <summary>Reads schedules and their jobs from the catalogue, so that no grain is activated.</summary>
+/// <summary>Reads schedules and their jobs from the catalog, so that no grain is activated.</summary>
 internal sealed class ScheduleReader(ICatalog catalog)
 {
     private const int Chunk = 1_000;

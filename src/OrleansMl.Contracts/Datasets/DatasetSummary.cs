@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>
-/// A dataset's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The row, byte and column counts describe the
+/// A dataset's summary in the catalog, serialized with <see cref="ContractsJson"/>. The row, byte and column counts describe the
 /// dataset's latest version.
 /// </summary>
 public sealed record DatasetSummary

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>A feature view's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>A feature view's summary in the catalog, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record FeatureViewSummary
 {
     /// <summary>The view's name.</summary>

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>
-/// A summary of a federated job, as shown in job lists. The catalogue stores the summary as JSON, serialized with
+/// A summary of a federated job, as shown in job lists. The catalog stores the summary as JSON, serialized with
 /// <see cref="ContractsJson"/>.
 /// </summary>
 public sealed record FederatedJobSummary

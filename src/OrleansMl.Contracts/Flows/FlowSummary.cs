@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>A flow's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>A flow's summary in the catalog, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record FlowSummary
 {
     /// <summary>The flow's name.</summary>

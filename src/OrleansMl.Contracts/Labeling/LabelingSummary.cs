@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>The catalogue's summary of a labeling definition, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>The catalog's summary of a labeling definition, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record LabelingSummary
 {
     /// <summary>The labeling's name.</summary>

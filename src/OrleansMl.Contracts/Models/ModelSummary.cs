@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>A model's summary in the catalog, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record ModelSummary
 {
     /// <summary>The model's name.</summary>

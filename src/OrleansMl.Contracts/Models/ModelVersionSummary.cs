@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model version's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>A model version's summary in the catalog, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record ModelVersionSummary
 {
     /// <summary>The model's name and the version number.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>One resource in a catalogue list.</summary>
+/// <summary>One resource in a catalog list.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CatalogItem")]
 public sealed record CatalogItem

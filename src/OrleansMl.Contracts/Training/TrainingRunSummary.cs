@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// A run's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The progress in a run's summary may lag behind the run by
+/// A run's summary in the catalog, serialized with <see cref="ContractsJson"/>. The progress in a run's summary may lag behind the run by
 /// a few seconds.
 /// </summary>
 public sealed record TrainingRunSummary

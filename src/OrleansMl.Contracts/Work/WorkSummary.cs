@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>A task's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
+/// <summary>A task's summary in the catalog, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record WorkSummary
 {
     /// <summary>The task's id.</summary>

@@ -83,7 +83,7 @@ public static class ResourceRefs
     public static string ProjectIn(this ResourceRef resource, IProjects projects) =>
         resource.Kind == DeletionKinds.Project ? resource.Name : projects.OwnerOf(resource.Name);
 
-    /// <summary>Returns <c>KIND/NAME</c>, the resource's key in the catalogue and its subject in the audit log.</summary>
+    /// <summary>Returns <c>KIND/NAME</c>, the resource's key in the catalog and its subject in the audit log.</summary>
     public static string Key(this ResourceRef resource) => $"{resource.Kind}/{resource.Name}";
 
     /// <summary>Returns the resource behind a dataset's holder, such as <c>model/churn@3</c>; null if the holder has another form.</summary>

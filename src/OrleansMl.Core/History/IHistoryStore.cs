@@ -30,7 +30,7 @@ public interface IHistoryStore
     /// <summary>Counts the stored subjects of a scope.</summary>
     Task<int> CountAsync(HistoryScope scope, CancellationToken cancellationToken);
 
-    /// <summary>Returns the generation of each of these models that exists in the catalogue.</summary>
+    /// <summary>Returns the generation of each of these models that exists in the catalog.</summary>
     Task<IReadOnlyDictionary<string, long>> FindModelsAsync(
         IReadOnlyCollection<string> names,
         CancellationToken cancellationToken

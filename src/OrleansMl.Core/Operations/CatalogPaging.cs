@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Core.Operations;
 
-/// <summary>Turns catalogue rows into the pages that the HTTP API and the grain API return.</summary>
+/// <summary>Turns catalog rows into the pages that the HTTP API and the grain API return.</summary>
 public static class CatalogPaging
 {
     /// <summary>Reads one extra row, to find out whether there is a next page.</summary>

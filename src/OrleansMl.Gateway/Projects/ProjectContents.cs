@@ -56,7 +56,7 @@ internal sealed class ProjectContents(
                 return $"{trashed.Key.TrimEnd()} (in the trash)";
         }
 
-        // A model without versions is not in the catalogue, and an MLflow name can have a prefix that its model's name lacks.
+        // A model without versions is not in the catalog, and an MLflow name can have a prefix that its model's name lacks.
         foreach (var model in await registry.ListAsync(cancellationToken))
         {
             if (model.Name.StartsWith(prefix, StringComparison.Ordinal))

@@ -6,7 +6,7 @@ using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Grains.Deletion;
 
-/// <summary>Gives all deletions one place in the cluster, so that a restore cannot race a purge. The catalogue holds their progress.</summary>
+/// <summary>Gives all deletions one place in the cluster, so that a restore cannot race a purge. The catalog holds their progress.</summary>
 [GrainType("deletion")]
 [Reentrant]
 internal sealed class DeletionGrain(

@@ -48,7 +48,7 @@ internal sealed partial class FeatureViewGrain(
     {
         using var culture = InvariantCultureScope.Enter();
 
-        // A silo may have failed after writing the state but before updating the catalogue and the snapshot.
+        // A silo may have failed after writing the state but before updating the catalog and the snapshot.
         if (_state.Current.Versions.Count == 0)
             return;
         await _catalog.PublishAsync(Row);

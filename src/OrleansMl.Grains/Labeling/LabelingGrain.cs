@@ -37,7 +37,7 @@ internal sealed class LabelingGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // A silo may have failed after writing the state but before updating the catalogue.
+        // A silo may have failed after writing the state but before updating the catalog.
         if (_state.Current.LastVersion > 0)
             await _catalog.PublishAsync(Row);
     }

@@ -16,7 +16,7 @@ namespace OrleansMl.Grains.Models;
 /// <summary>Manages a model's version numbers and aliases.</summary>
 /// <remarks>
 /// A registration is persisted twice: first as pending, with its number and full record, then as done. In between, the version
-/// record, dataset hold and catalogue row are created. If a silo fails midway, the next call completes these steps, so no version
+/// record, dataset hold and catalog row are created. If a silo fails midway, the next call completes these steps, so no version
 /// number is reused or skipped.
 /// </remarks>
 [GrainType("model")]
@@ -86,7 +86,7 @@ internal sealed partial class ModelGrain(
 
     private ModelSnapshot Snapshot() => _state.Current.ToSnapshot(Name);
 
-    /// <summary>Propagates a committed change to the catalogue and to the routes of all silos.</summary>
+    /// <summary>Propagates a committed change to the catalog and to the routes of all silos.</summary>
     private async Task PublishAsync()
     {
         await _catalog.PublishAsync(() => _state.Current.ToCatalogChange(Name));

@@ -11,7 +11,7 @@ internal sealed record ModelVersionState
     [Id(0)]
     public ModelVersionSnapshot? Version { get; init; }
 
-    /// <summary>Whether the version is in the trash, and therefore not in the catalogue.</summary>
+    /// <summary>Whether the version is in the trash, and therefore not in the catalog.</summary>
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTrashed { get; init; }

@@ -38,7 +38,7 @@ internal sealed partial class ModelWatchGrain(
     Suppressions? suppressions = null
 ) : Grain, IModelWatchGrain
 {
-    // Keeps the catalogue row small.
+    // Keeps the catalog row small.
     private const int MaxListedAlerts = 5;
 
     private readonly DurableState<ModelWatchState> _state = new(storage, context, logger);

@@ -2,7 +2,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>An update or removal of a grain's catalogue row.</summary>
+/// <summary>An update or removal of a grain's catalog row.</summary>
 /// <param name="Row">The row; null removes it.</param>
 internal sealed record CatalogChange(string Kind, string Key, CatalogEntry? Row)
 {

@@ -6,14 +6,14 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
-/// <summary>Writes a grain's catalogue row after its state, and retries until the write succeeds.</summary>
+/// <summary>Writes a grain's catalog row after its state, and retries until the write succeeds.</summary>
 internal sealed partial class CatalogPublisher(
     IGrainContext grain,
     ICatalog catalog,
     ILogger logger
 )
 {
-    // Bounds how long a row stays stale after the catalogue recovers from an outage.
+    // Bounds how long a row stays stale after the catalog recovers from an outage.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
     private Func<CatalogChange>? _latest;
     private long _changes;
@@ -94,7 +94,7 @@ internal sealed partial class CatalogPublisher(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The catalogue row of {Grain} could not be written; trying again in {RetryAfter}."
+        "The catalog row of {Grain} could not be written; trying again in {RetryAfter}."
     )]
     private partial void LogPublishFailed(Exception error, GrainId grain, TimeSpan retryAfter);
 }

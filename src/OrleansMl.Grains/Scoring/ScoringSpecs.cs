@@ -9,7 +9,7 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Scoring;
 
-/// <summary>Validates and compares scoring job specs, and builds a job's catalogue row.</summary>
+/// <summary>Validates and compares scoring job specs, and builds a job's catalog row.</summary>
 internal static class ScoringSpecs
 {
     private const int MaxSubmitterLength = 200;

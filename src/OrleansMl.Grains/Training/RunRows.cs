@@ -5,7 +5,7 @@ using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>Builds the catalogue row of a training run.</summary>
+/// <summary>Builds the catalog row of a training run.</summary>
 internal static class RunRows
 {
     private const int ErrorLength = 500;

@@ -4,12 +4,12 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-/// <summary>Lists the tasks that the catalogue considers active, and compares them with the pool's queue and leases.</summary>
+/// <summary>Lists the tasks that the catalog considers active, and compares them with the pool's queue and leases.</summary>
 internal static class ActiveTasks
 {
     private const int PageSize = 1_000;
 
-    // The grain types that run tasks, each with its catalogue kind.
+    // The grain types that run tasks, each with its catalog kind.
     public static readonly (string Type, string Kind)[] Kinds =
     [
         (WorkKey.RunType, CatalogKinds.TrainingRun),

@@ -73,11 +73,11 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     /// <summary>The phase after a successful attempt: Registering if the subclass still has to publish the result.</summary>
     protected virtual WorkPhase PhaseAfterSuccess => WorkPhase.Succeeded;
 
-    /// <summary>The latest write of the catalogue row. Never fails.</summary>
+    /// <summary>The latest write of the catalog row. Never fails.</summary>
     protected Task RowWritten { get; private set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Whether a transition continues while its catalogue row is being written, so that a slot never waits for the row. The subclass
+    /// Whether a transition continues while its catalog row is being written, so that a slot never waits for the row. The subclass
     /// must then await <see cref="RowWritten"/> before it returns a snapshot, so that lists agree with what a caller has seen.
     /// </summary>
     protected virtual bool WritesRowInBackground => false;
@@ -329,7 +329,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     }
 
     /// <summary>
-    /// Publishes and enqueues a submitted task. Idempotent. The catalogue row is written first, so that the pool's reconciliation finds
+    /// Publishes and enqueues a submitted task. Idempotent. The catalog row is written first, so that the pool's reconciliation finds
     /// the task even if this silo fails.
     /// </summary>
     /// <exception cref="OverloadedException">The queue is full; the task has been removed.</exception>
@@ -354,7 +354,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         }
     }
 
-    /// <summary>Persists the state, updates the catalogue and notifies waiters. Schedules expiry if the task has just ended.</summary>
+    /// <summary>Persists the state, updates the catalog and notifies waiters. Schedules expiry if the task has just ended.</summary>
     protected virtual async Task CommitAsync(TState next, WorkStateMachine stateMachine)
     {
         // Computed before the reminder is registered, so that the task has expired at the reminder's first tick.
@@ -454,7 +454,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         }
     }
 
-    /// <summary>Writes the catalogue row after the previous one, which could otherwise be retried and overwrite it.</summary>
+    /// <summary>Writes the catalog row after the previous one, which could otherwise be retried and overwrite it.</summary>
     private Task PublishRowAsync()
     {
         return RowWritten = _services.TryAsync(PublishAfterAsync(RowWritten), Key);

@@ -38,7 +38,7 @@ internal sealed partial class WorkPoolGrain
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The catalogue could not be scanned for queued tasks; trying again."
+        "The catalog could not be scanned for queued tasks; trying again."
     )]
     private partial void LogReconcileFailed(Exception error);
 

@@ -3,7 +3,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-// Reconciliation: recovers tasks that the catalogue lists as active but that the pool has lost track of.
+// Reconciliation: recovers tasks that the catalog lists as active but that the pool has lost track of.
 internal sealed partial class WorkPoolGrain
 {
     // A cancelled attempt has no lease while it saves its last checkpoint. Until the time noted here, it does not count as lost.
@@ -23,7 +23,7 @@ internal sealed partial class WorkPoolGrain
             foreach (var (type, kind) in ActiveTasks.Kinds)
             {
                 var rows = await ActiveTasks.ListAsync(catalog, kind, _stopped);
-                // The catalogue lists newest first; reverse it to preserve submission order.
+                // The catalog lists newest first; reverse it to preserve submission order.
                 foreach (var row in Enumerable.Reverse(rows))
                     await RepairAsync(new WorkKey(type, row.Key), row.Status);
             }

@@ -38,7 +38,7 @@ internal sealed class TelemetryOptions : ICheckedOptions
     /// <summary>
     /// Maximum number of time series for each per-model metric, 100 to 1,000,000. Each combination of model version and request outcome
     /// gets its own series, which is kept until the silo restarts. Once the limit is reached, new combinations are all recorded in one
-    /// series, which is labelled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
+    /// series, which is labeled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
     /// </summary>
     [Range(100, 1_000_000)]
     public int MaxModelSeries { get; set; } = 10_000;

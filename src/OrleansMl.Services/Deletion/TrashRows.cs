@@ -6,7 +6,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Deletion;
 
-/// <summary>Stores the list of trashed resources in the catalogue.</summary>
+/// <summary>Stores the list of trashed resources in the catalog.</summary>
 internal sealed class TrashRows(ICatalog catalog)
 {
     public Task PutAsync(TrashRow row, CancellationToken cancellationToken) =>

@@ -8,7 +8,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;
 
-/// <summary>Reads grain states and artifact references directly, which also finds those that no catalogue lists.</summary>
+/// <summary>Reads grain states and artifact references directly, which also finds those that no catalog lists.</summary>
 internal sealed class SqlDatabaseSearch(Database database, EventRows events)
     : IDatabaseSearch,
         IStoredStates

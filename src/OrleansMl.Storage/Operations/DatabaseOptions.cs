@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Where membership, grain state, reminders, the catalogue and metrics are kept.</summary>
+/// <summary>Where membership, grain state, reminders, the catalog and metrics are kept.</summary>
 public sealed class DatabaseOptions
 {
     /// <summary>The database provider. Default: SQLite, which needs no installation.</summary>

@@ -21,7 +21,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
                 $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Shorten the summary."
             );
         return database.RunGroupedAsync(
-            "write the catalogue",
+            "write the catalog",
             "INSERT INTO oml_catalogue (kind, key, status, created_ticks, summary) VALUES (@kind, @key, @status, @created, @summary) ON CONFLICT (kind, key) DO UPDATE SET status = excluded.status, created_ticks = excluded.created_ticks, summary = excluded.summary",
             cancellationToken,
             ("kind", entry.Kind),
@@ -34,7 +34,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
 
     public Task RemoveAsync(string kind, string key, CancellationToken cancellationToken) =>
         database.RunGroupedAsync(
-            "write the catalogue",
+            "write the catalog",
             "DELETE FROM oml_catalogue WHERE kind = @kind AND key = @key",
             cancellationToken,
             ("kind", kind),
@@ -73,7 +73,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         parameters.Add(("offset", query.Offset));
 
         return await database.QueryAsync(
-            "read the catalogue",
+            "read the catalog",
             sql.ToString(),
             row => new CatalogEntry(
                 row.GetString(0),
@@ -100,7 +100,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         AddNames(sql, parameters, names);
 
         var rows = await database.QueryAsync(
-            "count catalogue entries",
+            "count catalog entries",
             $"{sql} GROUP BY status",
             row => (Status: row.GetString(0), Count: row.GetInt64(1)),
             cancellationToken,

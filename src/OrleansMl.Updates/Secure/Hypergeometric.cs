@@ -1,6 +1,6 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The distribution of the number of marked devices among a device's neighbours, drawn without replacement.</summary>
+/// <summary>The distribution of the number of marked devices among a device's neighbors, drawn without replacement.</summary>
 internal sealed class Hypergeometric
 {
     private readonly double[] _logFactorials;

@@ -5,7 +5,7 @@ namespace OrleansMl.Updates.Secure;
 
 /// <summary>
 /// The pairwise masking graph: a Harary graph over a random permutation of the devices (Bell et al. 2020, algorithm 2). Each device's
-/// neighbours are the degree/2 devices on either side in a ring. Immutable, and deterministic for given devices and seed.
+/// neighbors are the degree/2 devices on either side in a ring. Immutable, and deterministic for given devices and seed.
 /// </summary>
 public sealed class NeighbourGraph
 {
@@ -13,7 +13,7 @@ public sealed class NeighbourGraph
 
     /// <summary>Builds the graph.</summary>
     /// <param name="devices">The distinct device numbers, in ascending order.</param>
-    /// <param name="degree">The number of neighbours per device: even, or all other devices.</param>
+    /// <param name="degree">The number of neighbors per device: even, or all other devices.</param>
     /// <param name="seed">The permutation's seed, which must be unpredictable until the device set is fixed.</param>
     public NeighbourGraph(IReadOnlyList<long> devices, int degree, ReadOnlySpan<byte> seed)
     {
@@ -47,13 +47,13 @@ public sealed class NeighbourGraph
         }
     }
 
-    /// <summary>Neighbours of each device.</summary>
+    /// <summary>Neighbors of each device.</summary>
     public int Degree { get; }
 
-    /// <summary>Returns the indexes of a device's neighbours in the device list, in ascending order.</summary>
+    /// <summary>Returns the indexes of a device's neighbors in the device list, in ascending order.</summary>
     public IReadOnlyList<int> Neighbours(int place) => _neighbours[place];
 
-    /// <summary>Returns a device's index in another's neighbour list, or a negative value if absent.</summary>
+    /// <summary>Returns a device's index in another's neighbor list, or a negative value if absent.</summary>
     public int PlaceAmong(int neighbour, int of) => Array.BinarySearch(_neighbours[of], neighbour);
 
     /// <summary>Sorts by a seeded hash, which gives a random permutation with negligible bias.</summary>

@@ -1,7 +1,7 @@
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The neighbour count per device and the number of shares needed to reconstruct its secrets.</summary>
-/// <param name="Degree">Neighbours of each device: even, or all others.</param>
+/// <summary>The neighbor count per device and the number of shares needed to reconstruct its secrets.</summary>
+/// <param name="Degree">Neighbors of each device: even, or all others.</param>
 /// <param name="Threshold">The number of shares needed to reconstruct a secret: 1 to <paramref name="Degree"/>.</param>
 public readonly record struct NeighbourLimits(int Degree, int Threshold)
 {
@@ -17,7 +17,7 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
     /// <summary>
     /// Computes limits for an honest-but-curious server (Bell, Bonawitz, Gascón, Lepoint and Raykova 2020, section 3.2). Finds the smallest
     /// degree of a random Harary graph, and its smallest threshold, such that colluders reach the threshold in no neighbourhood, the honest
-    /// survivors stay connected, and every device keeps a threshold of neighbours. The first two fail with a combined probability of at most
+    /// survivors stay connected, and every device keeps a threshold of neighbors. The first two fail with a combined probability of at most
     /// 2^−<see cref="SecurityBits"/>, the last with 2^−<see cref="CorrectnessBits"/>. The degree is logarithmic in <paramref name="clients"/>.
     /// </summary>
     /// <param name="clients">The number of devices, 2 to 65,536.</param>
@@ -35,7 +35,7 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// Computes limits for a malicious server: the complete graph, so that it cannot choose a device's neighbours, and a threshold above two
+    /// Computes limits for a malicious server: the complete graph, so that it cannot choose a device's neighbors, and a threshold above two
     /// thirds (Bonawitz et al. 2017, section 6.2). Secure with up to a third of the devices colluding.
     /// </summary>
     /// <param name="clients">The number of devices, 2 to 65,536.</param>

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>Two secret shares (self-mask secret, then mask key) encrypted with AES-256-GCM for one neighbour. The server relays them but cannot read them.</summary>
+/// <summary>Two secret shares (self-mask secret, then mask key) encrypted with AES-256-GCM for one neighbor. The server relays them but cannot read them.</summary>
 internal static class SealedShares
 {
     /// <summary>The plaintext size of the two shares.</summary>
@@ -11,7 +11,7 @@ internal static class SealedShares
     /// <summary>The ciphertext size, including the tag.</summary>
     public const int Bytes = OpenBytes + TagBytes;
 
-    /// <summary>The nonce size. A device uses one nonce per round, since each neighbour has a separate key.</summary>
+    /// <summary>The nonce size. A device uses one nonce per round, since each neighbor has a separate key.</summary>
     public const int NonceBytes = 12;
 
     private const int TagBytes = 16;

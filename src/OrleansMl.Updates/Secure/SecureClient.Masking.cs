@@ -11,13 +11,13 @@ public sealed partial class SecureClient
     /// Builds the masked update: the weighted, quantized values followed by the weight, as ring elements. Keep the result for retries, because
     /// masks must never cover two different updates and each call draws new noise.
     /// </summary>
-    /// <param name="answer">The server's response, with the remaining neighbours and their shares.</param>
+    /// <param name="answer">The server's response, with the remaining neighbors and their shares.</param>
     /// <param name="values">The update, clipped and finite.</param>
     /// <param name="weight">The update's weight, at least 1.</param>
     /// <param name="quantizer">The plan's quantizer.</param>
     /// <param name="noise">The standard deviation of this device's noise, in levels: the sum's, divided by the square root of the minimum update count. 0 for none.</param>
     /// <returns>Little-endian elements, one more than <paramref name="values"/>.</returns>
-    /// <exception cref="SecureFailedException">Too few neighbours remain to reconstruct this device's secrets, or a different update was already masked.</exception>
+    /// <exception cref="SecureFailedException">Too few neighbors remain to reconstruct this device's secrets, or a different update was already masked.</exception>
     /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Mask(
         ReadOnlyMemory<byte> answer,
@@ -60,7 +60,7 @@ public sealed partial class SecureClient
         }
     }
 
-    /// <summary>Returns the self mask and one pairwise mask per neighbour. The lower-numbered device adds a pairwise mask and the other subtracts it.</summary>
+    /// <summary>Returns the self mask and one pairwise mask per neighbor. The lower-numbered device adds a pairwise mask and the other subtracts it.</summary>
     private List<MaskKey> Masks(long[] devices, Neighbours neighbours)
     {
         var masks = new List<MaskKey>(devices.Length + 1)

@@ -5,9 +5,9 @@ namespace OrleansMl.Updates.Secure;
 
 public sealed partial class SecureClient
 {
-    /// <summary>Builds the second step's message: shares of both secrets, encrypted for each neighbour.</summary>
-    /// <param name="answer">The neighbours and their keys, from the server.</param>
-    /// <exception cref="SecureFailedException">There are too few neighbours, the threshold is too low, or a signature is invalid.</exception>
+    /// <summary>Builds the second step's message: shares of both secrets, encrypted for each neighbor.</summary>
+    /// <param name="answer">The neighbors and their keys, from the server.</param>
+    /// <exception cref="SecureFailedException">There are too few neighbors, the threshold is too low, or a signature is invalid.</exception>
     /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Shares(ReadOnlyMemory<byte> answer)
     {

@@ -3,10 +3,10 @@ namespace OrleansMl.Updates.Secure;
 public sealed partial class SecureClient
 {
     /// <summary>
-    /// Builds the final message: a self-mask share for each surviving neighbour, and a mask key share for each dropped one. Never reveals both
+    /// Builds the final message: a self-mask share for each surviving neighbor, and a mask key share for each dropped one. Never reveals both
     /// for one device, since either secret alone hides its update.
     /// </summary>
-    /// <param name="answer">The server's response, listing surviving and dropped neighbours.</param>
+    /// <param name="answer">The server's response, listing surviving and dropped neighbors.</param>
     /// <exception cref="SecureFailedException">Too few devices remain, the server lists one twice, or too few signatures are valid. No shares are revealed.</exception>
     /// <exception cref="InvalidDataException">The response is invalid for this step.</exception>
     public byte[] Unmask(ReadOnlyMemory<byte> answer)
@@ -148,8 +148,8 @@ public sealed partial class SecureClient
         public ReadOnlySpan<byte> MaskKey(int place) =>
             Keys(place).Slice(SecureSecrets.Bytes, SecureSecrets.Bytes);
 
-        /// <summary>Returns a device's index among the neighbours.</summary>
-        /// <exception cref="InvalidDataException">The device is not a neighbour.</exception>
+        /// <summary>Returns a device's index among the neighbors.</summary>
+        /// <exception cref="InvalidDataException">The device is not a neighbor.</exception>
         public int IndexOf(long device) =>
             Array.BinarySearch(Devices, device) is >= 0 and var place
                 ? place

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Updates.Secure;
 
-/// <summary>The devices whose keys arrived in time, and their neighbour graph. Derived only from the messages, so it is identical after a failover.</summary>
+/// <summary>The devices whose keys arrived in time, and their neighbor graph. Derived only from the messages, so it is identical after a failover.</summary>
 internal sealed class SecureRoster
 {
     /// <summary>The combined size of the encryption public key, the mask public key and the self-mask commitment.</summary>
@@ -36,7 +36,7 @@ internal sealed class SecureRoster
 
     public IReadOnlyList<int> Neighbours(int place) => _graph.Neighbours(place);
 
-    /// <summary>Returns the index of a neighbour's share of <paramref name="of"/>'s secrets, or a negative value if it holds none.</summary>
+    /// <summary>Returns the index of a neighbor's share of <paramref name="of"/>'s secrets, or a negative value if it holds none.</summary>
     public int Holder(int neighbour, int of) => _graph.PlaceAmong(neighbour, of);
 
     public ReadOnlyMemory<byte> Keys(int place) => _keys[place];

@@ -57,7 +57,7 @@ public sealed partial class SecureServer
         return SecurePacket.Write(tensors);
     }
 
-    /// <summary>Lists the neighbours that sent shares, with their ciphertexts for this device.</summary>
+    /// <summary>Lists the neighbors that sent shares, with their ciphertexts for this device.</summary>
     private byte[] SharesFor(int own)
     {
         var places = _roster!
@@ -86,7 +86,7 @@ public sealed partial class SecureServer
         );
     }
 
-    /// <summary>Partitions the neighbours that masked with this device into survivors and dropouts.</summary>
+    /// <summary>Partitions the neighbors that masked with this device into survivors and dropouts.</summary>
     private byte[] SurvivorsFor(int own)
     {
         var masked = _roster!

@@ -70,7 +70,7 @@ public sealed partial class SecureServer
                 if (!HasMessage(SecureStep.Update, neighbour))
                     continue;
                 var agreed = key!.Agree(_roster.MaskKey(place).Span);
-                // The neighbour added the mask when its number is the lower one.
+                // The neighbor added the mask when its number is the lower one.
                 masks.Add(
                     new(
                         SecureSecrets.PairMask(agreed, _context, neighbour, device),

@@ -3,7 +3,7 @@ using OrleansMl.Core.Federated.Secure;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// The server side of secure aggregation for one group (Bonawitz et al. 2017; neighbour graph from Bell et al. 2020). Uses no I/O or
+/// The server side of secure aggregation for one group (Bonawitz et al. 2017; neighbor graph from Bell et al. 2020). Uses no I/O or
 /// randomness: its state follows from the messages and closed steps, so <see cref="Restore"/> reproduces it on another silo. Persist each
 /// message before applying it, and each step's close before revealing anything derived from it, so that the server can never request both kinds
 /// of share for one device. Not thread-safe.

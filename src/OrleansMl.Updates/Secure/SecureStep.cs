@@ -6,7 +6,7 @@ public enum SecureStep
     /// <summary>Devices advertise their public keys.</summary>
     Keys,
 
-    /// <summary>Devices send encrypted shares of their secrets for their neighbours.</summary>
+    /// <summary>Devices send encrypted shares of their secrets for their neighbors.</summary>
     Shares,
 
     /// <summary>Devices send their masked updates through the ledger.</summary>

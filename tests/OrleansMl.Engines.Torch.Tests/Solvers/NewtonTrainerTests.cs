@@ -6,7 +6,7 @@ namespace OrleansMl.Engines.Torch.Tests.Solvers;
 
 /// <summary>
 /// Linear models against scikit-learn 1.2: Ridge(alpha=1) and LogisticRegression(tol=1e-10, max_iter=10000) on the same rows,
-/// numbers standardised, the city one-hot in the order basel, rom, wien.
+/// numbers standardized, the city one-hot in the order basel, rom, wien.
 /// </summary>
 public sealed class NewtonTrainerTests : IDisposable
 {

@@ -83,7 +83,7 @@ public sealed class RepresentationTests : IDisposable
             note => note.EndsWith("all inputs and outputs match.", StringComparison.Ordinal)
         );
         Assert.Contains("forgetting", on.Evaluations[^1].Metrics.Keys);
-        var labelled = _bench.Train(
+        var labeled = _bench.Train(
             MemoryDataset
                 .OfVersions(200, 100)
                 .Image("image", 12, 12, 1, Shape)
@@ -99,10 +99,10 @@ public sealed class RepresentationTests : IDisposable
             start: start
         );
         Assert.Contains(
-            labelled.Notes,
+            labeled.Notes,
             note => note.EndsWith("new: the output 'label'.", StringComparison.Ordinal)
         );
-        Assert.True(labelled.Evaluations[^1].Metrics["accuracy"] > 0.9);
+        Assert.True(labeled.Evaluations[^1].Metrics["accuracy"] > 0.9);
     }
 
     /// <summary>Nine patches, each of a brightness of its own.</summary>

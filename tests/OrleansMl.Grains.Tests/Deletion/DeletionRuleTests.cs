@@ -12,7 +12,7 @@ namespace OrleansMl.Grains.Tests.Deletion;
 /// <summary>Fails when something new is stored and nobody has decided how it is deleted.</summary>
 public sealed class DeletionRuleTests
 {
-    // Each kind with the catalogue kinds and grain states that its rule removes.
+    // Each kind with the catalog kinds and grain states that its rule removes.
     private static readonly Dictionary<string, string> Removed = new()
     {
         [DeletionKinds.Model] =

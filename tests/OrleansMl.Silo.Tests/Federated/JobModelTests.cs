@@ -48,25 +48,22 @@ public sealed class JobModelTests(SharedFederatedSilo shared)
         var silo = shared.Silo;
         var foreign = await silo.RunAsync("foreign", devices: 2);
         await silo.Client.Federated.SubmitAsync(
-            $$"""{ name: labelled, model: { start: {{FederatedSilo.Model}} }, cohort: { labels: { region: [eu] } }, stop: { rounds: 1 } }""",
+            $$"""{ name: labeled, model: { start: {{FederatedSilo.Model}} }, cohort: { labels: { region: [eu] } }, stop: { rounds: 1 } }""",
             Token
         );
-        var job = await silo.WaitAsync("labelled", now => now.Base is not null);
-        await silo.Client.Federated.CancelAsync("labelled", Token);
+        var job = await silo.WaitAsync("labeled", now => now.Base is not null);
+        await silo.Client.Federated.CancelAsync("labeled", Token);
         using var eligible = await RegisterAsync("eu");
         using var other = await RegisterAsync("us");
         using var anonymous = new HttpClient { BaseAddress = silo.Url };
 
-        Assert.Equal(HttpStatusCode.OK, await GetAsync(eligible, $"labelled/files/{job.Base}"));
-        Assert.Equal(
-            HttpStatusCode.NotFound,
-            await GetAsync(eligible, $"labelled/files/{foreign}")
-        );
-        Assert.Equal(HttpStatusCode.BadRequest, await GetAsync(eligible, "labelled/files/abc"));
+        Assert.Equal(HttpStatusCode.OK, await GetAsync(eligible, $"labeled/files/{job.Base}"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(eligible, $"labeled/files/{foreign}"));
+        Assert.Equal(HttpStatusCode.BadRequest, await GetAsync(eligible, "labeled/files/abc"));
         Assert.Equal(HttpStatusCode.NotFound, await GetAsync(eligible, "unknown/model"));
-        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, "labelled/model"));
-        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, $"labelled/files/{job.Base}"));
-        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(anonymous, "labelled/model"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, "labeled/model"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, $"labeled/files/{job.Base}"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(anonymous, "labeled/model"));
     }
 
     [Fact]

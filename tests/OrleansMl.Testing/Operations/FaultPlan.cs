@@ -1,6 +1,6 @@
 namespace OrleansMl.Testing.Operations;
 
-/// <summary>Fails the n-th durable effect (a state write, a catalogue row, a reference, a fence), before or after it took place.</summary>
+/// <summary>Fails the n-th durable effect (a state write, a catalog row, a reference, a fence), before or after it took place.</summary>
 public sealed class FaultPlan
 {
     private readonly Lock _gate = new();

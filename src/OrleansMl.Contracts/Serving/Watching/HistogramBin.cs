@@ -6,8 +6,8 @@ namespace OrleansMl.Contracts.Serving.Watching;
 public sealed record HistogramBin
 {
     /// <summary>
-    /// The bin's label. A categorical bin is labelled with its category's name, or with one of the special labels <c>(other)</c> and
-    /// <c>(unseen)</c>. A numeric bin is labelled with an interval such as <c>(0.5, 1.25]</c>.
+    /// The bin's label. A categorical bin is labeled with its category's name, or with one of the special labels <c>(other)</c> and
+    /// <c>(unseen)</c>. A numeric bin is labeled with an interval such as <c>(0.5, 1.25]</c>.
     /// </summary>
     [Id(0)]
     public required string Label { get; init; }

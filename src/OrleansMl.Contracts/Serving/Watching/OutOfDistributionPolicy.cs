@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
 /// The settings for flagging input rows that are unlike the reference data. This includes rows in which each value is normal but the
-/// combination is unusual. The detector finds a row's five nearest neighbours in a sample of the reference data, and averages the
+/// combination is unusual. The detector finds a row's five nearest neighbors in a sample of the reference data, and averages the
 /// Mahalanobis distances to them.
 /// </summary>
 [GenerateSerializer, Immutable]

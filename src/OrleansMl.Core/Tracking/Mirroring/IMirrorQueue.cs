@@ -1,7 +1,7 @@
 namespace OrleansMl.Core.Tracking.Mirroring;
 
 /// <summary>
-/// The training runs and searches to copy to tracking. The database adds an entry in the transaction that changes a catalogue row, so
+/// The training runs and searches to copy to tracking. The database adds an entry in the transaction that changes a catalog row, so
 /// no change is lost in a crash, whichever release made it.
 /// </summary>
 public interface IMirrorQueue

@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Configuration.Kinds;
 
 namespace OrleansMl.Core.Training.Privacy;
 
-/// <summary>Rejects the settings that DP-SGD cannot honour. Keys are allowed by name, so a new key is rejected until it has been reviewed.</summary>
+/// <summary>Rejects the settings that DP-SGD cannot honor. Keys are allowed by name, so a new key is rejected until it has been reviewed.</summary>
 internal static class PrivacyRules
 {
     private const string Unsupported =
@@ -90,7 +90,7 @@ internal static class PrivacyRules
             if (output.Loss.ClassWeights.Weighting is not ClassWeighting.None)
                 reading.ReportKey(
                     $"{path}.loss.class_weights",
-                    "class weights do not work with differential privacy, because clipping each row's gradient undoes the weighting. Remove the class weights, and set a decision threshold to favour the rare class."
+                    "class weights do not work with differential privacy, because clipping each row's gradient undoes the weighting. Remove the class weights, and set a decision threshold to favor the rare class."
                 );
         }
     }

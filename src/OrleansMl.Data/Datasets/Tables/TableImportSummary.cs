@@ -120,7 +120,7 @@ internal sealed class TableImportSummary(
         foreach (var note in table.Notes())
             yield return note;
         if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
-            yield return $"line {line} is labelled '{label}' and was imported as a row; delete it from the file if it is a totals row";
+            yield return $"line {line} is labeled '{label}' and was imported as a row; delete it from the file if it is a totals row";
         for (var c = 0; c < readings.Count; c++)
             if (readings[c] is { IsLeftOut: true, Kind: ColumnKind.Tensor })
                 yield return $"'{table.Names[c]}' was skipped: it holds lists, and the dataset has no such column";

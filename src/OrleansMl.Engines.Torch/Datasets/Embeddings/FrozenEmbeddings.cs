@@ -21,7 +21,7 @@ internal sealed class FrozenEmbeddings(
     /// <summary>The time that <see cref="Prepare"/> took.</summary>
     public double Seconds { get; private set; }
 
-    /// <summary>Embeds the labelled rows. Returns the plan with their scaling, or null if the silo asked for a handover.</summary>
+    /// <summary>Embeds the labeled rows. Returns the plan with their scaling, or null if the silo asked for a handover.</summary>
     public TrainingPlan? Prepare(TrainingPlan plan, EncoderLoader load)
     {
         if (plan.Model.Inputs.All(input => input.FindEncoder() is null))
@@ -118,12 +118,12 @@ internal sealed class FrozenEmbeddings(
             ReadCells(input, model).Where(row => row is (not null, true));
     }
 
-    /// <summary>Returns the number of labelled rows, or null after a request for a handover.</summary>
+    /// <summary>Returns the number of labeled rows, or null after a request for a handover.</summary>
     private long? Embed(InputPlan input, ModelPlan model, Embedder embedder)
     {
         var path = Path.Combine(job.ScratchDirectory, $"embeddings-{_columns.Count}");
         var column = _columns[input.Name] = new EmbeddedColumn(path, embedder.Width);
-        var (done, labelled) = (0L, 0L);
+        var (done, labeled) = (0L, 0L);
         var cells = input.Tuning is null ? ReadCells(input, model) : SampleCells(input, model);
         foreach (var rows in cells.Chunk(embedder.ChunkSize))
         {
@@ -139,9 +139,9 @@ internal sealed class FrozenEmbeddings(
             foreach (var (cell, isTrain) in rows)
                 column.Add(cell is null ? null : embeddings[cell], isTrain);
             done += rows.Length;
-            labelled += rows.Count(row => row.Cell is not null);
+            labeled += rows.Count(row => row.Cell is not null);
         }
-        return labelled;
+        return labeled;
     }
 
     /// <summary>Reads an input's cells. The cell of a row without a label is null.</summary>

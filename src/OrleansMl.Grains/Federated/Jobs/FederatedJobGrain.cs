@@ -227,7 +227,7 @@ internal sealed partial class FederatedJobGrain
         _privacy.Show(Job, next);
         NotifyWaiters();
 
-        // Phase changes reach the catalogue immediately, other changes within a second.
+        // Phase changes reach the catalog immediately, other changes within a second.
         if (state.Spec is null || state.Phase != next.Phase)
             await _catalog.PublishAsync(BuildCatalogRow);
         else

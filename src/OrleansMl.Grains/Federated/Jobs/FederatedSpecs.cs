@@ -7,7 +7,7 @@ using OrleansMl.Services.Federated;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Validates job specs and their changes, and builds a job's catalogue row.</summary>
+/// <summary>Validates job specs and their changes, and builds a job's catalog row.</summary>
 internal static class FederatedSpecs
 {
     private const int MaxRowError = 500;
@@ -111,7 +111,7 @@ internal static class FederatedSpecs
         }
     }
 
-    /// <summary>Builds the job's catalogue row.</summary>
+    /// <summary>Builds the job's catalog row.</summary>
     public static CatalogChange Row(FederatedJobSnapshot job) =>
         CatalogChange.Upsert(
             CatalogPublisher.Row(

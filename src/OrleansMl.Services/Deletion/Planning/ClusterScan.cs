@@ -29,7 +29,7 @@ internal sealed class ClusterScan(
         return (T)value!;
     }
 
-    /// <summary>Returns the summaries of a catalogue kind, newest first.</summary>
+    /// <summary>Returns the summaries of a catalog kind, newest first.</summary>
     public Task<IReadOnlyList<T>> ReadAsync<T>(string kind, string prefix = "") =>
         OnceAsync($"{kind} {prefix}", () => catalog.ReadAllAsync<T>(new(kind, [], prefix), Token));
 
@@ -63,7 +63,7 @@ internal sealed class ClusterScan(
                 )
         );
 
-    /// <summary>Lists the rows of a catalogue kind as resources that never expire.</summary>
+    /// <summary>Lists the rows of a catalog kind as resources that never expire.</summary>
     public async Task<IEnumerable<ListedResource>> ListAsync(string catalogKind, string kind) =>
         (await catalog.ListAllAsync(new(catalogKind, []), Token)).Select(row => new ListedResource(
             new(kind, row.Key),

@@ -17,7 +17,7 @@ internal abstract class DeletionRule(string kind)
         ClusterScan scan
     ) => Task.FromResult<IEnumerable<ListedResource>>([]);
 
-    /// <summary>Lists resources that the catalogue already shows to be in use, which spares retention a plan for each. It may omit any.</summary>
+    /// <summary>Lists resources that the catalog already shows to be in use, which spares retention a plan for each. It may omit any.</summary>
     public virtual Task<IEnumerable<ResourceRef>> ListInUseAsync(
         IReadOnlyList<ListedResource> expired,
         ClusterScan scan

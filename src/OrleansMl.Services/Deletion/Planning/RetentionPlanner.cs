@@ -5,7 +5,7 @@ using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion.Planning;
 
-/// <summary>Finds the resources that are beyond their retention policies. It leaves out those that the catalogue shows to be in use; only a plan finds all uses.</summary>
+/// <summary>Finds the resources that are beyond their retention policies. It leaves out those that the catalog shows to be in use; only a plan finds all uses.</summary>
 internal sealed class RetentionPlanner(
     DeletionPlanner planner,
     IProjects projects,

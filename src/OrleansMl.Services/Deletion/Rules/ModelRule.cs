@@ -22,7 +22,7 @@ internal sealed class ModelRule(
     ModelCleanup cleanup
 ) : GrainRule<IModelGrain>(DeletionKinds.Model, grains)
 {
-    // A model that an MLflow client created has no catalogue row until it has a version.
+    // A model that an MLflow client created has no catalog row until it has a version.
     public override async Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
         (await scan.ListAsync(CatalogKinds.Model, Kind)).UnionBy(
             (await registry.ListAsync(scan.Token)).Select(model => new ListedResource(

@@ -114,7 +114,7 @@ class SecureRound:
             try:
                 both = self._cipher(keys[neighbour], neighbour, self._device).decrypt(nonce, ciphertext, None)
             except InvalidTag:
-                # Other devices hold shares of this neighbour too.
+                # Other devices hold shares of this neighbor too.
                 continue
             revealed[neighbour] = both[:_SECRET_BYTES] if neighbour in survivors else both[_SECRET_BYTES:]
 

@@ -204,7 +204,7 @@ function agree(privateKey: Uint8Array, publicKey: Uint8Array): Uint8Array {
     }
 }
 
-/** A neighbour that sealed garbage loses one share; the round can still succeed. */
+/** A neighbor that sealed garbage loses one share; the round can still succeed. */
 function tryUnseal(key: Uint8Array, row: Uint8Array): Uint8Array | undefined {
     try {
         return gcm(key, row.subarray(0, NONCE_BYTES)).decrypt(row.subarray(NONCE_BYTES));

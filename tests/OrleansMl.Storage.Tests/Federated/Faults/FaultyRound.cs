@@ -10,7 +10,7 @@ namespace OrleansMl.Storage.Tests.Federated.Faults;
 
 /// <summary>
 /// Simulates a single-leaf round. Devices retry until acknowledged, some sending duplicate or conflicting updates, while the leaf is fenced and
-/// the writer repeatedly crashes and is replaced. The seed determines device behaviour and crash points; the scheduler determines which uploads
+/// the writer repeatedly crashes and is replaced. The seed determines device behavior and crash points; the scheduler determines which uploads
 /// share a commit.
 /// </summary>
 internal sealed class FaultyRound(Database database, int seed)
