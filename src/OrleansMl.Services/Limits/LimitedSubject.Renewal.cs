@@ -62,6 +62,9 @@ public sealed partial class LimitedSubject
         await _turn.WaitAsync(cancellationToken);
         try
         {
+            // A waiting request is not counted yet. Without this, maintenance could release its lease as idle, which empties the buckets.
+            _usedAt = _time.GetTimestamp();
+
             // The previous renewal may already have obtained enough.
             if ((requests > 0 || rows > 0) && IsEnough(requests, rows))
                 return;

@@ -161,6 +161,30 @@ public sealed class LimitRegistryTests
         Assert.InRange(again, 1, 3);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_share_is_not_returned_before_the_request_that_waited_for_it_is_admitted(
+        bool wasUsedEarlier
+    )
+    {
+        using var world = new LimitWorld();
+        var silo = world.AddSilo();
+        var slow = new LimitPolicy { RequestsPerSecond = 0.01, RequestBurst = 1 };
+        if (wasUsedEarlier)
+        {
+            Assert.True(await CallAsync(silo, slow));
+            await world.PassAsync(TimeSpan.FromSeconds(200));
+        }
+
+        // Lease maintenance runs between the grant and the request's admission.
+        await silo.OfKey("k", slow, 1)!.RenewAsync(1, 0, Cancel);
+        await world.TendAsync();
+
+        Assert.True(await CallAsync(silo, slow));
+        Assert.False(await CallAsync(silo, slow));
+    }
+
     [Fact]
     public async Task A_changed_limit_applies_immediately_and_an_older_one_is_ignored()
     {
