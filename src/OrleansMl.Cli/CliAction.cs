@@ -88,7 +88,8 @@ internal static class CliAction
             _ => null,
         };
 
-    private static void Report(
+    /// <summary>Writes an error to standard error, as text or JSON.</summary>
+    public static void Report(
         CliEnvironment environment,
         bool json,
         string code,

@@ -12,16 +12,10 @@ internal sealed class OmlProgram(CliEnvironment environment)
     public async Task<int> RunAsync(IReadOnlyList<string> args, CancellationToken cancellationToken)
     {
         var result = Parse(InstalledExamples.Resolve(args, AppContext.BaseDirectory));
-        if (result.Action is ParseErrorAction error)
-        {
-            if (UnknownCommand.Explain(result, environment.Error))
-                return ExitCodes.BadInput;
+        if (UsageErrors.Report(result, environment))
+            return ExitCodes.BadInput;
 
-            // Print only the message; a screen of help would bury it.
-            error.ShowHelp = false;
-        }
-
-        var code = await result.InvokeAsync(
+        return await result.InvokeAsync(
             new CliInvocation(environment)
             {
                 Output = environment.Out,
@@ -32,7 +26,6 @@ internal sealed class OmlProgram(CliEnvironment environment)
             },
             cancellationToken
         );
-        return result.Action is ParseErrorAction ? ExitCodes.BadInput : code;
     }
 
     /// <summary>Parses a command line in its current or an earlier spelling.</summary>

@@ -57,6 +57,7 @@ internal static class TextFormat
     private static int Rank(string metric) =>
         metric switch
         {
+            "entity_f1" or "perplexity" => -1,
             "accuracy" or "mean_iou" or "ndcg_at_10" => 0,
             "roc_auc" or "pixel_accuracy" or "mrr_at_10" => 1,
             "pr_auc" => 2,

@@ -45,7 +45,7 @@ internal sealed class CheckedTables(
         () => batcher.Value.Device
     );
 
-    private IReadOnlyList<string> _falseNegatives = [];
+    private IReadOnlyList<string> _rowNotes = [];
 
     public HoldoutCopies Copies { get; } = new(plan, context.Budget);
 
@@ -57,7 +57,7 @@ internal sealed class CheckedTables(
         [
             .. Copies.Notes,
             .. _preflights.Select(preflight => preflight.PaddingWarning).OfType<string>(),
-            .. _falseNegatives,
+            .. _rowNotes,
         ];
 
     /// <summary>Runs the checks that need no rows of the dataset, and returns the plan with their notes.</summary>
@@ -97,7 +97,7 @@ internal sealed class CheckedTables(
             )
         );
         CheckGraph(tables);
-        _falseNegatives = FalseNegatives.Notes(plan, tables.Train);
+        _rowNotes = [.. tables.Notes, .. FalseNegatives.Notes(plan, tables.Train)];
 
         var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
         diagnosis?.Inspect(

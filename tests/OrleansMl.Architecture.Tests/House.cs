@@ -59,6 +59,7 @@ internal static class House
             ["OrleansMl.Hosting"] =
             [
                 "OrleansMl.Contracts",
+                "OrleansMl.Updates",
                 "OrleansMl.Core",
                 "OrleansMl.Services",
                 "OrleansMl.Bridges",

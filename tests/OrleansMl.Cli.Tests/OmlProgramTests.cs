@@ -35,6 +35,26 @@ public sealed class OmlProgramTests
     }
 
     [Theory]
+    [InlineData(
+        "model list --jsno",
+        "'--jsno' is not an option of this command. Did you mean '--json'?"
+    )]
+    [InlineData("model lsit --json", "\"code\":\"invalid_input\"")]
+    [InlineData("dataset rows fashion --limit many --json", "\"code\":\"invalid_input\"")]
+    public async Task A_usage_error_names_a_mistyped_option_and_can_be_JSON(
+        string line,
+        string expected
+    )
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+
+        var run = await CliRun.Of(gateway, line.Split(' '));
+
+        Assert.Equal((2, ""), (run.Code, run.Out));
+        Assert.Contains(expected, run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("dataset show No!")]
     [InlineData("dataset import No! Cli.csv")]
     [InlineData("dataset import fine missing.csv")]

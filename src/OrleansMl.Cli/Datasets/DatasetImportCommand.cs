@@ -81,7 +81,7 @@ internal static class DatasetImportCommand
         var personalData = PersonalDataFlags.AddTo(command);
         var classes = command.Option<string?>(
             "--class-names A,B,…",
-            "Comma-separated class names for the IDX labels 0, 1, …"
+            "Comma-separated names for the IDX labels or the numbered ner_tags 0, 1, …"
         );
         var skip = command.Option<bool>(
             "--skip-bad-images",

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace OrleansMl.Cli.Datasets;
 
-/// <summary>Shows import progress on a terminal and nothing elsewhere.</summary>
+/// <summary>Shows import progress as bars on a terminal, and elsewhere as occasional lines on standard error.</summary>
 internal static class ImportDisplay
 {
     public static Task<T> RunAsync<T>(
@@ -12,7 +12,7 @@ internal static class ImportDisplay
     )
     {
         if (!session.Live)
-            return import(null);
+            return import(Lines.For(session));
         return session
             .Console.Progress()
             .AutoClear(true)
@@ -47,7 +47,33 @@ internal static class ImportDisplay
                             )
                         )
                 )
-            : import(null);
+            : import(Lines.For(session));
+
+    private sealed class Lines(CliSession session) : IProgress<DatasetImportProgress>
+    {
+        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+        private long _writtenAt = session.Environment.TimeProvider.GetTimestamp();
+
+        public static Lines? For(CliSession session) => session.Json ? null : new(session);
+
+        public void Report(DatasetImportProgress value)
+        {
+            var time = session.Environment.TimeProvider;
+            if (time.GetElapsedTime(_writtenAt) < Pause)
+                return;
+
+            _writtenAt = time.GetTimestamp();
+            var bytes =
+                TextFormat.Bytes(value.Bytes)
+                + (value.TotalBytes > 0 ? $" of {TextFormat.Bytes(value.TotalBytes)}" : "");
+            session.Note(
+                value.Stage == DatasetImportStage.Uploading
+                    ? $"uploaded {bytes}"
+                    : $"read {TextFormat.Count(value.Rows)} rows ({bytes})"
+            );
+        }
+    }
 
     // Reports arrive sequentially from the uploading thread; Spectre's tasks are thread-safe.
     private sealed class Display(ProgressTask upload, ProgressTask read)

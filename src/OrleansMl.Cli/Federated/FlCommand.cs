@@ -35,6 +35,7 @@ internal static class FlCommand
                     FlFollower.FollowAsync(session, job, eachChange: true, session.Stopping)
             ),
             Rounds(),
+            EnrolCommand.Build(),
             One.Shows(
                 "pause",
                 "Pause a job after its current round ends.",

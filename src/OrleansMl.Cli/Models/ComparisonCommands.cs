@@ -59,6 +59,12 @@ internal static class ComparisonCommands
             {
                 ["canary"] = canary(session),
             };
+            await CallerWarning.ShowAsync(
+                session,
+                await ModelReference.ParseAsync(session, $"{keys["model"]}"),
+                keys.GetValueOrDefault("alias") as string ?? "champion"
+            );
+
             if (session.Get(detach))
             {
                 var submitted = await TaskRunner.SubmitAsync(session, "promote", keys);

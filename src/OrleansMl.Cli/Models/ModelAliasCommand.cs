@@ -49,6 +49,9 @@ internal static class ModelAliasCommand
                 throw new InvalidInputException(
                     $"'{session.Get(model)}' includes a version or alias. Pass the model name, the alias and the version as separate arguments."
                 );
+            if (session.Get(version) is { } next)
+                await CallerWarning.ShowAsync(session, new(name, $"{next}"), session.Get(alias));
+
             var moved = session.Get(version) is { } number
                 ? await session.Client.Models.MoveAliasAsync(
                     name,

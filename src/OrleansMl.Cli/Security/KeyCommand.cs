@@ -102,7 +102,7 @@ internal static class KeyCommand
                 },
                 session.Stopping
             );
-            session.Result(response, () => Show(session, response));
+            session.Result(RequireSecret(response), () => Show(session, response));
         });
     }
 
@@ -142,11 +142,13 @@ internal static class KeyCommand
         );
         command.Examples("oml key rotate 4f7k2m9x --grace-hours 24");
         return command.Shows(
-            session =>
-                session.Client.Keys.RotateAsync(
-                    session.Get(id),
-                    session.Get(grace) is { } hours ? TimeSpan.FromHours(hours) : null,
-                    session.Stopping
+            async session =>
+                RequireSecret(
+                    await session.Client.Keys.RotateAsync(
+                        session.Get(id),
+                        session.Get(grace) is { } hours ? TimeSpan.FromHours(hours) : null,
+                        session.Stopping
+                    )
                 ),
             Show
         );
@@ -177,17 +179,19 @@ internal static class KeyCommand
             "The ID of the API key: the eight characters that follow the key's 'oml_' prefix."
         );
 
+    private static ApiKeyAnswer RequireSecret(ApiKeyAnswer response) =>
+        response.Secret is not null
+            ? response
+            : throw new ConflictException(
+                $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {response.Key.Id}."
+            );
+
     private static void Show(CliSession session, ApiKeyAnswer response)
     {
         session.Line(
             $"key {response.Key.Id} ({response.Key.Name}): {Roles(response.Key)}; models {string.Join(", ", response.Key.Models)}; expires {(response.Key.ExpiresAt is { } at ? TextFormat.Time(at) : "never")}"
         );
-        if (response.Secret is { } secret)
-            session.Line(secret);
-        else
-            session.Note(
-                $"An earlier attempt succeeded, but the response containing the secret was lost. To get a new secret, run oml key rotate {response.Key.Id}."
-            );
+        session.Line(response.Secret!);
         ShowSilos(session, response);
     }
 

@@ -5,6 +5,18 @@ namespace OrleansMl.Cli.Training;
 /// <summary>A run's latest progress, speed and metrics.</summary>
 internal sealed class RunProgressSummary
 {
+    private static readonly string[] Headlines =
+    [
+        "entity_f1",
+        "perplexity",
+        "accuracy",
+        "ndcg_at_10",
+        "roc_auc",
+        "rmse",
+        "matched",
+        "mean_iou",
+    ];
+
     private TrainingProgress? _progress;
     private IReadOnlyDictionary<string, double> _step = new Dictionary<string, double>();
     private IReadOnlyDictionary<string, double> _validation = new Dictionary<string, double>();
@@ -34,21 +46,15 @@ internal sealed class RunProgressSummary
             if (_step.TryGetValue(metric, out var value))
                 parts.Add($"{metric} {value:0.000}");
         }
-        foreach (
-            var metric in new[]
-            {
-                "accuracy",
-                "ndcg_at_10",
-                "roc_auc",
-                "rmse",
-                "matched",
-                "mean_iou",
-            }
-        )
-        {
-            if (_validation.TryGetValue(metric, out var value))
-                parts.Add($"validation {metric} {value:0.000}");
-        }
+
+        // A run with its own loss has none of the usual metrics.
+        var shown = Headlines.Where(_validation.ContainsKey).ToList();
+        parts.AddRange(
+            (shown.Count > 0 ? shown : TextFormat.OrderMetrics(_validation.Keys).Take(2)).Select(
+                metric => $"validation {metric} {_validation[metric]:0.000}"
+            )
+        );
+
         if (_progress is { ExamplesPerSecond: > 0 } speed)
             parts.Add($"{TextFormat.Count((long)speed.ExamplesPerSecond)} examples/s");
         return string.Join(", ", parts);

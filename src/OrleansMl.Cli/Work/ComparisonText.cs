@@ -19,12 +19,20 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
         session.Line(
             result.Reason == Promotions.AlreadyHasAlias
                 ? $"{result.Model} already has the alias '{result.Alias}', so nothing changed"
-                : $"{result.Model} was {(result.IsPromoted ? "" : "not ")}promoted to '{result.Alias}': {result.Reason}"
+                : $"{result.Model} was {(result.IsPromoted ? "" : "not ")}promoted to '{result.Alias}': {Promotions.Summarize(result)}"
         );
     }
 
     public static void Show(CliSession session, ModelComparison result)
     {
+        session.Table(
+            Promotions.Tabulate(result),
+            ("metric", row => row.Title),
+            ($"{result.Model}", row => TextFormat.Number(row.Value)),
+            ($"{result.Against}", row => row.Against is { } other ? TextFormat.Number(other) : "")
+        );
+        session.Line("");
+
         session.Table(
             result.Slices,
             ("slice", s => s.Output is null ? s.Slice : $"{s.Output}, {s.Slice}"),

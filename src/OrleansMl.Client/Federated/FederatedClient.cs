@@ -37,13 +37,31 @@ public sealed class FederatedClient : IFederatedClient
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The token, to be set as <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    public async Task<string> CreateEnrolmentTokenAsync(
+    public Task<string> CreateEnrolmentTokenAsync(
         TimeSpan lifetime,
+        string? project = null,
+        CancellationToken cancellationToken = default
+    ) => CreateLabeledEnrolmentTokenAsync(lifetime, labels: null, project, cancellationToken);
+
+    /// <summary>Creates an enrolment token that gives labels to its devices, by which jobs select them.</summary>
+    /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
+    /// <param name="labels">The labels, such as <c>region</c> and <c>eu</c>.</param>
+    /// <param name="project">The project, as in <see cref="CreateEnrolmentTokenAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public async Task<string> CreateLabeledEnrolmentTokenAsync(
+        TimeSpan lifetime,
+        IReadOnlyDictionary<string, string>? labels,
         string? project = null,
         CancellationToken cancellationToken = default
     )
     {
-        var request = new { ExpiresInSeconds = lifetime.TotalSeconds, Project = project };
+        var request = new
+        {
+            ExpiresInSeconds = lifetime.TotalSeconds,
+            Project = project,
+            Labels = labels,
+        };
         var response = await _transport
             .At("api/v1/federated/enrolments")
             .PostAsync<JsonElement>(GatewayContent.Json(request), cancellationToken);

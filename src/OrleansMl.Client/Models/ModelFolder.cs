@@ -12,6 +12,7 @@ internal sealed record ModelFolder(IReadOnlyList<string> Graph, IReadOnlyList<st
     public static bool IsConfiguration(string name) =>
         name
             is "added_tokens.json"
+                or "chat_template.jinja"
                 or "config.json"
                 or "config_sentence_transformers.json"
                 or "modules.json"

@@ -87,9 +87,9 @@ public sealed class ActionInput
 
     internal double? Number(string name) => Text(name) is { } text ? ParseNumber(name, text) : null;
 
-    /// <summary>Returns the numbers of a comma-separated list.</summary>
-    internal double[] Numbers(string name) =>
-        Array.ConvertAll(Items(name, ','), text => ParseNumber(name, text));
+    /// <summary>Returns a comma-separated list of numbers, each of which may end with a percent sign.</summary>
+    internal double[] Percentages(string name) =>
+        Array.ConvertAll(Items(name, ','), text => ParseNumber(name, text.TrimEnd('%')));
 
     internal int? Integer(string name) =>
         Number(name) switch

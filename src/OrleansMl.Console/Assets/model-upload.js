@@ -5,6 +5,7 @@
     const configurationNames = [
         "added_tokens.json", "config.json", "config_sentence_transformers.json", "modules.json", "preprocessor_config.json",
         "sentence_bert_config.json", "special_tokens_map.json", "tokenizer.json", "tokenizer_config.json", "vocab.txt",
+        "chat_template.jinja",
     ];
     const isConfiguration = (path) => configurationNames.includes(path) || path.endsWith("_Pooling/config.json");
     const nameOf = (path) => path.slice(path.lastIndexOf("/") + 1);

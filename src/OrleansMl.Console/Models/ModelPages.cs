@@ -124,7 +124,7 @@ internal static class ModelPages
     private static async Task MoveAsync(string model, ModelReader models, HttpContext context)
     {
         var form = await ConsoleForm.ReadAsync(context);
-        await models.FindAsync(Caller.Of(context), model, context.RequestAborted);
+        var snapshot = await models.FindAsync(Caller.Of(context), model, context.RequestAborted);
         var move = new AliasMove
         {
             CommandId = CommandIds.Take(form["commandId"]),
@@ -135,6 +135,16 @@ internal static class ModelPages
             Reason = Text(form, "reason"),
             By = Caller.Name(context),
         };
+        Actions.CallerConfirmation.Require(
+            await models.FindCallerWarningAsync(
+                snapshot,
+                move.Alias,
+                move.Version.Value,
+                context.RequestAborted
+            ),
+            form[Actions.CallerConfirmation.Field.Name] == "true"
+        );
+
         await models.MoveAliasAsync(model, move, context.RequestAborted);
         AuditTrail.AddDetail(
             context,

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Residency;
@@ -92,6 +93,23 @@ internal sealed class ModelReader(
         await FindAsync(viewer, model, cancellationToken);
         return await grains.GetGrain<IModelGrain>(model).GetVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {model}@{version} was not found.");
+    }
+
+    /// <summary>Returns what callers of an alias would notice if it moved to a version, or null. The viewer is already authorized.</summary>
+    public async Task<string?> FindCallerWarningAsync(
+        ModelSnapshot model,
+        string alias,
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelGrain>(model.Name);
+        return
+            ModelSuccession.Holder(model, alias) is { } holder
+            && await grain.GetVersionAsync(holder, cancellationToken) is { } served
+            && await grain.GetVersionAsync(version, cancellationToken) is { } next
+            ? SignatureChanges.Warn(served, next)
+            : null;
     }
 
     /// <summary>Reads the score history of a model that the viewer is already authorized to see.</summary>

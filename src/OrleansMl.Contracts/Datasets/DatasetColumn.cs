@@ -58,4 +58,9 @@ public sealed record DatasetColumn
     [Id(8)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<int>? MaskValues { get; init; }
+
+    /// <summary>What the import found out about the annotations in this column: one of <see cref="ColumnAnnotations"/>, or null.</summary>
+    [Id(9)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Annotations { get; init; }
 }

@@ -31,7 +31,7 @@ public sealed record DatasetImportOptions
     public TableOptions? Table { get; init; }
 
     /// <summary>
-    /// The class names for an import in the IDX (MNIST) format. The first name stands for label 0, the second for label 1, and so on.
+    /// The names of the labels of an IDX (MNIST) file, or of the numbers in <c>ner_tags</c>. The first name stands for label 0, the second for label 1, and so on.
     /// </summary>
     [Id(4)]
     public IReadOnlyList<string>? ClassNames { get; init; }

@@ -117,4 +117,12 @@ public sealed record TensorSignature
     [Id(41)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Preprocessed { get; init; }
+
+    /// <summary>
+    /// Whether the server normalizes this input's strings before it runs the ONNX graph: it removes surrounding white space, replaces
+    /// non-breaking spaces and converts them to Unicode NFC.
+    /// </summary>
+    [Id(42)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Normalized { get; init; }
 }

@@ -12,6 +12,7 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Comparisons;
 

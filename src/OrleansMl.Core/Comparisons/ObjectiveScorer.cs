@@ -67,7 +67,12 @@ public sealed class ObjectiveScorer
         }
 
         var text = PreprocessedInputs.Of(source.Model).OfType<TextInput>().Single();
-        _encoder = TokenEncoder.Create(encoding, text.CreateTokenizer(), tokens.MaxTokens);
+        _encoder = TokenEncoder.Create(
+            encoding,
+            text.CreateTokenizer(),
+            tokens.MaxTokens,
+            LanguageModelInfo.Find(source.Model)?.Chat
+        );
         Columns =
         [
             .. encoding.Columns.Select(name =>

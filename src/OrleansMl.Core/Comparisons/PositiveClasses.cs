@@ -6,6 +6,7 @@ using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Comparisons;
 

@@ -1,5 +1,7 @@
+using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -42,6 +44,60 @@ public static class Promotions
         return failed.Count == 0
             ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
             : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");
+    }
+
+    /// <summary>Returns a promotion's reason without the metrics, for a reader who sees them in a table.</summary>
+    public static string Summarize(PromotedVersion result)
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        if (result.Comparison?.Slices is not { } slices)
+            return result.Reason;
+
+        IReadOnlyList<SliceScore>[] described =
+        [
+            slices,
+            Failed(slices, PromotionRequirement.Better),
+            Failed(slices, PromotionRequirement.NotWorse),
+        ];
+        return described
+            .Where(each => each.Count > 0)
+            .Aggregate(
+                result.Reason,
+                (reason, each) =>
+                    reason.Replace(
+                        $": {Describe(each)}",
+                        each == slices || each[0] == slices[0] ? "" : $" in {Names(each)}",
+                        StringComparison.Ordinal
+                    )
+            );
+
+        static string Names(IReadOnlyList<SliceScore> failed) =>
+            string.Join("; ", failed.Take(MaxReported).Select(slice => slice.Slice));
+    }
+
+    /// <summary>Returns both versions' metrics on all rows, the most important first.</summary>
+    public static IReadOnlyList<(string Title, double Value, double? Against)> Tabulate(
+        ModelComparison comparison
+    )
+    {
+        ArgumentNullException.ThrowIfNull(comparison);
+
+        return
+        [
+            .. from whole in comparison.Slices.DistinctBy(slice => slice.Output)
+            from metric in whole.Metrics.OrderBy(metric =>
+                MetricCatalog.RankOf(InCatalog(metric.Key))
+            )
+            select (
+                (whole.Output is null ? "" : $"{whole.Output}: ")
+                    + MetricCatalog.TitleOf(InCatalog(metric.Key)),
+                metric.Value,
+                whole.Against.TryGetValue(metric.Key, out var other) ? other : (double?)null
+            ),
+        ];
+
+        static string InCatalog(string metric) =>
+            JsonNamingPolicy.SnakeCaseLower.ConvertName(metric);
     }
 
     private static List<SliceScore> Failed(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -7,17 +8,6 @@ public static class DatasetDates
 {
     /// <summary>The length of the longest formatted date, <c>2024-01-15 09:07:00.123456</c>.</summary>
     public const int LongestText = 26;
-
-    private const long MicrosecondsPerDay = 86_400_000_000;
-
-    private static readonly string[] Formats =
-    [
-        "yyyy-MM-dd",
-        "yyyy-MM-dd HH:mmK",
-        "yyyy-MM-dd HH:mm:ss.FFFFFFFK",
-        "yyyy-MM-ddTHH:mmK",
-        "yyyy-MM-ddTHH:mm:ss.FFFFFFFK",
-    ];
 
     /// <summary>The minimum value: the start of year 1.</summary>
     public static long Earliest { get; } = Of(DateTime.MinValue);
@@ -46,33 +36,16 @@ public static class DatasetDates
             microseconds.TryFormat(buffer, out length, default, CultureInfo.InvariantCulture);
             return length;
         }
-        DateTime
-            .UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond)
-            .TryFormat(
-                buffer,
-                out length,
-                microseconds % MicrosecondsPerDay == 0
-                    ? "yyyy-MM-dd"
-                    : "yyyy-MM-dd HH:mm:ss.FFFFFF",
-                CultureInfo.InvariantCulture
-            );
+        var date = DateTime.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond);
+        date.TryFormat(buffer, out length, ValueText.FormatOf(date), CultureInfo.InvariantCulture);
         return length;
     }
 
     /// <summary>Parses an ISO date with a space or <c>T</c> before the time. Values with an offset or <c>Z</c> are converted to UTC.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out long microseconds)
     {
-        var known = DateTime.TryParseExact(
-            text,
-            Formats,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AllowLeadingWhite
-                | DateTimeStyles.AllowTrailingWhite
-                | DateTimeStyles.AssumeUniversal
-                | DateTimeStyles.AdjustToUniversal,
-            out var date
-        );
-        microseconds = known ? Of(date) : 0;
-        return known;
+        var date = ValueText.ToDate(text);
+        microseconds = date is null ? 0 : Of(date.Value);
+        return date is not null;
     }
 }

@@ -13,4 +13,7 @@ public sealed record DatasetSourceFile(string Name, string Path)
 
     /// <summary>For an archive of newly added images: the folders of the earlier images, each with a trailing slash.</summary>
     public IReadOnlyList<string> ImportedFolders { get; init; } = [];
+
+    /// <summary>The names of the numbers with which the file tags its words; empty if the caller gave none.</summary>
+    public IReadOnlyList<string> TagNames { get; init; } = [];
 }

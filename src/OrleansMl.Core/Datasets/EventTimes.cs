@@ -1,10 +1,9 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>Reads timestamps in the forms that producers of JSON events use.</summary>
-internal static partial class EventTimes
+internal static class EventTimes
 {
     // 1980 to 2200 in seconds. The range spans less than a factor of 1,000, so a number fits at most one unit, and 20250401 fits none.
     private const decimal EarliestUnixTime = 315_532_800;
@@ -19,7 +18,7 @@ internal static partial class EventTimes
         if (DatasetDates.TryParse(text, out var time))
             return time;
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var unix))
-            return DatasetDates.TryParse(Nanoseconds().Replace(text, ""), out time) ? time : null;
+            return null;
 
         foreach (var units in UnitsPerSecond)
         {
@@ -28,7 +27,4 @@ internal static partial class EventTimes
         }
         return null;
     }
-
-    [GeneratedRegex(@"(?<=\.[0-9]{6})[0-9]+")]
-    private static partial Regex Nanoseconds();
 }

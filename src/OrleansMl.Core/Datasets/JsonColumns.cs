@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -80,9 +80,7 @@ public sealed class JsonColumns
             case ColumnKind.Tensor:
                 return new() { Tensors = [.. values.Select(value => ReadTensor(column, value))] };
             case ColumnKind.Boolean:
-                var flags = values
-                    .Select(v => CountIfUnparsable(column, v, Flag(column, v)))
-                    .ToList();
+                var flags = values.Select(v => CountIfUnparsable(column, v, Flag(v))).ToList();
                 return new()
                 {
                     Booleans = [.. flags.Select(flag => flag ?? false)],
@@ -139,28 +137,10 @@ public sealed class JsonColumns
         text.Length <= MaxShown ? text : text[..MaxShown] + "…";
 
     internal static double? Number(JsonElement? value) =>
-        value is { ValueKind: JsonValueKind.Number or JsonValueKind.String }
-        && double.TryParse(
-            Text(value),
-            NumberStyles.Float,
-            CultureInfo.InvariantCulture,
-            out var parsed
-        )
-        && double.IsFinite(parsed)
-            ? parsed
-            : null;
+        Text(value) is { } text ? ValueText.ToNumber(text) : null;
 
     internal static long? ReadInteger(JsonElement? value) =>
-        long.TryParse(
-            Text(value),
-            NumberStyles.AllowLeadingSign,
-            CultureInfo.InvariantCulture,
-            out var whole
-        )
-            ? whole
-        : Number(value) is { } number && number == Math.Floor(number) && Math.Abs(number) < 1L << 53
-            ? (long)number
-        : null;
+        Text(value) is { } text ? ValueText.ToInteger(text) : null;
 
     private static long? Date(JsonElement? value) =>
         Text(value) is { } text ? EventTimes.Parse(text) : null;
@@ -170,11 +150,8 @@ public sealed class JsonColumns
         : there.ValueKind is JsonValueKind.String ? there.GetString()
         : there.GetRawText();
 
-    private static bool? Flag(DatasetColumn column, JsonElement? value) =>
-        Text(value) is not { } text ? null
-        : text is "true" or "1" || text == CategoryText.Of(column, true) ? true
-        : text is "false" or "0" || text == CategoryText.Of(column, false) ? false
-        : null;
+    private static bool? Flag(JsonElement? value) =>
+        Text(value) is { } text ? ValueText.ToBoolean(text) : null;
 
     private TensorCell? ReadTensor(DatasetColumn column, JsonElement? value)
     {

@@ -25,7 +25,7 @@ public sealed record TableRequest
     /// <summary>Whether strings keep their spelling. Otherwise they are normalized as in the import of a text file (<see cref="Normalization.PlainText"/>).</summary>
     public bool IsVerbatim { get; init; }
 
-    /// <summary>Whether JSON strings also keep their surrounding spaces, because predictions hold offsets into them.</summary>
+    /// <summary>Whether unquoted strings keep their surrounding spaces, because a tokenizer reads them.</summary>
     public bool KeepsSpaces { get; init; }
 
     /// <summary>Candidate column names from a model's signature, used to detect the header row.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Erasure;
 
@@ -15,7 +16,7 @@ internal static class Spellings
     /// <summary>Returns the spelling that <see cref="Of"/> lists for every other spelling of the value.</summary>
     public static string Canonical(string value)
     {
-        var plain = IdentifierText.Plain(value);
+        var plain = ValueText.Normalize(value);
         return IdentifierText.PhoneDigits(plain)
             ?? IdentifierText.Integer(plain, decimalMark: null)
             ?? (Guid.TryParse(plain, out var id) ? $"{id:D}" : plain);

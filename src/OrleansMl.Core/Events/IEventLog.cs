@@ -35,6 +35,14 @@ public interface IEventLog : IEventPublisher
         CancellationToken cancellationToken
     );
 
+    /// <summary>Like <see cref="ReadAsync"/>, but returns the earliest events of all partitions together, in the order of their publication.</summary>
+    Task<(IReadOnlyList<LoggedEvent> Events, TopicPosition Next)> ReadInOrderAsync(
+        string topic,
+        TopicPosition from,
+        int max,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Resolves <c>earliest</c>, <c>latest</c>, a timestamp or explicit positions against the topic's current state.</summary>
     /// <exception cref="Contracts.InvalidInputException">The text matches none of these forms.</exception>
     /// <exception cref="Contracts.NotFoundException">No such topic.</exception>

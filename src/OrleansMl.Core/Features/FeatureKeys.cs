@@ -1,12 +1,15 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Features;
 
 /// <summary>Encodes entity keys canonically, so that the number 7 in one table matches the string '7' in another. Not thread-safe.</summary>
-public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
+/// <param name="isExact">Whether strings keep their spelling, as in the files of release 0.5.0 and earlier.</param>
+public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns, bool isExact = false)
 {
     // Separates the parts of a composite key; it does not occur in ordinary text.
     private const byte Separator = 0x1f;
@@ -26,7 +29,7 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
             var column = values[i];
             if (column.Texts is { } texts)
             {
-                if (texts[row] is not { Length: > 0 } text)
+                if (Spell(texts[row]) is not { Length: > 0 } text)
                     return default;
                 Add(text);
             }
@@ -46,14 +49,14 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
         return _bytes.AsSpan(0, _length);
     }
 
-    /// <summary>Encodes a key from already formatted parts. Empty if any part is missing.</summary>
+    /// <summary>Encodes a key from the parts that a caller sent. Empty if any part is missing.</summary>
     public ReadOnlySpan<byte> Of(IReadOnlyList<string?> parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
         _length = 0;
         for (var i = 0; i < parts.Count; i++)
         {
-            if (parts[i] is not { Length: > 0 } part)
+            if (Spell(Convert(parts[i], columns[i].Kind)) is not { Length: > 0 } part)
                 return default;
             if (i > 0)
                 Add([Separator]);
@@ -61,6 +64,24 @@ public sealed class FeatureKeys(IReadOnlyList<DatasetColumn> columns)
         }
         return _bytes.AsSpan(0, _length);
     }
+
+    /// <summary>Writes a string as a key column of another type does: 7 for '+7', 2025-03-31 for a timestamp at midnight.</summary>
+    public static string? Convert(string? text, ColumnKind kind) =>
+        kind switch
+        {
+            _ when text is null => null,
+            ColumnKind.Date when ValueText.ToDate(text) is { } date => ValueText.Format(date),
+            ColumnKind.Boolean when ValueText.ToBoolean(text) is { } flag => CategoryText.Of(
+                null,
+                flag
+            ),
+            ColumnKind.Integer when ValueText.ToInteger(text) is { } integer => integer.ToString(
+                CultureInfo.InvariantCulture
+            ),
+            _ => text,
+        };
+
+    private string? Spell(string? text) => isExact || text is null ? text : ValueText.ToKey(text);
 
     private void Add(ReadOnlySpan<byte> text)
     {

@@ -20,13 +20,13 @@ public sealed class FeatureRows : IDisposable
     private readonly IRowProgram? _program;
 
     /// <exception cref="Contracts.InvalidInputException">An expression is wrong.</exception>
-    public FeatureRows(FeatureViewPlan plan, IRowExpressions sql)
+    public FeatureRows(FeatureViewPlan plan, IRowExpressions sql, bool hasExactKeys = false)
     {
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(sql);
         _plan = plan;
         _writer = new FeatureEventWriter(plan.Layout);
-        _keys = new FeatureKeys(plan.Keys);
+        _keys = new FeatureKeys(plan.Keys, hasExactKeys);
         _keyPlaces = [.. plan.Keys.Select(IndexOf)];
         _ids = new EventIdHasher(plan.Identity.Rule);
         _idPlaces = [.. plan.Identity.Columns.Select(IndexOf)];

@@ -49,15 +49,35 @@ public static class StoredLoss
     /// <exception cref="InvalidDataException">The metadata is malformed. The message is a clause about the model.</exception>
     public static OnnxModel Restore(OnnxModel model)
     {
-        if (model.FindMetadata(Key) is not { } text)
+        if (Read(model) is not { } stored)
             return model;
 
+        model.Graph.Node.AddRange(stored.Node);
+        model.Graph.Input.AddRange(stored.Input);
+        model.Graph.Output.AddRange(stored.Output);
+        Discard(model);
+        return model;
+    }
+
+    /// <summary>Returns the graph's tensors that a stored loss reads, which an edit of the graph must keep.</summary>
+    /// <exception cref="InvalidDataException">The metadata is malformed. The message is a clause about the model.</exception>
+    public static IEnumerable<string> FindInputs(OnnxModel model) =>
+        model
+            .Graph.Initializer.Select(tensor => tensor.Name)
+            .Concat(model.Graph.Node.SelectMany(node => node.Output))
+            .Intersect(Read(model)?.Node.SelectMany(OnnxNodes.AllInputs) ?? []);
+
+    /// <summary>Removes a stored loss, which edits of the graph would invalidate.</summary>
+    public static void Discard(OnnxModel model) =>
+        model.Proto.MetadataProps.RemoveWhere(entry => entry.Key == Key);
+
+    private static GraphProto? Read(OnnxModel model)
+    {
         try
         {
-            var stored = GraphProto.Parser.ParseFrom(Convert.FromBase64String(text));
-            model.Graph.Node.AddRange(stored.Node);
-            model.Graph.Input.AddRange(stored.Input);
-            model.Graph.Output.AddRange(stored.Output);
+            return model.FindMetadata(Key) is { } text
+                ? GraphProto.Parser.ParseFrom(Convert.FromBase64String(text))
+                : null;
         }
         catch (Exception error) when (error is FormatException or InvalidProtocolBufferException)
         {
@@ -66,12 +86,5 @@ public static class StoredLoss
                 error
             );
         }
-
-        Discard(model);
-        return model;
     }
-
-    /// <summary>Removes a stored loss, which edits of the graph would invalidate.</summary>
-    public static void Discard(OnnxModel model) =>
-        model.Proto.MetadataProps.RemoveWhere(entry => entry.Key == Key);
 }

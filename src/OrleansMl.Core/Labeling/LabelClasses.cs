@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Labeling;
 

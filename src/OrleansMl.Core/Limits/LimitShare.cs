@@ -76,6 +76,18 @@ internal sealed class LimitShare
         }
     }
 
+    /// <summary>Closes the buckets, and returns the seconds in which the whole rates would refill what each of them has left.</summary>
+    public double Close(long now) =>
+        ((TokenBucket?[])[Requests, Rows, Bytes])
+            .OfType<TokenBucket>()
+            .Select(bucket =>
+                bucket.Close(now) is var left && left >= bucket.Burst && Part >= 1
+                    ? double.MaxValue
+                    : left * Part / bucket.Rate
+            )
+            .DefaultIfEmpty()
+            .Min();
+
     /// <summary>Applies a renewed lease for the same fraction.</summary>
     public void Extend(long number, long until)
     {

@@ -8,6 +8,7 @@ public sealed class LimitShares
 {
     // Lets a recently idle silo serve its next request without waiting.
     private const double MinDemand = 0.02;
+    private const double MaxUnusedSeconds = 365 * 86_400;
     private readonly Dictionary<string, Entry> _entries = [];
     private readonly HashSet<string> _unreported;
     private readonly long _lease;
@@ -84,12 +85,19 @@ public sealed class LimitShares
     }
 
     /// <summary>Takes a silo's share back.</summary>
-    public void Release(string instance, long now)
+    /// <param name="unusedSeconds">The silo's unused burst, as seconds of the whole rate. The next lease gets that of the last silo.</param>
+    public void Release(string instance, long now, double unusedSeconds = 0)
     {
         Expire(now);
         _unreported.Remove(instance);
         if (_entries.Remove(instance))
-            _endedAt = Math.Max(_endedAt, now);
+            _endedAt =
+                now
+                - (
+                    unusedSeconds > 0
+                        ? (long)(Math.Min(unusedSeconds, MaxUnusedSeconds) * _frequency)
+                        : 0
+                );
     }
 
     private void Expire(long now)

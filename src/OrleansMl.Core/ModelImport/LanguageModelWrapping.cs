@@ -10,14 +10,20 @@ namespace OrleansMl.Core.ModelImport;
 /// <summary>Makes a causal language model return the logits of the token that follows each text.</summary>
 internal static class LanguageModelWrapping
 {
-    public const string Output = "next_token_logits";
+    private const string Output = LanguageModelInfo.Output;
+
+    private static readonly string[] TokenRoles = ["bos", "eos", "unk", "pad", "sep"];
+
+    /// <summary>Returns whether the files describe such a model.</summary>
+    public static bool Applies(ModelConfiguration files) =>
+        files.IsForTask("ForCausalLM") || files.IsForTask("LMHeadModel");
 
     /// <summary>Returns the logits of all positions if the model is a causal language model; otherwise null.</summary>
     public static InferenceTensor? FindLogits(
         ModelConfiguration files,
         IReadOnlyList<InferenceTensor> results
     ) =>
-        files.IsForTask("ForCausalLM") || files.IsForTask("LMHeadModel")
+        Applies(files)
             ? results.FirstOrDefault(result => result is { Name: "logits", Shape: [1, _, _] })
             : null;
 
@@ -54,7 +60,40 @@ internal static class LanguageModelWrapping
                     ? configured.Items().Select(id => id.Integer()).FirstOrDefault()
                     : configured.Integer()
             );
-        new LanguageModelInfo(logits.Name, endId).WriteTo(model);
+        new LanguageModelInfo(logits.Name, endId) { Chat = FindChatTemplate(files, notes) }.WriteTo(
+            model
+        );
+    }
+
+    private static ChatTemplate? FindChatTemplate(ModelConfiguration files, List<string> notes)
+    {
+        var configured = files.Json("tokenizer_config.json")["chat_template"];
+        var source =
+            files.Text(ModelConfiguration.ChatTemplateName)
+            ?? (
+                configured.Kind is JsonValueKind.Array
+                    ? configured
+                        .Items()
+                        .Where(item => item["name"].Text() is "default")
+                        .Select(item => item["template"].Text())
+                        .FirstOrDefault()
+                    : configured.Text()
+            );
+        if (source is null)
+            return null;
+
+        var date = source.Contains(ChatTemplate.DateFunction, StringComparison.Ordinal)
+            ? " Its date is always January 1, 2025."
+            : "";
+        notes.Add(
+            $"A text that is a JSON list of messages is written with the tokenizer's chat template.{date}"
+        );
+        return new(
+            source,
+            TokenRoles
+                .Where(role => files.SpecialToken(role) is not null)
+                .ToDictionary(role => $"{role}_token", role => files.SpecialToken(role)!)
+        );
     }
 
     private static string AtLastToken(GraphWrapper graph, string values, string mask)

@@ -10,6 +10,9 @@ public sealed class ModelConfiguration
     /// <summary>The name under which the <see cref="PreprocessingDocument"/> is uploaded.</summary>
     public const string DocumentName = "preprocessing";
 
+    /// <summary>The file in which recent versions of transformers save a tokenizer's chat template.</summary>
+    public const string ChatTemplateName = "chat_template.jinja";
+
     /// <summary>The limit for all files together. The largest common tokenizers have about half of it.</summary>
     public const int MaxBytes = 64 << 20;
 
@@ -43,7 +46,8 @@ public sealed class ModelConfiguration
 
     /// <summary>Returns whether a part of an upload is one of these files.</summary>
     public static bool Includes(string name) =>
-        name is DocumentName or "vocab.txt" || name.EndsWith(".json", StringComparison.Ordinal);
+        name is DocumentName or ChatTemplateName or "vocab.txt"
+        || name.EndsWith(".json", StringComparison.Ordinal);
 
     /// <summary>Returns whether an architecture's name ends with a task's suffix, and the settings select no other output.</summary>
     internal bool IsForTask(string suffix) =>

@@ -162,6 +162,8 @@ public sealed class PretrainedImport(
                 labels = new OutputWrapping(graph, files, input, notes).Apply(results, task);
 
             graph.Complete();
+            if (SegmenterWrapping.ReducesLabels(files))
+                onnx.SetMetadata(MaskOutput.ReducedLabelsKey, "true");
             onnx.SetMetadata(ModelPreprocessing.MetadataKey, steps.ToJson());
 
             if ((Labels.Count > 0 ? Labels : labels) is [_, ..] names)

@@ -15,6 +15,12 @@ internal static class SegmenterWrapping
     public static bool Applies(ModelConfiguration files) =>
         files.Settings.Segmentation ?? files.IsForTask("ForSemanticSegmentation");
 
+    /// <summary>Returns whether the model was trained on masks in which 0 is unlabeled. Older files have the shorter key.</summary>
+    public static bool ReducesLabels(ModelConfiguration files) =>
+        Applies(files)
+        && files.Json("preprocessor_config.json") is var processor
+        && (processor["do_reduce_labels"].Flag() ?? processor["reduce_labels"].Flag()) == true;
+
     /// <summary>Adds the graph's output, and returns the step that decodes it.</summary>
     public static MaskOutput Apply(
         GraphWrapper graph,

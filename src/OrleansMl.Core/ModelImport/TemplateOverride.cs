@@ -33,6 +33,18 @@ internal static class TemplateOverride
         var original = tokenizer.Template;
         var prefix = Resolve("bos", original.Prefix, settings?.AddBosToken);
         var suffix = Resolve("eos", original.Suffix, settings?.AddEosToken);
+        if (
+            suffix.Count > 0
+            && settings?.AddEosToken is null
+            && LanguageModelWrapping.Applies(files)
+        )
+        {
+            suffix = [];
+            notes.Add(
+                "Assumed that no end token follows a prompt, although the tokenizer appends one, because the model continues its input (text.add_eos_token)."
+            );
+        }
+
         if (!prefix.SequenceEqual(original.Prefix) || !suffix.SequenceEqual(original.Suffix))
             file["post_processor"] = CreateTemplate(prefix, suffix);
 

@@ -119,8 +119,12 @@ public sealed record ModelSuccession(
             ? champion
             : model.LatestVersion;
 
-    private static int? Holder(ModelSnapshot model, string alias) =>
-        model.Aliases.TryGetValue(alias, out var version) switch
+    /// <summary>Returns the version whose callers a move of the alias affects, or null.</summary>
+    public static int? Holder(ModelSnapshot model, string alias) =>
+        (model ?? throw new ArgumentNullException(nameof(model))).Aliases.TryGetValue(
+            alias,
+            out var version
+        ) switch
         {
             true => model.IsServable(version) ? version : null,
             false => alias == PromotionPolicy.ChampionAlias && model.LatestVersion > 0

@@ -50,6 +50,17 @@ public static class SignatureChanges
         }
     }
 
+    /// <summary>Returns the warning to show before a version replaces another for its callers; null if they notice nothing.</summary>
+    public static string? Warn(ModelVersionSnapshot served, ModelVersionSnapshot next)
+    {
+        ArgumentNullException.ThrowIfNull(served);
+        ArgumentNullException.ThrowIfNull(next);
+
+        return Find(served.Signature, next.Signature) is { } change
+            ? $"Version {next.Id.Version} {change}, which can break callers of version {served.Id.Version}."
+            : null;
+    }
+
     // Imported models and versions of release 0.1.0 don't record their columns.
     private static bool KnowsColumns(ModelSignature signature) =>
         signature.Inputs.Any(input => input.Kind is not null);

@@ -243,15 +243,15 @@ public static class ProfileBuilder
         ColumnStatistics statistics
     )
     {
+        var input = new ModelInput(tensor);
         return statistics with
         {
             Values =
             [
-                .. statistics.Values.Select(value =>
-                    value with
-                    {
-                        Value = FormatValue(value.Value),
-                    }
+                .. ValueCounts.Sort(
+                    statistics
+                        .Values.GroupBy(value => FormatValue(value.Value), value => value.Count)
+                        .Select(group => new ValueCount { Value = group.Key, Count = group.Sum() })
                 ),
             ],
         };
@@ -265,7 +265,7 @@ public static class ProfileBuilder
                     column,
                     bool.Parse(value)
                 ),
-                _ => value,
+                _ => input.Respells ? input.Spell(value) : value,
             };
     }
 

@@ -23,6 +23,9 @@ public sealed record MaskOutput(
     /// <summary>The name of an imported model's output.</summary>
     public const string Mask = "mask";
 
+    /// <summary>The metadata key that marks a model whose processor has <c>do_reduce_labels</c>.</summary>
+    public const string ReducedLabelsKey = "orleansml.reduce_labels";
+
     /// <summary>The start of every prediction.</summary>
     public const string Prefix = "data:image/png;base64,";
 

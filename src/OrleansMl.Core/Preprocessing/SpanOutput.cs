@@ -1,5 +1,5 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Preprocessing;
 
@@ -21,14 +21,9 @@ public sealed record SpanOutput(
     /// <summary>The name of an imported token classifier's output.</summary>
     public const string Entities = "entities";
 
-    /// <summary>Returns whether a version was trained or imported as a token classifier.</summary>
-    public static bool IsReturnedBy(ModelSignature signature) =>
-        signature
-            is { Objective: TokenEncoding.TokenClassificationType }
-                or {
-                    Inputs: [{ Preprocessed: true }],
-                    Outputs: [{ Name: Entities, Datatype: "BYTES", Dimensions: not null }]
-                };
+    /// <inheritdoc cref="TokenEncoding.JoinsCompounds"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool JoinsCompounds { get; init; }
 
     /// <inheritdoc/>
     public override bool Fits(InputPreprocessing input, IReadOnlyList<long> shape) =>

@@ -79,7 +79,10 @@ public sealed class GraphQuantizer
         graph.Input.RemoveWhere(input =>
             !inputs.Contains(input.Name) && quantizer._index.InitializerOf(input.Name) is not null
         );
-        graph.KeepOnly([.. graph.Output.Concat(graph.Input).Select(value => value.Name)]);
+        graph.KeepOnly([
+            .. graph.Output.Concat(graph.Input).Select(value => value.Name),
+            .. StoredLoss.FindInputs(model),
+        ]);
         return quantizer._warnings;
     }
 

@@ -22,8 +22,7 @@ public sealed class GroundTruthValues
             {
                 Datatype = labels.Count > 0 ? TensorDatatypes.Bytes : output.Datatype,
                 Values = labels,
-                // Classes such as 0 and 1, or false and true, match any spelling of a boolean.
-                Kind = labels.Count > 0 ? ColumnKind.Boolean : null,
+                Kind = null,
                 AllowsMissing = false,
             }
         );

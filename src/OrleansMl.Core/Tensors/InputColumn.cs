@@ -69,9 +69,8 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                 ColumnKind.Vector => input is { Size: > 0, IsDate: false } && datatype != "BF16",
                 // Timestamps and numbers have no common unit, so numeric inputs do not accept dates.
                 ColumnKind.Date => input.Signature.Kind is ColumnKind.Date || input.Size == 0,
-                ColumnKind.Text => input.Signature.Kind is ColumnKind.Date
-                    || input.Size == 0
-                    || datatype == "BOOL",
+                // Strings are read cell by cell, as in a request.
+                ColumnKind.Text => input.Size >= 0 && datatype != "BF16",
                 _ => input.Signature.Kind is not ColumnKind.Date
                     && input.Size >= 0
                     && datatype != "BF16",

@@ -4,11 +4,12 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using System.Text.Unicode;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.Normalization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Tensors;
 
@@ -21,14 +22,23 @@ public sealed class ModelInput
     /// <summary>The maximum element size, excluding string content.</summary>
     public const int ElementBytes = 40;
 
-    private readonly KnownValues? _known;
+    private readonly Vocabulary? _vocabulary;
 
-    internal ModelInput(TensorSignature signature)
+    // The vocabulary as UTF-8, so that a value in its exact spelling is not decoded.
+    private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>>? _known;
+
+    public ModelInput(TensorSignature signature)
     {
         Signature = signature;
         Size = TensorDatatypes.SizeOf(signature.Datatype) ?? -1;
-        if (signature.Values.Count > 0)
-            _known = new KnownValues(signature.Values);
+        if (signature.Values.Count == 0)
+            return;
+
+        _vocabulary = Vocabulary.Of(signature.Values);
+        _known = new HashSet<byte[]>(
+            signature.Values.Select(Encoding.UTF8.GetBytes),
+            Utf8Names.Comparer
+        ).GetAlternateLookup<ReadOnlySpan<byte>>();
     }
 
     public TensorSignature Signature { get; }
@@ -38,6 +48,9 @@ public sealed class ModelInput
 
     /// <summary>Whether the training vocabulary is available.</summary>
     public bool KnowsValues => _known is not null;
+
+    /// <summary>Whether strings may reach the graph in another spelling than the caller's.</summary>
+    public bool Respells => Size == 0 && (KnowsValues || Signature.Normalized);
 
     /// <summary>Whether its elements are dates, as microseconds since 1970.</summary>
     public bool IsDate => Signature.Kind is ColumnKind.Date && Size > 0;
@@ -56,18 +69,18 @@ public sealed class ModelInput
     /// <summary>Checks whether an encoded category was absent from the training data.</summary>
     public bool IsUnseen(ReadOnlySpan<byte> element)
     {
-        if (_known is null)
+        if (_known is not { } known)
             return false;
         if (Size == 0)
             return (element.Length > sizeof(uint) || !Signature.AllowsMissing)
-                && !_known.Contains(element[sizeof(uint)..]);
+                && !known.Contains(Spell(element[sizeof(uint)..]));
         if (Size != sizeof(long))
             return false;
         var value = BinaryPrimitives.ReadInt64LittleEndian(element);
         Span<byte> text = stackalloc byte[ElementBytes];
         return (value != long.MinValue || !Signature.AllowsMissing)
             && Utf8Formatter.TryFormat(value, text, out var length)
-            && !_known.Contains(text[..length]);
+            && !known.Contains(text[..length]);
     }
 
     /// <summary>Writes the missing-value marker. Returns false if the input does not allow missing values.</summary>
@@ -176,11 +189,9 @@ public sealed class ModelInput
     public bool TryWrite(bool value, ReadOnlySpan<byte> word, Span<byte> target, out int written)
     {
         written = 0;
-        if (Size != 0)
-            return !IsDate && TryWrite(value ? 1L : 0L, target, out written);
-        if (_known?.GetBooleanText(value) is { } known && !_known.Contains(word))
-            word = known;
-        return TryWriteText(word, target, out written);
+        return Size == 0
+            ? TryWrite(word, target, out written)
+            : !IsDate && TryWrite(value ? 1L : 0L, target, out written);
     }
 
     /// <summary>Writes a JSON number literal. Returns false if it is invalid for the input.</summary>
@@ -209,58 +220,52 @@ public sealed class ModelInput
     public bool TryWrite(ReadOnlySpan<byte> text, Span<byte> target, out int written)
     {
         if (Size == 0)
-            return TryWriteText(_known is null ? text : Known(text), target, out written);
+        {
+            // A spelling that exceeds the buffer is applied when the request is validated.
+            var spelled = Spell(text);
+            return TryWriteText(
+                spelled.Length <= target.Length - sizeof(uint) ? spelled : text,
+                target,
+                out written
+            );
+        }
+
         written = 0;
-        text = text.Trim(" \t\r\n"u8);
+        if (!ValueText.IsPlain(text))
+            text = Encoding.UTF8.GetBytes(ValueText.Normalize(Encoding.UTF8.GetString(text)));
         if (text.IsEmpty)
             return TryWriteMissing(target, out written);
+
+        // Parse directly as float to avoid rounding twice.
         if (
-            Signature.Kind is ColumnKind.Date
-            && text.Length <= ElementBytes
-            && DatasetDates.TryParse(Encoding.UTF8.GetString(text), out var moment)
-        )
-            return TryWriteInteger(moment, target, out written);
-        if (
-            long.TryParse(
+            Signature is { Datatype: "FP32", Kind: not ColumnKind.Boolean }
+            && float.TryParse(
                 text,
-                NumberStyles.AllowLeadingSign,
+                NumberStyles.Float,
                 CultureInfo.InvariantCulture,
-                out var whole
+                out var single
             )
         )
-            return TryWrite(whole, target, out written);
-        if (Signature.Datatype == "FP32")
-        {
-            // Parse directly as float to avoid rounding twice.
-            written = sizeof(float);
-            if (
-                float.TryParse(
-                    text,
-                    NumberStyles.Float,
-                    CultureInfo.InvariantCulture,
-                    out var single
-                )
-            )
-            {
-                BinaryPrimitives.WriteSingleLittleEndian(target, single);
-                return float.IsFinite(single);
-            }
-        }
-        else if (
-            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-        )
-            return TryWrite(number, target, out written);
+            return TryWrite(single, target, out written);
+
+        var value = Encoding.UTF8.GetString(text);
+        if (Signature.Kind is ColumnKind.Date && DatasetDates.TryParse(value, out var moment))
+            return TryWriteInteger(moment, target, out written);
+
         // "yes", "y" and "on" are valid for boolean inputs but errors for numeric ones.
-        return text.Length <= ElementBytes
-            && Encoding.UTF8.GetString(text) is var word
-            && (
-                Signature.Datatype == "BOOL"
-                || Signature.Kind is ColumnKind.Boolean
-                || bool.TryParse(word, out _)
-            )
-            && BooleanText.Read(word) is { } truth
-            && TryWrite(truth ? 1L : 0L, target, out written);
+        if (
+            Signature is { Datatype: "BOOL" } or { Kind: ColumnKind.Boolean }
+            && ValueText.ToBoolean(value) is { } flag
+        )
+            return TryWrite(flag ? 1L : 0L, target, out written);
+
+        return ValueText.ToInteger(value) is { } integer
+            ? TryWrite(integer, target, out written)
+            : ValueText.ToNumber(value) is { } number && TryWrite(number, target, out written);
     }
+
+    /// <summary>Returns the string that the graph receives for a value.</summary>
+    public string Spell(string value) => Vocabulary.Spell(value, _vocabulary, Signature.Normalized);
 
     /// <summary>Returns a valid BYTES tensor with each category spelled as in training; the same object if nothing changes.</summary>
     internal InferenceTensor Respell(InferenceTensor tensor)
@@ -271,7 +276,7 @@ public sealed class ModelInput
         {
             var length = (int)BinaryPrimitives.ReadUInt32LittleEndian(data[at..]);
             var text = data.Slice(at + sizeof(uint), length);
-            var known = Known(text);
+            var known = Spell(text);
             if (respelled is null && !known.SequenceEqual(text))
             {
                 respelled = new ArrayBufferWriter<byte>(data.Length);
@@ -292,33 +297,12 @@ public sealed class ModelInput
         return respelled is null ? tensor : tensor with { Data = respelled.WrittenMemory };
     }
 
-    // Spaces around a category, accents that are stored apart, 204.0 for 204 and TRUE for a boolean's true are other spellings of a known value.
-    private ReadOnlySpan<byte> Known(ReadOnlySpan<byte> text)
+    private ReadOnlySpan<byte> Spell(ReadOnlySpan<byte> text)
     {
-        if (_known!.Contains(text))
-            return text;
-        var trimmed = text.Trim(" \t\r\n"u8);
-        if (trimmed.Length != text.Length && _known.Contains(trimmed))
-            return trimmed;
-        if (
-            trimmed.EndsWith("0"u8)
-            && trimmed.IndexOf((byte)'.') is > 0 and var point
-            && trimmed[(point + 1)..].IndexOfAnyExcept((byte)'0') < 0
-            && _known.Contains(trimmed[..point])
-        )
-            return trimmed[..point];
-        if (
-            Signature.Kind is ColumnKind.Boolean
-            && trimmed.Length <= ElementBytes
-            && BooleanText.Read(Encoding.UTF8.GetString(trimmed)) is { } truth
-            && _known.GetBooleanText(truth) is { } spelling
-        )
-            return spelling;
-        if (Ascii.IsValid(trimmed))
-            return text;
-
-        var plain = Encoding.UTF8.GetBytes(PlainText.Of(Encoding.UTF8.GetString(trimmed)));
-        return _known.Contains(plain) ? plain : text;
+        var isUnchanged = !Respells || (_known?.Contains(text) ?? ValueText.IsPlain(text));
+        return isUnchanged || !Utf8.IsValid(text)
+            ? text
+            : Encoding.UTF8.GetBytes(Spell(Encoding.UTF8.GetString(text)));
     }
 
     private static bool TryWriteText(ReadOnlySpan<byte> text, Span<byte> target, out int written)

@@ -42,7 +42,8 @@ public static class TensorValidation
             var widened = TensorWidening.Widen(tensor, signature.Inputs[index].Datatype);
             CheckTensor(model, signature.Inputs[index], widened);
             ordered[index] = signature.Inputs[index]
-                is { Datatype: TensorDatatypes.Bytes, Values.Count: > 0, Optional: false }
+                is { Datatype: TensorDatatypes.Bytes, Optional: false }
+                    and ({ Values.Count: > 0 } or { Normalized: true })
                 ? ModelInputs.Of(signature)[index].Respell(widened)
                 : widened;
         }

@@ -18,7 +18,8 @@ public static class RecordedUnits
     public static string Describe(string column, string unit, string expected, string referenceName)
     {
         var found = unit is "" ? "no unit" : $"the unit '{unit}'";
-        return $"column '{column}' has {found} in the new rows, but the unit '{expected}' in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
+        var known = expected is "" ? "no recorded unit" : $"the unit '{expected}'";
+        return $"column '{column}' has {found} in the new rows, but {known} in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
     }
 
     /// <summary>Describes up to ten differences between a scored dataset's units and those of a model's training data.</summary>

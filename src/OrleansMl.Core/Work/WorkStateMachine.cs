@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Work;
 /// </summary>
 public sealed record WorkStateMachine
 {
+    /// <summary>The reason of a handover by which an online run shares its slot. Such an attempt does not count as lost.</summary>
+    public const string Yielded = "The run gave its slot to waiting work, and resumes afterwards.";
+
     private const int MaxErrorLength = 4_000;
     private const int MaxLogLines = 50;
     private const int MaxLogLineLength = 500;
@@ -143,7 +146,12 @@ public sealed record WorkStateMachine
             FailedAttempts = FailedAttempts + (IsFailure(end.Outcome) ? 1 : 0),
             LostAttempts =
                 LostAttempts
-                + (end.Outcome is AttemptOutcome.LeaseLost or AttemptOutcome.HandedOver ? 1 : 0),
+                + (
+                    end.Outcome is AttemptOutcome.LeaseLost or AttemptOutcome.HandedOver
+                    && end.Error != Yielded
+                        ? 1
+                        : 0
+                ),
         };
         if (CancelRequested || end.Outcome is AttemptOutcome.Cancelled)
             return closed.End(WorkPhase.Cancelled, null, now);

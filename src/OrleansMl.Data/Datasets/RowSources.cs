@@ -32,6 +32,10 @@ internal static class RowSources
         ImageCollector? images
     )
     {
+        request = request with
+        {
+            Files = [.. request.Files.Select(file => file with { TagNames = request.ClassNames })],
+        };
         var format = request.Format?.ToLowerInvariant() ?? Detect(request.Files);
         return format switch
         {

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Datasets.Normalization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -27,7 +27,7 @@ internal static class Spellings
             return null;
         var alike = found
             .SelectMany(c => c.Values)
-            .GroupBy(v => v.Value, v => v.Count, StringComparer.Ordinal)
+            .GroupBy(v => ValueText.Normalize(v.Value), v => v.Count, StringComparer.Ordinal)
             .Select(g => (Value: g.Key, Count: g.Sum()))
             .GroupBy(v => Fold(v.Value), StringComparer.OrdinalIgnoreCase)
             .Where(g => g.Skip(1).Any())
@@ -40,9 +40,9 @@ internal static class Spellings
         return $"'{column}' has '{values[0].Value}' {FormatOccurrences(values[0].Count)} and '{values[1].Value}' {FormatOccurrences(values[1].Count)}{others}, which are treated as different values; use one spelling if they mean the same";
     }
 
-    // Normalizes accents, full-width letters, typographic dashes and quotes, trailing periods and double spaces.
+    // Normalizes full-width letters, typographic dashes and quotes, trailing periods and double spaces.
     private static string Fold(string value) =>
-        string.Concat(PlainText.Of(value).Select(Plain))
+        string.Concat(value.Select(Plain))
             .TrimEnd('.')
             .Replace("  ", " ", StringComparison.Ordinal);
 
@@ -52,7 +52,7 @@ internal static class Spellings
             >= '\u2010' and <= '\u2015' or '\u2212' => '-',
             >= '\u2018' and <= '\u201B' or '\u00B4' or '`' => '\'',
             >= '\u201C' and <= '\u201F' => '"',
-            _ => PlainText.Narrow(letter),
+            _ => ValueText.Narrow(letter),
         };
 
     private static string FormatOccurrences(long count) =>

@@ -67,10 +67,10 @@ internal sealed class FileCache(string folder)
             await File.ReadAllBytesAsync(PathOf(file), cancellationToken)
         );
         var format = json.RootElement.GetProperty("format").GetInt32();
-        return format is >= 1 and <= DeviceManifest.EncodingFormat
+        return format is >= 1 and <= DeviceManifest.CompoundsFormat
             ? json.Deserialize(DeviceJson.Default.DeviceManifest)!
             : throw new NotSupportedException(
-                $"The job's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.EncodingFormat}. Update the app."
+                $"The job's manifest has format {format}, but this version of OrleansMl.Devices reads formats up to {DeviceManifest.CompoundsFormat}. Update the app."
             );
     }
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Measurements;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -29,11 +30,16 @@ internal static class ColumnCounts
     /// <summary>A value of another type is returned as it is, and counts as such.</summary>
     private static object? Read(object? value, StatisticsColumn column)
     {
-        var number = RawValue.ToNumber(value);
-        if (number is double.NaN || (value is string text && string.IsNullOrWhiteSpace(text)))
+        var parsed = RawValue.Parse(value, isBoolean: false);
+        var number = RawValue.ToNumber(parsed);
+        if (parsed is null || number is double.NaN)
             return null;
+
         if (column.Min is null)
-            return RawValue.ToText(value)?.Trim().Normalize() ?? value;
-        return number is { } finite && double.IsFinite(finite) ? finite : value?.ToString();
+            return RawValue.ToText(value) is { } text
+                ? Vocabulary.Spell(text, Vocabulary.Of(column.Values), isNormalized: true)
+                : value;
+
+        return number is { } finite && double.IsFinite(finite) ? finite : value!.ToString();
     }
 }

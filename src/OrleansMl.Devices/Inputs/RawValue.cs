@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -47,30 +48,42 @@ internal static class RawValue
             bool flag => flag ? "true" : "false",
             IFormattable integer when ToNumber(value) is { } number && double.IsInteger(number) =>
                 integer.ToString("F0", CultureInfo.InvariantCulture),
-            _ => null,
+            IFormattable fraction when ToNumber(value) is { } real && double.IsFinite(real) =>
+                fraction.ToString(null, CultureInfo.InvariantCulture),
+            _ => ToDate(value) is { } date ? ValueText.Format(date) : null,
         };
+
+    /// <summary>Returns the number that a string stands for in a tensor, and null if it is blank. Any other value is returned as it is.</summary>
+    public static object? Parse(object? value, bool isBoolean)
+    {
+        if (value is not string text)
+            return value;
+
+        if (ValueText.Normalize(text).Length == 0)
+            return null;
+
+        return (object?)(isBoolean ? ValueText.ToBoolean(text) : null)
+            ?? (object?)ValueText.ToInteger(text)
+            ?? ValueText.ToNumber(text)
+            ?? value;
+    }
 
     /// <summary>Returns a date or an ISO 8601 string as microseconds since 1970, and null for any other value. An offset converts it to UTC.</summary>
     public static long? ToMicroseconds(object? value) =>
-        value switch
-        {
-            DateTime date => (date - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond,
-            DateTimeOffset instant => ToMicroseconds(instant.UtcDateTime),
-            DateOnly day => ToMicroseconds(day.ToDateTime(TimeOnly.MinValue)),
-            string
-            and [_, _, _, _, '-', _, _, '-', ..]
-            and var text
-                when DateTimeOffset.TryParse(
-                    text,
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.AssumeUniversal,
-                    out var instant
-                ) => ToMicroseconds(instant),
-            _ => null,
-        };
+        (ToDate(value) - DateTime.UnixEpoch)?.Ticks / TimeSpan.TicksPerMicrosecond;
 
     public static InvalidInputException Mismatch(string expected, object? value) =>
         new($"expected {expected}, got {Describe(value)}.");
+
+    private static DateTime? ToDate(object? value) =>
+        value switch
+        {
+            DateTime date => date,
+            DateTimeOffset instant => instant.UtcDateTime,
+            DateOnly day => day.ToDateTime(TimeOnly.MinValue),
+            string text => ValueText.ToDate(text),
+            _ => null,
+        };
 
     private static string Describe(object? value) =>
         value switch

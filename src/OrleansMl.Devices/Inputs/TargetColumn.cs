@@ -1,5 +1,6 @@
 using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -13,13 +14,7 @@ internal sealed class TargetColumn(DeviceTarget target)
 {
     private const int MaxListed = 20;
 
-    private readonly Dictionary<string, Cell> _classes = (target.Classes ?? [])
-        .Index()
-        .DistinctBy(label => label.Item)
-        .ToDictionary(
-            label => label.Item,
-            label => new Cell([], BitConverter.GetBytes((long)label.Index))
-        );
+    private readonly Vocabulary _classes = Vocabulary.Of(target.Classes ?? []);
 
     private readonly TensorColumn? _vector = target.Shape is null
         ? null
@@ -34,7 +29,7 @@ internal sealed class TargetColumn(DeviceTarget target)
             }
         );
 
-    public override bool Accepts(string word) => _classes.ContainsKey(word);
+    public override bool Accepts(string word) => _classes.IndexOf(word) >= 0;
 
     protected override Cell Encode(object? value)
     {
@@ -44,17 +39,20 @@ internal sealed class TargetColumn(DeviceTarget target)
             return new Cell(
                 [],
                 default,
-                [RawValue.ToText(value) ?? throw RawValue.Mismatch("a string of labels", value)]
+                [
+                    ValueText.Normalize(
+                        RawValue.ToText(value)
+                            ?? throw RawValue.Mismatch("a string of labels", value)
+                    ),
+                ]
             );
         if (target.Classes is not { } classes)
-            return new Cell([], Elements.Pack(new[] { value }, Type));
-        if (RawValue.ToText(value) is { } label && _classes.TryGetValue(label, out var cell))
-            return cell;
-        if (
-            classes is ["false", "true"] or ["0", "1"]
-            && RawValue.ToNumber(value) is (0 or 1) and var flag
-        )
-            return _classes[classes[(int)flag]];
+            return new Cell(
+                [],
+                Elements.Pack(new[] { RawValue.Parse(value, isBoolean: false) }, Type)
+            );
+        if (RawValue.ToText(value) is { } label && _classes.IndexOf(label) is >= 0 and var index)
+            return new Cell([], BitConverter.GetBytes((long)index));
 
         var more = classes.Count > MaxListed ? $" and {classes.Count - MaxListed} more" : "";
         throw RawValue.Mismatch(

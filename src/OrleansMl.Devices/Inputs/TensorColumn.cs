@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Devices.Inputs;
 
@@ -9,6 +10,9 @@ internal sealed class TensorColumn(DeviceInput input)
     : Column(input.Name, input.Tensor!, input.Datatype)
 {
     private readonly long[] _shape = [.. input.Shape ?? []];
+    private readonly Vocabulary? _categories = input.Values is null
+        ? null
+        : Vocabulary.Of(input.Values);
 
     public DeviceInput Input => input;
 
@@ -20,6 +24,9 @@ internal sealed class TensorColumn(DeviceInput input)
     /// <summary>Checks a value against the column's shape and type, and encodes it.</summary>
     public Cell Read(object? value)
     {
+        if (Type is not TensorElementType.String)
+            value = RawValue.Parse(value, input.Boolean == true || Type is TensorElementType.Bool);
+
         if (value is null && !input.Optional)
             throw RawValue.Mismatch("a value", value);
         if (value is not null && input.Date)
@@ -69,7 +76,11 @@ internal sealed class TensorColumn(DeviceInput input)
     }
 
     private string ToText(object? item) =>
-        item is null && input.Optional
+        item is null or double.NaN or float.NaN && input.Optional
             ? ""
-            : RawValue.ToText(item) ?? throw RawValue.Mismatch("a string", item);
+            : Vocabulary.Spell(
+                RawValue.ToText(item) ?? throw RawValue.Mismatch("a string", item),
+                _categories,
+                input.Normalized == true
+            );
 }

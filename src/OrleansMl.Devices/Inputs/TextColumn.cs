@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Updates.Tasks;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Devices.Inputs;
@@ -42,7 +43,10 @@ internal sealed class TextColumn(DeviceInput input, TextTokenizer tokenizer)
             value is null && input.Optional
                 ? ""
                 : value as string ?? throw RawValue.Mismatch("a string", value);
-        var tokens = tokenizer.Encode(text, input.MaxTokens!.Value);
+        var tokens =
+            input.Encoding?.Type is TokenEncoding.CausalLmType
+                ? Prompts.Encode(tokenizer, chat: null, text, input.MaxTokens!.Value)
+                : tokenizer.Encode(text, input.MaxTokens!.Value);
         return new Cell([tokens.Length], MemoryMarshal.AsBytes(tokens.AsSpan()).ToArray());
     }
 }

@@ -7,6 +7,7 @@ using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.FineTuning.Inputs;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -56,12 +57,13 @@ internal sealed class TableFiller
         _parts = [.. tables.Select(_ => new List<(int, int)>())];
         _plan = plan;
         _tensors = new TensorRowCheck(plan);
+        Examples = new ExampleCounts(plan);
         _heads = plan.Predicting();
         var columns = TargetColumns(plan);
         _targets = [.. _heads.Select(head => plan.Inputs.Count + columns.IndexOf(head.Column))];
         if (plan.Inputs is [{ Transform: TokenTransform { Encoding: { } encoding } tokens }])
             _task = (
-                TokenEncoder.Create(encoding, tokens.Tokenizer!, tokens.MaxTokens),
+                TokenEncoder.Create(encoding, tokens.Tokenizer!, tokens.MaxTokens, tokens.Chat),
                 [.. encoding.Columns.Select(name => plan.Inputs.Count + columns.IndexOf(name))]
             );
         _dataset = dataset;
@@ -100,6 +102,9 @@ internal sealed class TableFiller
 
     /// <summary>The dataset version that added the next rows.</summary>
     public int Version { get; set; }
+
+    /// <summary>The tokenized rows so far.</summary>
+    public ExampleCounts Examples { get; }
 
     /// <summary>The dataset's image files, if the plan reads any.</summary>
     public IImageFiles? Images { get; init; }
@@ -266,8 +271,8 @@ internal sealed class TableFiller
         {
             if (member.Transform is CategoryTransform)
                 values[0] = IndexOf(input, columns[input], row);
-            else if (member.Transform is TokenTransform { Encoding: not null } tokens)
-                tokens.Write(EncodeTokens(columns, row), values);
+            else if (member.Transform is TokenTransform tokens)
+                WriteTokens(tokens, input, columns, row, values);
             else if (member.Transform is TagsTransform tags)
                 WriteTags(tags, input, columns[input].Texts![row] ?? "", values);
             else
@@ -282,6 +287,28 @@ internal sealed class TableFiller
             ];
         }
         return input;
+    }
+
+    private void WriteTokens(
+        TokenTransform tokens,
+        int input,
+        IReadOnlyList<ColumnBatch> columns,
+        int row,
+        Span<float> values
+    )
+    {
+        var example = tokens.Encoding is null ? null : EncodeTokens(columns, row);
+        if (example is null)
+            TableColumnWriter.WriteDense(tokens, columns[input], row, values);
+        else
+            tokens.Write(example, values);
+
+        Examples.Add(
+            example?.Remarks ?? ExampleRemarks.None,
+            isFull: values[tokens.MaxTokens - 1] >= 0,
+            tokens.MaxTokens,
+            _place + 1
+        );
     }
 
     private EncodedTokens EncodeTokens(IReadOnlyList<ColumnBatch> columns, int row)

@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
+using OrleansMl.Engines.Torch.Datasets.Text;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -111,6 +112,7 @@ internal sealed class TableLoader(
         {
             Images = Images,
         };
+        var spelling = new RowSpelling(plan);
         var position = 0L;
         var progress = StartProgress?.Invoke();
         for (var i = 0; i < shards.Count; i++)
@@ -119,7 +121,7 @@ internal sealed class TableLoader(
             foreach (var stored in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
                 Heartbeat(stop);
-                var batch = Embeddings?.AddTo(stored, plan, position) ?? stored;
+                var batch = spelling.Apply(Embeddings?.AddTo(stored, plan, position) ?? stored);
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (decodes)
@@ -140,6 +142,11 @@ internal sealed class TableLoader(
                     ? $"None of the rows added to {dataset.Id} is in the training split. Append more rows, or train on all rows by removing 'rows: new' from the configuration."
                     : $"Training needs rows with a value in every target column, but the training split of {dataset.Id} has no such row. Target columns: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
             );
+        if (filler.Examples.AreAllUnlabeled)
+            throw new InvalidInputException(
+                $"No row of {dataset.Id} has a completion or an assistant's turn within the model's token limit. Shorten the prompts, or import the model with a higher text.max_tokens."
+            );
+
         var replayed = continuation?.Replay > 0 && filled[3].Rows > 0;
         return new TrainingTables(
             replayed ? filled[0].Concat(filled[3]) : filled[0],
@@ -150,6 +157,7 @@ internal sealed class TableLoader(
         )
         {
             Earlier = filled[3],
+            Notes = [.. filler.Examples.Notes],
             ClassesOfAllSlots = filler.ClassesOfAllSlots(includesEarlier: continuation?.Replay > 0),
             Order = replayed ? Rehearsal.Order(filled[0], filled[3], choice!.Classes, plan) : null,
         };

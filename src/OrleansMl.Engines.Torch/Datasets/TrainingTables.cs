@@ -31,6 +31,9 @@ internal sealed record TrainingTables(
     /// <summary>All validation rows if <see cref="Validation"/> may be a sample; otherwise null.</summary>
     public SplitTable? AllValidation { get; init; }
 
+    /// <summary>What loading did to the rows.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>The training rows that are scored.</summary>
     public SplitTable ScoredTrain => TrainSample ?? Train;
 

@@ -5,17 +5,19 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Engines.Torch.Online;
 
 /// <summary>
 /// Reads events as rows of a dataset's schema. Absent or malformed fields become missing values, and malformed ones are counted for reporting.
-/// An event with an unknown label is treated as unlabeled and skipped.
+/// An event with an unknown label or an outlier is treated as unlabeled and skipped.
 /// </summary>
 internal sealed class EventRows(
     IReadOnlyList<string> events,
     IReadOnlyList<HeadPlan> heads,
-    GraphEventFilter filter
+    GraphEventFilter filter,
+    EventScreen screen
 ) : IDatasetReader
 {
     private readonly JsonColumns _values = new();
@@ -64,17 +66,21 @@ internal sealed class EventRows(
                 rows.Add(JsonColumns.Parse(Encoding.UTF8.GetBytes(text)));
             foreach (var name in columns)
                 _absent[name] = rows.Count(row => !Has(row.RootElement, name));
+            // A column may be read twice, but counts once. Labels are cleared when all outliers are known.
+            Dictionary<string, ColumnBatch> read = [];
+            foreach (var name in columns.Distinct())
+            {
+                var column = screen.Widen(schema.Single(each => each.Name == name));
+                read[name] = _values.Read(column, rows);
+                _rejected.UnionWith(screen.Check(column, read[name], rows.Count));
+            }
+
+            foreach (var name in columns.Distinct())
+                Check(name, read[name]);
             yield return new DatasetBatch(
                 rows.Count,
                 new byte[rows.Count],
-                [
-                    .. columns.Select(name =>
-                        Check(
-                            name,
-                            _values.Read(schema.Single(column => column.Name == name), rows)
-                        )
-                    ),
-                ]
+                [.. columns.Select(name => read[name])]
             );
         }
         finally
@@ -89,7 +95,7 @@ internal sealed class EventRows(
         && value.ValueKind is not JsonValueKind.Null;
 
     /// <summary>Clears the labels of rows that cannot be trained on. Inputs are checked before outputs.</summary>
-    private ColumnBatch Check(string name, ColumnBatch values)
+    private void Check(string name, ColumnBatch values)
     {
         foreach (var (row, value) in filter.FindInvalid(name, values, events.Count))
         {
@@ -102,7 +108,7 @@ internal sealed class EventRows(
         }
 
         if (heads.FirstOrDefault(head => head.Column == name) is not { } head)
-            return values;
+            return;
         for (var row = 0; row < events.Count; row++)
         {
             if (
@@ -110,9 +116,9 @@ internal sealed class EventRows(
                 && !_rejected.Contains(row)
                 && head.Type switch
                 {
-                    FeatureType.Category => head.Classes.Contains(
-                        CategoryText.Of(head.Source, values, row) ?? ""
-                    ),
+                    FeatureType.Category => Vocabulary
+                        .Of(head.Classes)
+                        .IndexOf(CategoryText.Of(head.Source, values, row) ?? "") >= 0,
                     FeatureType.Number => float.IsFinite(
                         (float)TableColumnWriter.RawNumber(values, row)
                     ),
@@ -127,6 +133,5 @@ internal sealed class EventRows(
             else
                 values.Missing![row] = true;
         }
-        return values;
     }
 }

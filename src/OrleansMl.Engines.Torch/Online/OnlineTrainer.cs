@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
@@ -33,6 +34,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly OnlineBaseline _baseline;
     private readonly PastWeights _past;
     private readonly GraphEventFilter _filter;
+    private readonly EventScreen _screen;
     private readonly Dictionary<string, long> _absent = [];
     private TrainingTables _tables;
     private string _position;
@@ -62,6 +64,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         _baseline = new OnlineBaseline(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);
         _filter = new GraphEventFilter(plan);
+        _screen = new EventScreen(plan.Model, job.Dataset);
         _position = _config.From;
         if (job.ResumeFrom is { } path)
             Restore(TrainingCheckpoint.Read(path, plan.Model, _optimizer.Slots, Fingerprint));
@@ -130,6 +133,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                             : $"{_unread:N0} event values could not be parsed or are not valid inputs of the graph; the first was: {_firstUnread}.",
                     ],
             .. DescribeAbsentInputs(),
+            .. _screen.Notes,
             .. _plan
                 .Model.Heads.Where(head => head.Threshold is not null)
                 .Select(head =>
@@ -169,7 +173,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
         string.Join(" and ", _plan.Model.Heads.Select(head => $"'{head.Column}'"));
 
     private string OrInvalidInput =>
-        _plan.Model.Graph is null ? "" : ", or a missing or invalid input";
+        (_plan.Model.Graph is null ? "" : ", or a missing or invalid input")
+        + (_screen.HasOutliers ? ", or an outlier" : "");
 
     public override void Dispose()
     {
@@ -190,11 +195,20 @@ internal sealed class OnlineTrainer : TrainingAttempt
         var more =
             _absent.Count > MaxNamedColumns ? $", and {_absent.Count - MaxNamedColumns} more" : "";
         yield return $"Absent or null inputs were treated as missing. Number of events (out of {_eventsConsumed:N0}) that lacked each input: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
+
+        foreach (
+            var origin in _plan
+                .Model.Inputs.Where(input => _absent.ContainsKey(input.Column))
+                .Select(input => input.Source?.Feature)
+                .OfType<FeatureOrigin>()
+                .DistinctBy(origin => origin.View)
+        )
+            yield return $"A feature of {origin.View} is missing if the event lacks {string.Join(" or ", origin.Keys.Select(key => $"'{key}'"))}, or if the view had no value for that key at the event's time.";
     }
 
     private void TrainOnEvents(IReadOnlyList<string> events)
     {
-        var rows = new EventRows(events, _plan.Model.Heads, _filter);
+        var rows = new EventRows(events, _plan.Model.Heads, _filter, _screen);
         // Count unusable events too, since the position advances past them.
         _eventsConsumed += events.Count;
         var loaded = new TableLoader(rows).LoadKnown(
@@ -295,6 +309,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Unread = _unread,
                 FirstUnread = _firstUnread,
                 Absent = new Dictionary<string, long>(_absent),
+                Findings = _screen.Findings,
                 Baselines = _baseline.Sums,
             },
             Model = Network.Parameters.ToArrays(),
@@ -310,6 +325,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         (_unread, _firstUnread) = (header.Unread, header.FirstUnread);
         foreach (var (column, absent) in header.Absent ?? new Dictionary<string, long>())
             _absent[column] = absent;
+        _screen.Findings = header.Findings ?? [];
         _baseline.Sums = header.Baselines ?? _baseline.Sums;
         Network.Parameters.Set(checkpoint.Model);
         foreach (var (slot, values) in checkpoint.Optimizer)

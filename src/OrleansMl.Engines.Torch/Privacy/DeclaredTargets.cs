@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Engines.Torch.Privacy;
 
@@ -35,7 +36,7 @@ internal sealed class DeclaredTargets(IDatasetReader reader, ModelPlan plan) : I
         if (plan.Heads.FirstOrDefault(head => head.Column == name) is not { Tag: null } target)
             return column;
 
-        var classes = target.Classes.ToHashSet();
+        var classes = Vocabulary.Of(target.Classes);
         var missing = new bool[rows];
         for (var row = 0; row < rows; row++)
         {
@@ -50,9 +51,9 @@ internal sealed class DeclaredTargets(IDatasetReader reader, ModelPlan plan) : I
         bool IsUsable(int row) =>
             target.Type switch
             {
-                FeatureType.Category => classes.Contains(
+                FeatureType.Category => classes.IndexOf(
                     CategoryText.Of(target.Source, column, row) ?? ""
-                ),
+                ) >= 0,
                 FeatureType.Binary => TableColumnWriter.RawNumber(column, row) is 0 or 1,
                 _ => Math.Abs(TableColumnWriter.RawNumber(column, row)) < float.MaxValue / 2,
             };

@@ -47,6 +47,9 @@ internal sealed record CheckpointHeader
     /// <summary>The number of events in which an input was absent or null, by column.</summary>
     public IReadOnlyDictionary<string, long>? Absent { get; init; }
 
+    /// <summary>The outliers and unknown values in events, by column.</summary>
+    public Dictionary<string, EventFindings>? Findings { get; init; }
+
     /// <summary>The baseline of each output of a model that learns from events.</summary>
     public IReadOnlyList<BaselineSums>? Baselines { get; init; }
 

@@ -44,7 +44,7 @@ internal sealed class LimitGrain(
         var now = time.GetTimestamp();
         if (renewal.Release)
         {
-            shares.Release(renewal.Instance, now);
+            shares.Release(renewal.Instance, now, renewal.UnusedSeconds);
             return new LimitLease { Grant = grant };
         }
 

@@ -9,6 +9,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Work;
 
@@ -35,7 +36,7 @@ internal sealed partial class WorkPoolGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<WorkPoolGrain> logger
-) : Grain, ITrainingPoolGrain, IWorkPool, IDisposable
+) : Grain, ITrainingPoolGrain, IWorkPool, ISlotSharing, IDisposable
 {
     private readonly DurableState<WorkPoolState> _state = new(storage, context, logger);
     private readonly DurableState<QueueBacklog> _backlog = new(backlog, context, logger);
@@ -145,6 +146,11 @@ internal sealed partial class WorkPoolGrain(
 
     public Task<int?> GetPositionAsync(WorkKey work, CancellationToken cancellationToken) =>
         Task.FromResult(_leasing.Position(work));
+
+    public Task<bool> YieldAsync(TrainingRunId run, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            _leasing.TryYield(new WorkKey(WorkKey.RunType, run.Value), time.GetUtcNow())
+        );
 
     public Task ReportSlotsAsync(SiloSlotsReport report, CancellationToken cancellationToken)
     {

@@ -7,6 +7,7 @@ using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Hosting.Federated;
 
@@ -14,14 +15,12 @@ namespace OrleansMl.Hosting.Federated;
 internal sealed class ScoredHead
 {
     private readonly HeadPlan _head;
-    private readonly Dictionary<string, int> _classes;
+    private readonly Vocabulary _classes;
 
     private ScoredHead(HeadPlan head, DatasetColumn column)
     {
         (_head, Column) = (head, column);
-        _classes = head
-            .Classes.Select(static (name, i) => (name, i))
-            .ToDictionary(static c => c.name, static c => c.i);
+        _classes = Vocabulary.Of(head.Classes);
     }
 
     /// <summary>The ground-truth column.</summary>
@@ -124,10 +123,10 @@ internal sealed class ScoredHead
     private int ClassOf(ColumnBatch groundTruth, int row)
     {
         var name = CategoryText.Of(_head.Source ?? Column, groundTruth, row);
-        return name is not null && _classes.TryGetValue(name, out var index)
+        return name is not null && _classes.IndexOf(name) is >= 0 and var index
             ? index
             : throw new InvalidInputException(
-                $"Column '{Column.Name}' has {(name is null ? "a missing value" : $"the value '{name}'")}, which is not one of the model's {_classes.Count} classes."
+                $"Column '{Column.Name}' has {(name is null ? "a missing value" : $"the value '{name}'")}, which is not one of the model's {_head.Classes.Count} classes."
             );
     }
 

@@ -79,7 +79,8 @@ internal sealed partial class AttemptSession
                 services,
                 events,
                 _reporter,
-                Assignment
+                Assignment,
+                reason => RequestHandOver(_handOverReason = reason)
             ),
             _ => null,
         };

@@ -33,6 +33,7 @@ internal sealed partial class AttemptSession(
     private readonly ILogger _logger = services.Logger;
     private WorkerChannel? _channel;
     private AttemptVerdict? _verdict;
+    private volatile string _handOverReason = "";
     private bool _disposed;
     private WorkerMessage? _last;
     private IReadOnlyList<string> _logTail = [];
@@ -250,7 +251,7 @@ internal sealed partial class AttemptSession(
         {
             WorkerCompleted => new AttemptVerdict(
                 AttemptOutcome.HandedOver,
-                services.Disks.Problem ?? ""
+                services.Disks.Problem ?? _handOverReason
             ),
             WorkerFailed failed => GetVerdict(failed),
             _ => new AttemptVerdict(

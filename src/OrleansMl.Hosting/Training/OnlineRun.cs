@@ -6,6 +6,8 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -14,7 +16,8 @@ internal sealed partial class OnlineRun(
     SupervisorServices services,
     IEventLog log,
     AttemptReporter reporter,
-    AttemptAssignment assignment
+    AttemptAssignment assignment,
+    Action<string> handOver
 ) : WorkerPartner(services, assignment)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -22,7 +25,11 @@ internal sealed partial class OnlineRun(
     /// <summary>The wait for events before an empty reply, which lets the worker react to a handover.</summary>
     private static readonly TimeSpan EventWaitTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How often the run asks whether other work waits for its slot.</summary>
+    private static readonly TimeSpan YieldInterval = TimeSpan.FromSeconds(2);
+
     private readonly ILogger _logger = services.Logger;
+    private long _askedAt = services.Time.GetTimestamp();
 
     /// <inheritdoc/>
     protected override bool CanHandle(WorkerMessage message) =>
@@ -47,6 +54,7 @@ internal sealed partial class OnlineRun(
             await channel.SendAsync(new VersionRegistered(), cancellationToken);
             return;
         }
+        await YieldIfAwaitedAsync(cancellationToken);
         await channel.SendAsync(
             new EventsDelivered
             {
@@ -75,14 +83,79 @@ internal sealed partial class OnlineRun(
                 Assignment.Run.Value,
                 ResourceUse.Read(ResourceKind.Topic, topic)
             );
-            var (events, next) = await log.ReadAsync(topic, from, wanted.Most, cancellationToken);
+            var (events, next) = await log.ReadInOrderAsync(
+                topic,
+                from,
+                wanted.Most,
+                cancellationToken
+            );
+            var rows = await ToRowsAsync(events, cancellationToken);
+            if (rows is null)
+                (events, next) = ([], from);
+
             if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= EventWaitTimeout)
                 return new TrainingEventBatch(
-                    [.. events.Select(e => Encoding.UTF8.GetString(e.Message.Data.Span))],
+                    rows ?? [],
                     $"{next}",
                     next.Next.Sum() - from.Next.Sum() - events.Count
                 );
             await Task.Delay(PollInterval, Services.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the events with their features; null while a view is not published yet.</summary>
+    private async Task<IReadOnlyList<string>?> ToRowsAsync(
+        IReadOnlyList<LoggedEvent> events,
+        CancellationToken cancellationToken
+    )
+    {
+        var views =
+            Assignment
+                .Spec.Data?.Inputs.Select(input => input.Feature?.View)
+                .OfType<string>()
+                .ToList()
+            ?? [];
+        if (events.Count == 0 || views.Count == 0 || Services.Features?.Value is not { } features)
+            return [.. events.Select(logged => Encoding.UTF8.GetString(logged.Message.Data.Span))];
+
+        Services.Projects.Require(
+            Assignment.Run.Value,
+            views.Select(view => ResourceUse.Read(ResourceKind.FeatureView, view))
+        );
+        try
+        {
+            return await features.JoinAsync(Assignment.Spec.Data!, events, cancellationToken);
+        }
+        catch (UnavailableException)
+        {
+            return null;
+        }
+    }
+
+    // The topic keeps the events, so a run that gives up its slot loses nothing.
+    private async Task YieldIfAwaitedAsync(CancellationToken cancellationToken)
+    {
+        if (
+            Services.Grains is not { } grains
+            || Services.Time.GetElapsedTime(_askedAt) < YieldInterval
+        )
+            return;
+
+        _askedAt = Services.Time.GetTimestamp();
+        try
+        {
+            if (
+                await grains
+                    .GetGrain<ISlotSharing>(ITrainingPoolGrain.Key)
+                    .YieldAsync(Assignment.Run, cancellationToken)
+                    .WaitAsync(YieldInterval, Services.Time, cancellationToken)
+            )
+                handOver(WorkStateMachine.Yielded);
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The pool may be moving, or on a silo of the previous release.
+            LogUnasked(error, Assignment.Run);
         }
     }
 
@@ -109,4 +182,10 @@ internal sealed partial class OnlineRun(
         "Run {Run}: the model version trained on {Events} events could not be registered"
     )]
     private partial void LogUnpublished(Exception exception, TrainingRunId run, long events);
+
+    [LoggerMessage(
+        LogLevel.Debug,
+        "Run {Run}: the pool could not be asked whether other work waits"
+    )]
+    private partial void LogUnasked(Exception exception, TrainingRunId run);
 }

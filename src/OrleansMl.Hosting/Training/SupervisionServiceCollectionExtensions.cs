@@ -12,6 +12,7 @@ using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Devices;
 using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Erasure;
+using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
@@ -77,6 +78,7 @@ internal static class SupervisionServiceCollectionExtensions
             Devices = provider.GetRequiredService<DeviceMonitor>(),
             Warm = provider.GetRequiredService<WarmWorkers>(),
             Grains = provider.GetRequiredService<IGrainFactory>(),
+            Features = new(provider.GetService<EventFeatures>),
             Events = provider.GetRequiredService<IEventLog>(),
             Projects = provider.GetRequiredService<IProjects>(),
         });

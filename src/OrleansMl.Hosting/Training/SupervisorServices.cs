@@ -3,6 +3,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Services.Features.Topics;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -35,6 +36,9 @@ internal sealed record SupervisorServices(
 
     /// <summary>Used for online learning.</summary>
     public IEventLog? Events { get; init; }
+
+    /// <summary>Looks up the features of an online run's events.</summary>
+    public Lazy<EventFeatures?>? Features { get; init; }
 
     /// <summary>Determines which resources a run may read.</summary>
     public IProjects Projects { get; init; } = ProjectTable.Empty;

@@ -22,6 +22,8 @@ public sealed class ComparedVersions(
 {
     private const string Model = "model/";
 
+    private string? File { get; init; }
+
     /// <summary>The exact versions: the model, the other one where there is one, their feature views with their tables, and last the rows.</summary>
     /// <param name="alias">The baseline's alias, used if the document specifies no baseline.</param>
     /// <exception cref="NotFoundException">A version does not exist.</exception>
@@ -79,13 +81,15 @@ public sealed class ComparedVersions(
     }
 
     /// <inheritdoc cref="ModelComparer.WithModel"/>
+    /// <param name="path">The model's file, which is scored if the version has an objective.</param>
     internal ComparedVersions WithModel(
+        string path,
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
-    ) => new(grains, comparer.WithModel(model), artifacts, evaluator);
+    ) => new(grains, comparer.WithModel(model), artifacts, evaluator) { File = path };
 
     /// <inheritdoc cref="ModelComparer.OnSlot"/>
     internal ComparedVersions OnSlot(ISlotModels? slot) =>
-        new(grains, comparer.OnSlot(slot), artifacts, evaluator);
+        new(grains, comparer.OnSlot(slot), artifacts, evaluator) { File = File };
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -105,7 +109,7 @@ public sealed class ComparedVersions(
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
         if (models[0].Signature.Objective is not null)
-            return await new ObjectiveComparer(artifacts, evaluator).CompareAsync(
+            return await new ObjectiveComparer(artifacts, evaluator, File).CompareAsync(
                 models,
                 rows,
                 document,

@@ -9,7 +9,12 @@ using OrleansMl.Core.Training.Objectives;
 namespace OrleansMl.Services.Comparisons;
 
 /// <summary>Compares versions that were trained on their own loss or on a named task, whose predictions are not one label per row.</summary>
-internal sealed class ObjectiveComparer(ILocalArtifacts artifacts, IRoundEvaluator? evaluator)
+/// <param name="replacement">A file that is not registered yet, which is scored in place of the version that it was derived from.</param>
+internal sealed class ObjectiveComparer(
+    ILocalArtifacts artifacts,
+    IRoundEvaluator? evaluator,
+    string? replacement
+)
 {
     /// <summary>Checks that the versions have the same objective, and that the document needs nothing else.</summary>
     /// <exception cref="InvalidInputException">They cannot be compared.</exception>
@@ -45,7 +50,7 @@ internal sealed class ObjectiveComparer(ILocalArtifacts artifacts, IRoundEvaluat
                 );
             scores.Add(
                 await scorer.ScoreObjectiveAsync(
-                    file.Path,
+                    replacement ?? file.Path,
                     dataset,
                     document.Split == "all" ? null : document.Split,
                     cancellationToken

@@ -42,7 +42,7 @@ public sealed class PromoteWork(
             RejectedStatus = ("not promoted", IsError: false),
             ReadOutcome = WorkOutcome.From<PromotedVersion>(result =>
                 new(
-                    Rejection: result.IsPromoted ? null : result.Reason,
+                    Rejection: result.IsPromoted ? null : Promotions.Summarize(result),
                     Warnings: result.Comparison?.Warnings
                 )
             ),

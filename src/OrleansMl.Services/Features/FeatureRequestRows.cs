@@ -37,9 +37,6 @@ internal sealed record FeatureRequestRows(
 
     private static ColumnBatch NormalizeKeys(ColumnBatch keys, ColumnKind kind) =>
         keys.Texts is { } texts && kind is not ColumnKind.Text
-            ? new ColumnBatch
-            {
-                Texts = [.. texts.Select(text => ServedView.NormalizeKey(text, kind))],
-            }
+            ? new ColumnBatch { Texts = [.. texts.Select(text => FeatureKeys.Convert(text, kind))] }
             : keys;
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Features;
@@ -17,6 +18,9 @@ public static class FeatureServiceCollectionExtensions
         services
             .AddSingleton<FeatureViews>()
             .AddSingleton<FeatureStore>()
+            .AddSingleton(provider => new EventFeatures(
+                provider.GetRequiredService<FeatureStore>()
+            ))
             .AddSingleton<FeatureNotices>()
             .AddSingleton<TopicTables>()
             .AddSingleton<TrainingSets>()

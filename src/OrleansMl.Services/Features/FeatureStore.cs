@@ -277,7 +277,7 @@ public sealed partial class FeatureStore(
                     next,
                     events,
                     signals,
-                    sql,
+                    new FeatureRows(view.Plan!, sql, published.HasExactKeys()),
                     token => RepublishAsync(published, token),
                     time,
                     logger

@@ -10,7 +10,7 @@ namespace OrleansMl.Services.Features;
 internal sealed record PublishedView
 {
     /// <summary>Is raised when the same rows would give another file, so that older files are written again.</summary>
-    public const int CurrentFormat = 1;
+    public const int CurrentFormat = 2;
 
     [Id(0)]
     public required string Name { get; init; }
@@ -71,6 +71,9 @@ internal sealed record PublishedView
 
     /// <summary>Checks whether the view has a file that this release would write the same way.</summary>
     public bool HasCurrentFile() => File is not null && Format >= CurrentFormat;
+
+    /// <summary>Checks whether the file has its keys as the table spells them. It is served until the view is published again.</summary>
+    public bool HasExactKeys() => Format < 2;
 
     /// <summary>Returns when the view became stale, or null if it is fresh or has no staleness limit.</summary>
     public DateTimeOffset? StaleSince(DateTimeOffset now) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
@@ -82,10 +81,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
                 $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Request a prediction from that model instead."
             );
         var plan = View.Plan!;
-        var spelt = new string?[parts.Count];
-        for (var i = 0; i < spelt.Length; i++)
-            spelt[i] = NormalizeKey(parts[i], plan.Keys[i].Kind);
-        var key = new FeatureKeys(plan.Keys).Of(spelt);
+        var key = new FeatureKeys(plan.Keys, published.HasExactKeys()).Of(parts);
         var hash = FeatureEvents.HashOf(key);
         if (
             key.IsEmpty
@@ -134,43 +130,5 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
         for (var i = 0; i < requested.Length; i++)
             FeatureValues.WriteTo(results[requested[i]], 0, i, ref sink);
         return found;
-    }
-
-    // Normalizes keys as tables store them: 7 for 7.0 and ' 7', 2025-03-31 for a timestamp at midnight.
-    internal static string? NormalizeKey(string? text, ColumnKind kind)
-    {
-        if (text is null || kind is ColumnKind.Text)
-            return text;
-        var trimmed = text.AsSpan().Trim();
-        if (kind is ColumnKind.Date)
-            return DatasetDates.TryParse(trimmed, out var moment)
-                ? DatasetDates.Format(moment)
-                : text;
-        if (kind is ColumnKind.Boolean)
-            return Core.Tensors.BooleanText.Read(trimmed) is { } truth
-                ? truth
-                    ? "true"
-                    : "false"
-                : text;
-        if (
-            long.TryParse(
-                trimmed,
-                NumberStyles.AllowLeadingSign,
-                CultureInfo.InvariantCulture,
-                out var whole
-            )
-        )
-            return whole.ToString(CultureInfo.InvariantCulture);
-        return
-            double.TryParse(
-                trimmed,
-                NumberStyles.Float,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            && Math.Truncate(number) == number
-            && Math.Abs(number) < 1L << 53
-            ? ((long)number).ToString(CultureInfo.InvariantCulture)
-            : text;
     }
 }

@@ -42,7 +42,7 @@ internal sealed partial class TopicTail : IDisposable
         TopicPosition from,
         IEventLog events,
         EventSignals signals,
-        IRowExpressions sql,
+        FeatureRows rows,
         Func<CancellationToken, Task> republish,
         TimeProvider time,
         ILogger logger
@@ -51,7 +51,7 @@ internal sealed partial class TopicTail : IDisposable
         (_view, _file, _next, _events, _signals) = (view, file, from, events, signals);
         (_time, _logger, _topic) = (time, logger, view.Document.Topic!);
         (_layout, _republish) = (view.Plan!.Layout, republish);
-        _rows = new FeatureRows(view.Plan!, sql);
+        _rows = rows;
     }
 
     /// <summary>Catches up with the topic, then follows it in the background.</summary>

@@ -141,8 +141,7 @@ public sealed partial class LimitedSubject
         lock (_gate)
         {
             var held = _share is { } share && requestedAt < share.Until ? share : null;
-            if (release)
-                Drop(requestedAt);
+            var unused = release ? Drop(requestedAt) : 0;
             renewal = new LimitRenewal
             {
                 Instance = _instance,
@@ -150,6 +149,7 @@ public sealed partial class LimitedSubject
                 Share = held?.Part ?? 0,
                 Demand = _demand,
                 Release = release,
+                UnusedSeconds = held is null ? 0 : unused,
                 Policy = _policy,
                 Revision = _revision,
                 // Resend a possibly delivered report unchanged until it is acknowledged.
@@ -183,16 +183,15 @@ public sealed partial class LimitedSubject
     }
 
     // The caller must hold the lock, so that returned quota cannot admit further requests.
-    private void Drop(long now)
+    private double Drop(long now)
     {
-        _share?.Requests?.Close(now);
-        _share?.Rows?.Close(now);
-        _share?.Bytes?.Close(now);
+        var unusedSeconds = _share?.Close(now) ?? 0;
         Volatile.Write(ref _share, null);
-        if (_block is not { } block)
-            return;
-        _abandoned.Add(block);
+        if (_block is { } block)
+            _abandoned.Add(block);
+
         Volatile.Write(ref _block, null);
+        return unusedSeconds;
     }
 
     // The caller must hold the lock. Returns null if nothing needs reporting yet.

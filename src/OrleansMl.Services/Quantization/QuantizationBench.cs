@@ -51,7 +51,10 @@ public sealed class QuantizationBench(
         var predictions = 0L;
         var comparison = scored is null
             ? null
-            : Combine(await ScoreAsync(before), await ScoreAsync(after));
+            : Combine(
+                await ScoreAsync(before, paths.Original),
+                await ScoreAsync(after, paths.Quantized)
+            );
         sample ??= await ReadGoldenRowsAsync(original, stop);
 
         var rows = (int)Math.Min(BatchRows, sample?[0].Shape[0] ?? 0);
@@ -83,20 +86,23 @@ public sealed class QuantizationBench(
                 stop
             );
 
-        Task<ModelComparison> ScoreAsync(IInferenceSession session)
+        Task<ModelComparison> ScoreAsync(IInferenceSession session, string path)
         {
             var earlier = predictions;
             return versions
-                .WithModel(async tensors =>
-                {
-                    var inputs = await CompleteAsync(original, tensors, stop);
-                    var outputs = await DedicatedThread.RunAsync(
-                        () => session.Run(inputs, []),
-                        stop
-                    );
-                    sample ??= inputs;
-                    return outputs;
-                })
+                .WithModel(
+                    path,
+                    async tensors =>
+                    {
+                        var inputs = await CompleteAsync(original, tensors, stop);
+                        var outputs = await DedicatedThread.RunAsync(
+                            () => session.Run(inputs, []),
+                            stop
+                        );
+                        sample ??= inputs;
+                        return outputs;
+                    }
+                )
                 .CompareAsync(
                     scored.Value.Inputs,
                     scored.Value.Document,

@@ -47,14 +47,8 @@ public sealed class QuantizeWork(
             ModelRoutes.Resolve(model, parts.ElementAtOrDefault(1) ?? ""),
             cancellationToken
         );
-        if (original.Pipeline is not null)
-            throw new InvalidInputException(
-                $"{original.Id} is a pipeline and has no weights. Quantize its models instead."
-            );
-        if (original.Lineage.QuantizedFrom is { } source)
-            throw new InvalidInputException(
-                $"{original.Id} is already the INT8 version of {source}."
-            );
+        if (QuantizationObstacles.Find(original) is { } obstacle)
+            throw new InvalidInputException(obstacle);
 
         return await FindScoringObstacleAsync(original, document, cancellationToken) is null
             ?

@@ -244,6 +244,34 @@ internal sealed class SqlEventLog(
             cancellationToken
         );
 
+    public Task<(IReadOnlyList<LoggedEvent> Events, TopicPosition Next)> ReadInOrderAsync(
+        string topic,
+        TopicPosition from,
+        int max,
+        CancellationToken cancellationToken
+    ) =>
+        database.ExecuteAsync(
+            "read events in order",
+            async (connection, token) =>
+            {
+                var partitions = await PartitionsAsync(connection, topic, token);
+                CheckCount(topic, from, partitions.Count);
+                return await OrderedEvents.ReadAsync(
+                    connection,
+                    topic,
+                    [
+                        .. partitions.Select(
+                            (partition, i) =>
+                                (Math.Max(from.Next[i], partition.First), partition.Next)
+                        ),
+                    ],
+                    max,
+                    token
+                );
+            },
+            cancellationToken
+        );
+
     public Task<LoggedEvent?> FindAsync(
         string topic,
         string id,

@@ -58,7 +58,12 @@ public sealed record SegmentationMask(ReadOnlyMemory<byte> Values, int Height, i
             throw new InvalidInputException($"{name} {problem}");
 
         var indices = new byte[byte.MaxValue + 1];
-        Array.Fill(indices, (byte)MaskEncoding.IgnoredClass);
+        Array.Fill(
+            indices,
+            (byte)(encoding.MergesInstances == true ? 1 : MaskEncoding.IgnoredClass)
+        );
+        if (encoding.IgnoreIndex is { } ignored)
+            indices[ignored] = MaskEncoding.IgnoredClass;
         foreach (var (index, value) in encoding.Values.Index())
             indices[value] = (byte)index;
 
@@ -77,8 +82,9 @@ public sealed record SegmentationMask(ReadOnlyMemory<byte> Values, int Height, i
     {
         ArgumentNullException.ThrowIfNull(encoding);
         if (
-            values.Except(encoding.Values).Where(value => value != encoding.IgnoreIndex).ToList()
-            is not [var unknown, ..]
+            encoding.MergesInstances == true
+            || values.Except(encoding.Values).Where(value => value != encoding.IgnoreIndex).ToList()
+                is not [var unknown, ..]
         )
             return null;
 

@@ -98,7 +98,7 @@ public sealed class MeasurementSums
         for (var i = 0; i < values.Count; i++)
         {
             if (values[i] == value)
-                return Values + i;
+                return MeasurementLayout.Values + i;
         }
         return Other;
     }

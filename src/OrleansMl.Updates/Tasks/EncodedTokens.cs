@@ -11,4 +11,8 @@ public sealed record EncodedTokens(
     IReadOnlyList<int> Ids,
     IReadOnlyList<int> Labels,
     IReadOnlyList<int> TypeIds
-);
+)
+{
+    /// <summary>What happened to the example.</summary>
+    public ExampleRemarks Remarks { get; init; }
+}

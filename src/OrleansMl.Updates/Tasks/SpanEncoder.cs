@@ -17,16 +17,25 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
     {
         var tokens = tokenizer.Tokenize(values[0] ?? "", maxTokens);
         Rune[] text = [.. (values[0] ?? "").EnumerateRunes()];
-        var words = TextWord.Of(text, tokens);
+        var words = TextWord.Of(text, tokens, encoding.JoinsCompounds == true);
 
         var labels = new int[tokens.Length];
         Array.Fill(labels, TokenEncoding.IgnoredLabel);
         foreach (var word in words)
             labels[word.Token] = _scheme.OutsideIndex ?? TokenEncoding.IgnoredLabel;
 
-        var taken = 0;
+        var (taken, remarks) = (0, ExampleRemarks.None);
+        if (
+            tokens.Length == maxTokens
+            && tokenizer.Tokenize(values[0] ?? "", maxTokens + 1).Length > maxTokens
+        )
+            remarks |= ExampleRemarks.Truncated;
+
         foreach (var span in ReadSpans(values[1], text))
         {
+            if (IsMisaligned(span, text))
+                remarks |= ExampleRemarks.MisalignedSpan;
+
             while (taken < words.Count && words[taken].End <= span.Start)
                 taken++;
 
@@ -43,8 +52,17 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
             Array.ConvertAll(tokens, token => token.Id),
             labels,
             new int[tokens.Length]
-        );
+        )
+        {
+            Remarks = remarks,
+        };
     }
+
+    private static bool IsMisaligned(TextSpan span, Rune[] text) =>
+        Rune.IsWhiteSpace(text[span.Start])
+        || Rune.IsWhiteSpace(text[span.End - 1])
+        || TextWord.IsInside(text, span.Start)
+        || TextWord.IsInside(text, span.End);
 
     private static string Quote(string text) =>
         text.Length > MaxQuoted ? $"'{text[..MaxQuoted]}…'" : $"'{text}'";

@@ -6,7 +6,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Updates.Tasks;
 
-/// <summary>Reads and writes a text's spans as JSON: a list of objects with <c>start</c>, <c>end</c> and <c>label</c>, or of such triples.</summary>
+/// <summary>Reads and writes a text's spans as JSON: a list of objects with <c>start</c>, <c>end</c> and <c>label</c>, or of such triples. It also reads the names that doccano and Label Studio give these keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpanText
 {
@@ -71,11 +71,14 @@ public static class SpanText
             return item.GetArrayLength() == 3 ? Create(item[0], item[1], item[2]) : null;
 
         if (
-            !item.TryGetProperty("start", out var start)
-            || !item.TryGetProperty("end", out var end)
-            || !item.TryGetProperty("label", out var label)
+            (Find("start", "start_offset"), Find("end", "end_offset"), Find("label", "labels"))
+            is not
+            ({ } start, { } end, { } label)
         )
             return null;
+
+        if (label.ValueKind is JsonValueKind.Array && label.GetArrayLength() == 1)
+            label = label[0];
 
         var span = Create(start, end, label);
         return span is not null && item.TryGetProperty("text", out var text)
@@ -84,6 +87,11 @@ public static class SpanText
                 Text = text.GetString(),
             }
             : span;
+
+        JsonElement? Find(string name, string other) =>
+            item.TryGetProperty(name, out var value) || item.TryGetProperty(other, out value)
+                ? value
+                : null;
     }
 
     private static TextSpan? Create(JsonElement start, JsonElement end, JsonElement label) =>

@@ -3,14 +3,20 @@ using System.ComponentModel;
 namespace OrleansMl.Updates.Tasks;
 
 /// <summary>
-/// Converts between entities and the tags of their words. It reads BIO, BIOES and BILOU as <c>seqeval</c> does by default. Equal tags
-/// without a prefix form one entity if the scheme has the tag <c>O</c>, and otherwise label single words, as parts of speech do.
+/// Converts between entities and the tags of their words. It reads BIO, BIOES, BILOU and BMES as <c>seqeval</c> reads the first three by
+/// default, also spelled as <c>B_PER</c>, <c>b-per</c>, <c>PER-B</c> or a bare <c>B</c>. Equal tags without a prefix form one entity if
+/// the scheme has the tag <c>O</c>, and otherwise label single words, as parts of speech do.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TagScheme
 {
     /// <summary>The tag of a word that belongs to no entity.</summary>
     public const string Outside = "O";
+
+    /// <summary>The type of the entities whose tags have none.</summary>
+    private const string Untyped = "ENTITY";
+
+    private const string Prefixes = "BIESLUM";
 
     private readonly (char Prefix, string Type)[] _tags;
     private readonly Dictionary<(char, string), int> _indexes = [];
@@ -20,8 +26,7 @@ public sealed class TagScheme
     {
         ArgumentNullException.ThrowIfNull(tags);
 
-        var plain = tags.Contains(Outside, StringComparer.Ordinal) ? 'I' : 'S';
-        _tags = [.. tags.Select(tag => Split(tag, plain))];
+        _tags = Split(tags);
         foreach (var (index, tag) in _tags.Index())
             _indexes.TryAdd(tag, index);
 
@@ -39,6 +44,14 @@ public sealed class TagScheme
 
     /// <summary>The index of <see cref="Outside"/>, or null if the scheme lacks it.</summary>
     public int? OutsideIndex => Find("O", "");
+
+    /// <summary>The tags in the spelling that devices read: <c>O</c>, or B, I, E or S, a hyphen and the type.</summary>
+    public IReadOnlyList<string> StandardTags =>
+        [.. _tags.Select(tag => tag.Prefix == 'O' ? Outside : $"{tag.Prefix}-{tag.Type}")];
+
+    /// <summary>Returns whether a value is <c>O</c> or has a prefix, in any of the spellings.</summary>
+    public static bool LooksLikeTag(string value) =>
+        value is Outside or "o" || Parse(value) is not null;
 
     /// <summary>Returns the BIO tags of some entity types.</summary>
     public static IReadOnlyList<string> Bio(IEnumerable<string> types) =>
@@ -77,14 +90,44 @@ public sealed class TagScheme
         (char Prefix, string Type) next
     ) => word.Prefix is 'B' or 'I' && next.Prefix is 'I' or 'E' && word.Type == next.Type;
 
-    private static (char Prefix, string Type) Split(string tag, char plain) =>
+    // A single 'L-S' or 'I' among other labels is a name, so the rarer spellings count only if all tags have them and one begins an entity.
+    private static (char Prefix, string Type)[] Split(IReadOnlyList<string> tags)
+    {
+        var isRegular = tags.All(LooksLikeTag) && tags.Any(tag => Parse(tag) is ('B', _));
+        var plain = tags.Contains(Outside, StringComparer.Ordinal) ? 'I' : 'S';
+        return
+        [
+            .. tags.Select(tag =>
+                tag switch
+                {
+                    Outside => ('O', ""),
+                    _ when isRegular => Parse(tag) ?? ('O', ""),
+                    ['B' or 'I' or 'E' or 'S' or 'L' or 'U', '-', _, ..] => Parse(tag)!.Value,
+                    _ => (plain, tag),
+                }
+            ),
+        ];
+    }
+
+    private static (char Prefix, string Type)? Parse(string tag) =>
         tag switch
         {
-            Outside => ('O', ""),
-            ['B' or 'I' or 'E' or 'S', '-', _, ..] => (tag[0], tag[2..]),
-            ['L', '-', _, ..] => ('E', tag[2..]),
-            ['U', '-', _, ..] => ('S', tag[2..]),
-            _ => (plain, tag),
+            [var first, '-' or '_', _, ..] when IsPrefix(first) => (Standard(first), tag[2..]),
+            [_, .., '-' or '_', var last] when IsPrefix(last) => (Standard(last), tag[..^2]),
+            [var only] when IsPrefix(only) => (Standard(only), Untyped),
+            _ => null,
+        };
+
+    private static bool IsPrefix(char letter) =>
+        Prefixes.Contains(letter, StringComparison.OrdinalIgnoreCase);
+
+    private static char Standard(char prefix) =>
+        char.ToUpperInvariant(prefix) switch
+        {
+            'L' => 'E',
+            'U' => 'S',
+            'M' => 'I',
+            var other => other,
         };
 
     private int? Find(string prefixes, string type)

@@ -66,11 +66,14 @@ public sealed class TextWindows
     }
 
     /// <summary>Returns the entities, once all windows were added.</summary>
-    public IEnumerable<TextSpan> Decode(TagScheme scheme)
+    public IEnumerable<TextSpan> Decode(TagScheme scheme) => Decode(scheme, joinsCompounds: false);
+
+    /// <summary>Returns the entities, with words as <see cref="Contracts.Federated.TokenEncoding.JoinsCompounds"/> defines them.</summary>
+    public IEnumerable<TextSpan> Decode(TagScheme scheme, bool joinsCompounds)
     {
         ArgumentNullException.ThrowIfNull(scheme);
 
-        var words = TextWord.Of(_text, _tokens);
+        var words = TextWord.Of(_text, _tokens, joinsCompounds);
         return scheme
             .Decode(words.ConvertAll(word => _best[word.Token].Tag))
             .Select(entity =>

@@ -11,8 +11,16 @@ namespace OrleansMl.Updates.Tasks;
 internal readonly record struct TextWord(int Token, int Start, int End)
 {
     /// <summary>Groups a text's tokens into words.</summary>
-    public static List<TextWord> Of(Rune[] text, IReadOnlyList<TextToken> tokens)
+    public static List<TextWord> Of(
+        Rune[] text,
+        IReadOnlyList<TextToken> tokens,
+        bool joinsCompounds
+    )
     {
+        var joins = Array.ConvertAll(text, Joins);
+        if (joinsCompounds)
+            JoinCompounds(text, joins);
+
         // Tokens count UTF-16 code units.
         int[] offsets =
         [
@@ -35,16 +43,40 @@ internal readonly record struct TextWord(int Token, int Start, int End)
             while (end < text.Length && IsMark(text[end]))
                 end++;
 
-            if (
-                words is [.., var last]
-                && (start < last.End || (Joins(text[start - 1]) && Joins(text[start])))
-            )
+            if (words is [.., var last] && (start < last.End || (joins[start - 1] && joins[start])))
                 words[^1] = last with { End = Math.Max(last.End, end) };
             else
                 words.Add(new(position, start, end));
         }
 
         return words;
+    }
+
+    /// <summary>Returns whether an offset lies between two characters of one word.</summary>
+    public static bool IsInside(Rune[] text, int offset) =>
+        offset > 0 && offset < text.Length && Joins(text[offset - 1]) && Joins(text[offset]);
+
+    /// <summary>Marks the punctuation between two parts of a word, and the sign before a mention, hashtag or ticker symbol.</summary>
+    private static void JoinCompounds(Rune[] text, bool[] joins)
+    {
+        for (var end = text.Length - 1; end > 0; end--)
+        {
+            if (!Joins(text[end]))
+                continue;
+
+            var start = end;
+            while (
+                start > 0
+                && text[start - 1].Value is > ' ' and < 0x7F and not '\''
+                && !Joins(text[start - 1])
+            )
+                start--;
+
+            if (start > 0 && Joins(text[start - 1]))
+                joins.AsSpan(start..end).Fill(true);
+            else if (text[end - 1].Value is '@' or '#' or '$')
+                joins[end - 1] = true;
+        }
     }
 
     private static bool IsMark(Rune letter) =>
@@ -54,7 +86,7 @@ internal readonly record struct TextWord(int Token, int Start, int End)
                 or UnicodeCategory.EnclosingMark;
 
     // Thai, Lao, Japanese and Chinese have no spaces between their words.
-    private static bool Joins(Rune letter) =>
+    public static bool Joins(Rune letter) =>
         (Rune.IsLetterOrDigit(letter) || IsMark(letter))
         && letter.Value
             is not (

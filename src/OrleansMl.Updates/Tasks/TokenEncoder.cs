@@ -19,13 +19,22 @@ public abstract class TokenEncoder
         TokenEncoding encoding,
         TextTokenizer tokenizer,
         int maxTokens
+    ) => Create(encoding, tokenizer, maxTokens, chat: null);
+
+    /// <summary>Creates the encoder for a model that may have a chat template.</summary>
+    /// <exception cref="NotSupportedException">The task is from a later release.</exception>
+    public static TokenEncoder Create(
+        TokenEncoding encoding,
+        TextTokenizer tokenizer,
+        int maxTokens,
+        IChatTemplate? chat
     )
     {
         ArgumentNullException.ThrowIfNull(encoding);
 
         return encoding.Type switch
         {
-            TokenEncoding.CausalLmType => new CausalLmEncoder(encoding, tokenizer, maxTokens),
+            TokenEncoding.CausalLmType => new CausalLmEncoder(encoding, tokenizer, maxTokens, chat),
             TokenEncoding.TokenClassificationType => new SpanEncoder(
                 encoding,
                 tokenizer,

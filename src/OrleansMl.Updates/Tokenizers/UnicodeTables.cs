@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Frozen;
 
 namespace OrleansMl.Updates.Tokenizers;
 
@@ -31,6 +32,29 @@ internal static class UnicodeTables
     public static BitArray Mark { get; } = ReadSet("mark");
 
     public static BitArray Punctuation { get; } = ReadSet("punctuation");
+
+    /// <summary>The characters that NFC may move, replace or compose with an earlier one.</summary>
+    private static FrozenSet<int> Unstable =>
+        field ??= [
+            .. Classes.Keys,
+            .. Compositions.Keys.Select(pair => pair.Item2),
+            .. Canonical.Keys.Except(Compositions.Values),
+            .. Enumerable.Range(FirstVowel, NoTail + Tails - FirstVowel),
+        ];
+
+    /// <summary>Converts text to NFC.</summary>
+    public static string ToNfc(string text)
+    {
+        foreach (var rune in text.EnumerateRunes())
+        {
+            if (Unstable.Contains(rune.Value))
+                return CodePoint.Join(
+                    Compose(Decompose(CodePoint.Decode(text), compatibility: false))
+                );
+        }
+
+        return text;
+    }
 
     /// <summary>Converts text to NFD, or to NFKD.</summary>
     public static CodePoint[] Decompose(CodePoint[] text, bool compatibility)

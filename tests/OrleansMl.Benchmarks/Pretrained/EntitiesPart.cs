@@ -42,32 +42,42 @@ internal static class EntitiesPart
             ["dataset", "import", "wnut", train, files[1], "--split-by", "file-name"],
             cancellationToken
         );
-        var ours = await PythonPeer.RunAsync(
-            options,
-            Script,
-            ["cluster", options.Data, $"{epochs}", silo.Url.GetLeftPart(UriPartial.Authority)],
-            cancellationToken
-        );
-        var theirs = await PythonPeer.RunAsync(
-            options,
-            Script,
-            ["loop", options.Data, $"{epochs}"],
-            cancellationToken
-        );
+        List<(double F1, double Seqeval, double Theirs)> runs = [];
+        foreach (var seed in Enumerable.Range(0, options.Scaled(3, min: 1)))
+        {
+            string[] settings = [options.Data, $"{epochs}", $"{seed}"];
+            var ours = await PythonPeer.RunAsync(
+                options,
+                Script,
+                ["cluster", .. settings, silo.Url.GetLeftPart(UriPartial.Authority)],
+                cancellationToken
+            );
+            var theirs = await PythonPeer.RunAsync(
+                options,
+                Script,
+                ["loop", .. settings],
+                cancellationToken
+            );
+            runs.Add((Read(ours, "f1"), Read(ours, "seqeval"), Read(theirs, "f1")));
+        }
 
         return
         [
-            BenchRow.Measured($"WNUT 17: entity F1 after {epochs} epoch(s)", "", Read(ours, "f1")),
+            BenchRow.Measured(
+                $"WNUT 17: entity F1 after {epochs} epoch(s), mean of {runs.Count} seed(s)",
+                "",
+                runs.Average(run => run.F1)
+            ),
             BenchRow.AtMost(
                 "WNUT 17: F1 below transformers",
                 "",
-                Read(theirs, "f1") - Read(ours, "f1"),
+                runs.Average(run => run.Theirs - run.F1),
                 0.02
             ),
             BenchRow.AtMost(
                 "WNUT 17: difference from seqeval on served spans",
                 "",
-                Math.Abs(Read(ours, "seqeval") - Read(ours, "f1")),
+                runs.Max(run => Math.Abs(run.Seqeval - run.F1)),
                 0.001
             ),
         ];

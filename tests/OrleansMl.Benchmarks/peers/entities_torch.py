@@ -51,13 +51,13 @@ def load(folder, tags):
     return model
 
 
-def loop(data, epochs):
+def loop(data, epochs, seed):
     import tokenizers
     import torch
     import transformers
     from seqeval.metrics import f1_score
 
-    torch.manual_seed(0)
+    torch.manual_seed(seed)
     train, test = read(data / TRAIN), read(data / TEST)
     tags = sorted({tag for _, row in train for tag in row})
     model = load(data / "minilm", tags)
@@ -112,15 +112,16 @@ def tags_of(words, spans):
     return tags + partial
 
 
-def cluster(data, epochs, url):
+def cluster(data, epochs, seed, url):
     import pandas as pd
     from seqeval.metrics import f1_score
 
     import orleansml
 
     client = orleansml.Client(url)
-    client.import_model("encoder", data / "minilm", preprocessing={"text": {"max_tokens": MAX_TOKENS}})
+    client.import_model(f"encoder-{seed}", data / "minilm", preprocessing={"text": {"max_tokens": MAX_TOKENS}})
     trainer = {
+        "seed": seed,
         "epochs": epochs,
         "batch_size": BATCH,
         "optimizer": {"type": "adamw", "learning_rate": RATE, "weight_decay": 0},
@@ -128,7 +129,8 @@ def cluster(data, epochs, url):
         "gradient_clipping": {"norm": 1},
     }
     keys = {"input_features": "all", "output_features": [{"name": "entities", "type": "token_classification"}]}
-    run = client.train(model="tagger", dataset="wnut", start_from="encoder", trainer=trainer, progress=False, **keys)
+    names = {"model": f"tagger-{seed}", "dataset": "wnut", "start_from": f"encoder-{seed}"}
+    run = client.train(trainer=trainer, progress=False, **names, **keys)
 
     version, test = client.get_model(run.model), read(data / TEST)
     reported = next(each for each in version.raw["evaluations"] if each["split"] == "test")["metrics"]
@@ -140,4 +142,4 @@ def cluster(data, epochs, url):
 
 if __name__ == "__main__":
     action = {"loop": loop, "cluster": cluster}[sys.argv[1]]
-    print(json.dumps(action(Path(sys.argv[2]), int(sys.argv[3]), *sys.argv[4:])))
+    print(json.dumps(action(Path(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4]), *sys.argv[5:])))

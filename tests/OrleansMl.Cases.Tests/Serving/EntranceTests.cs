@@ -7,12 +7,14 @@ using Microsoft.Extensions.Hosting;
 using Orleans;
 using Orleans.Hosting;
 using OrleansMl.Client;
+using OrleansMl.Client.Grains;
 using OrleansMl.Client.Serving;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cases.Tests.Serving;
 
-/// <summary>The same rows get the same predictions through every entrance. <c>test_entrances.py</c> adds DataFrames.</summary>
+/// <summary>The same rows get the same predictions through every entrance. <c>test_entrances.py</c> and <c>test_value_entrances.py</c> add the others.</summary>
 public sealed class EntranceTests(CasesSilo silo)
 {
     private const string Model = "entrances";
@@ -20,14 +22,7 @@ public sealed class EntranceTests(CasesSilo silo)
 
     private static readonly string[] Cities = ["Zürich", "İzmir", "東京", "São Paulo", "Αθήνα"];
 
-    // Known cities with a separate accent, a non-breaking space and a leading space, and an unknown one.
-    private static readonly string[] OtherCities =
-    [
-        "Zu\u0308rich",
-        "São\u00A0Paulo",
-        " 東京",
-        "Łódź",
-    ];
+    private static readonly string[] Paddings = ["", "", " ", "\u00A0", "\u3000"];
     private static readonly string[] Words = ["größe", "ΚΑΚΟΣ", "хорошо", "a,b", "\"so\"", "🙂"];
     private static readonly Row Empty = new(null, null, null, null);
 
@@ -49,6 +44,7 @@ public sealed class EntranceTests(CasesSilo silo)
             host.Services.GetRequiredService<IGrainFactory>()
         );
         IInferenceClient[] clients = [http, grpc, grains];
+        var factory = host.Services.GetRequiredService<IGrainFactory>();
 
         for (var seed = 1; seed <= 3; seed++)
         {
@@ -58,23 +54,34 @@ public sealed class EntranceTests(CasesSilo silo)
                 Empty,
                 .. Enumerable
                     .Range(0, random.Next(30, 400))
-                    .Select(_ =>
-                        random.Next(10) == 0 ? Empty : Draw(random, [.. Cities, .. OtherCities])
-                    ),
+                    .Select(_ => random.Next(10) == 0 ? Empty : Draw(random, [.. Cities, "Łódź"])),
                 Empty,
             ];
-            await CompareAsync(rows, clients, seed);
+            await CompareAsync(rows, clients, factory, seed);
         }
 
         await RejectOtherUnitsAsync(clients);
         await host.StopAsync(Cancel);
     }
 
-    private async Task CompareAsync(Row[] rows, IInferenceClient[] clients, int seed)
+    private async Task CompareAsync(
+        Row[] rows,
+        IInferenceClient[] clients,
+        IGrainFactory grains,
+        int seed
+    )
     {
+        var expected = Prices(
+            await PostAsync(
+                "predict",
+                JsonSerializer.Serialize(new { instances = rows }, JsonSerializerOptions.Web)
+            )
+        );
+        var random = new Random(seed);
+        rows = Array.ConvertAll(rows, row => row with { City = Respell(random, row.City) });
+
         var csv = Lines([Header, .. rows.Select(row => row.ToCsv())]);
         var records = JsonSerializer.Serialize(rows, JsonSerializerOptions.Web);
-        var expected = Prices(await PostAsync("predict", $$"""{"instances":{{records}}}"""));
         Assert.Equal(rows.Length, expected.Length);
         Assert.True(expected.Distinct().Count() > rows.Length / 3, "The model ignores its inputs.");
 
@@ -87,7 +94,9 @@ public sealed class EntranceTests(CasesSilo silo)
             ),
             ["CSV invocations"] = Prices(await PostAsync("invocations", csv, "text/csv")),
             ["batch job"] = await ScoreInJobAsync(rows, $"{Model}-{seed}"),
+            ["ImportRowsAsync"] = await ScoreTypedRowsAsync(rows, grains, $"{Model}-typed-{seed}"),
         };
+        string[] names = ["OverHttp", "OverGrpc", "OverGrains"];
         foreach (var (i, client) in clients.Index())
         {
             var response = await client.InferAsync(
@@ -96,10 +105,7 @@ public sealed class EntranceTests(CasesSilo silo)
                 null,
                 Cancel
             );
-            results[$"tensor client {i}"] =
-            [
-                .. response.Outputs[0].AsFloat32().Select(price => (double)price),
-            ];
+            results[names[i]] = [.. response.Outputs[0].AsFloat32().Select(price => (double)price)];
         }
 
         foreach (var (entrance, prices) in results)
@@ -179,6 +185,19 @@ public sealed class EntranceTests(CasesSilo silo)
         }
     }
 
+    private static string? Respell(Random random, string? city) =>
+        city is null
+            ? null
+            : Paddings[random.Next(Paddings.Length)]
+                + (
+                    random.Next(2) == 0
+                        ? city
+                        : city.Replace("ü", "u\u0308", StringComparison.Ordinal)
+                            .Replace("ã", "a\u0303", StringComparison.Ordinal)
+                            .Replace(' ', '\u00A0')
+                )
+                + Paddings[random.Next(Paddings.Length)];
+
     private static Row Draw(Random random, string[] cities)
     {
         var start = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Unspecified);
@@ -247,6 +266,36 @@ public sealed class EntranceTests(CasesSilo silo)
             Lines([$"id,{Header}", .. rows.Select((row, i) => $"{i},{row.ToCsv()}")])
         );
         (await silo.Oml("dataset", "import", dataset, table)).Done();
+        return await ScoreDatasetAsync(dataset);
+    }
+
+    private async Task<double[]> ScoreTypedRowsAsync(
+        Row[] rows,
+        IGrainFactory grains,
+        string dataset
+    )
+    {
+        await grains
+            .GetGrain<IDatasetImportGrain>(dataset)
+            .ImportRowsAsync(
+                rows.Select(
+                    (row, id) =>
+                        new
+                        {
+                            id,
+                            size = row.Size,
+                            at = row.At,
+                            city = row.City,
+                            note = row.Note,
+                        }
+                ),
+                cancellationToken: Cancel
+            );
+        return await ScoreDatasetAsync(dataset);
+    }
+
+    private async Task<double[]> ScoreDatasetAsync(string dataset)
+    {
         var job = await WriteAsync(
             "job.yaml",
             $"{{ model: {Model}, dataset: {dataset}, prefix: p_, output: {dataset}-scored }}"

@@ -17,7 +17,8 @@ public sealed class CallersKeepTheirVersionTests(CasesSilo silo)
         Assert.Contains("oml model alias kept champion 2", changed.Out);
         Assert.Equal(call.Done().Out, after.Done().Out);
 
-        (await silo.Oml("model", "alias", "kept", "champion", "2")).Done();
+        var moved = (await silo.Oml("model", "alias", "kept", "champion", "2")).Done();
+        Assert.Contains("warning: Version 2 requires the new input 'code'", moved.Error);
         (await silo.Oml("predict", "kept", "--row", "weight=10.2", "code=B7")).Done();
     }
 

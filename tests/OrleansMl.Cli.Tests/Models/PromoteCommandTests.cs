@@ -42,7 +42,10 @@ public sealed class PromoteCommandTests
 
         var run = await CliRun.Of(gateway, ["model", "promote", .. arguments.Split(' ')]);
 
-        Assert.Equal(document, Assert.Single(gateway.Requests).Text);
+        Assert.Equal(
+            document,
+            Assert.Single(gateway.Requests, request => request.Method == "POST").Text
+        );
         Assert.Equal(code, run.Code);
         Assert.EndsWith("promoted to 'champion': the reason\n", run.Out, StringComparison.Ordinal);
     }

@@ -52,8 +52,17 @@ public sealed class KeyCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", "/api/v1/keys", new ApiKeyAnswer { Key = Key }, 201);
 
-        var run = await CliRun.Of(gateway, "key", "create", "shop", "--role", "predictor");
+        var run = await CliRun.Of(
+            gateway,
+            "key",
+            "create",
+            "shop",
+            "--role",
+            "predictor",
+            "--json"
+        );
 
+        Assert.Equal((4, ""), (run.Code, run.Out));
         Assert.Contains("oml key rotate 4f7k2m9x", run.Error, StringComparison.Ordinal);
     }
 

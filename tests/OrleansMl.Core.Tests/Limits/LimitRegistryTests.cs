@@ -161,6 +161,23 @@ public sealed class LimitRegistryTests
         Assert.InRange(again, 1, 3);
     }
 
+    [Fact]
+    public async Task An_idle_key_keeps_its_unused_burst()
+    {
+        using var world = new LimitWorld();
+        var silo = world.AddSilo();
+        var slow = new LimitPolicy { RequestsPerSecond = 0.01, RequestBurst = 20 };
+        for (var i = 0; i < 5; i++)
+            Assert.True(await CallAsync(silo, slow));
+
+        await world.PassAsync(TimeSpan.FromSeconds(30));
+
+        var admitted = 0;
+        while (await CallAsync(silo, slow))
+            admitted++;
+        Assert.Equal(15, admitted);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

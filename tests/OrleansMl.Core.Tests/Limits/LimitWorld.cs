@@ -73,7 +73,7 @@ internal sealed class LimitWorld : ILimitSource, IDisposable
         LimitLease lease;
         if (renewal.Release)
         {
-            shares.Release(renewal.Instance, now);
+            shares.Release(renewal.Instance, now, renewal.UnusedSeconds);
             lease = new LimitLease { Grant = grant };
         }
         else

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Tests.Serving;
 
@@ -10,17 +10,10 @@ public sealed class BooleanTextTests
     {
         foreach (var (no, yes) in BooleanText.Pairs)
         {
-            var known = new KnownValues([no, yes]);
+            var known = Vocabulary.Of([no, yes]);
             var classes = new LabelClasses([no, yes]);
 
-            Assert.Equal(
-                yes,
-                System.Text.Encoding.UTF8.GetString(known.GetBooleanText(true) ?? [])
-            );
-            Assert.Equal(
-                no,
-                System.Text.Encoding.UTF8.GetString(known.GetBooleanText(false) ?? [])
-            );
+            Assert.Equal((yes, no), (known.Find("true"), known.Find("false")));
             Assert.Equal((short)1, classes.FindPredicted("true"));
             Assert.Equal((short)0, classes.FindPredicted("false"));
         }

@@ -141,7 +141,7 @@ public sealed class DatasetScoringTests : IDisposable
         Rejected(
             Signature with
             {
-                Inputs = [Tensor("t", "FP32", -1)],
+                Inputs = [Tensor("t", "FP32", -1, 2)],
             },
             "column 't' (Text) cannot be converted"
         );

@@ -27,7 +27,7 @@ public sealed class JsonTextTests
     [Fact]
     public void Pythons_NaN_literal_is_a_missing_value_except_inside_a_string() =>
         Assert.Equal(
-            ",\"NaN \"\"N\"\"\"\n1,\"x\"\n",
+            ",\"NaN \"\"N\"\"\"\n1,\" x \"\n",
             Text("[{\"a\": NaN, \"b\": \"NaN \\\"N\\\"\"}, {\"a\": 1, \"b\": \" x \"},]")
         );
 

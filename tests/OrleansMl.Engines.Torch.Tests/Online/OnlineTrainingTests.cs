@@ -219,8 +219,12 @@ public sealed class OnlineTrainingTests : IDisposable
 
         TrainingBench.CheckExport(outcome);
         Assert.Contains(
-            "Trained on 19 of 20 events from t; the others have a missing or unknown value for 'odd', or a missing or invalid input.",
-            outcome.Notes
+            outcome.Notes,
+            note =>
+                note.StartsWith(
+                    "Trained on 19 of 20 events from t; the others have a missing or unknown value for 'odd', or a missing or invalid input",
+                    StringComparison.Ordinal
+                )
         );
     }
 

@@ -17,7 +17,7 @@ internal static class CanaryForms
     private static readonly FormField[] Settings =
     [
         new("alias", "Alias to take over") { Placeholder = Champion },
-        new("steps", "Steps, in percent of the traffic") { Placeholder = "1, 10, 50, 100" },
+        new("steps", "Steps, in percent of the traffic") { Placeholder = "1%, 10%, 50%, 100%" },
         new("hold", "Seconds per step", FormFieldKind.Number) { Placeholder = "600" },
         new("requests", "Requests per step", FormFieldKind.Number) { Placeholder = "200" },
         new("errors", "Highest error rate", FormFieldKind.Number) { Placeholder = "0.05" },
@@ -128,10 +128,7 @@ internal static class CanaryForms
                 $"Version {version} already has the alias '{alias}'. Choose another version."
             );
 
-        JsonNode?[] steps =
-        [
-            .. input.Numbers("steps").Select(percent => (JsonNode)(percent / 100)),
-        ];
+        JsonNode?[] steps = [.. ReadShares(input).Select(share => (JsonNode)share)];
         return PolicyJson.WithoutNulls(
             new()
             {
@@ -143,6 +140,18 @@ internal static class CanaryForms
                 ["maxErrorRate"] = input.Number("errors"),
             }
         );
+    }
+
+    private static double[] ReadShares(ActionInput input)
+    {
+        var percentages = input.Percentages("steps");
+
+        // The command and the API take fractions, and nobody wants a rollout whose last step is 1%.
+        return percentages is [.., <= 1] && !input["steps"].Contains('%', StringComparison.Ordinal)
+            ? throw new InvalidInputException(
+                $"Steps: expected percentages, got '{input["steps"]}'. For fractions of the traffic, write {string.Join(", ", percentages.Select(share => $"{share * 100:0.###}%"))}. For percentages this small, add the % sign."
+            )
+            : Array.ConvertAll(percentages, percent => percent / 100);
     }
 
     private static ActionPlan PlanEnd(HttpContext context, ActionInput input, string model)

@@ -2,9 +2,12 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.ActionForms;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Quantization;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
@@ -47,8 +50,9 @@ internal static class ModelTaskForms
                     Dataset,
                     Split,
                     Rules("Further conditions", "accuracy >= 0.9"),
+                    CallerConfirmation.Field,
                 ],
-                Plan = input => Task.FromResult(Plan(context, input, model, PromoteWork.Kind)),
+                Plan = input => PlanPromotionAsync(context, input, model),
             }
         );
 
@@ -65,9 +69,49 @@ internal static class ModelTaskForms
                     Split,
                     Rules("Make it the champion if", "accuracy >= champion.accuracy - 0.01"),
                 ],
-                Plan = input => Task.FromResult(Plan(context, input, model, QuantizeDocument.Kind)),
+                Plan = input => PlanQuantizationAsync(context, input, model),
             }
         );
+
+    private static async Task<ActionPlan> PlanPromotionAsync(
+        HttpContext context,
+        ActionInput input,
+        ModelSnapshot model
+    )
+    {
+        var plan = Plan(context, input, model, PromoteWork.Kind);
+        var warning = await context
+            .RequestServices.GetRequiredService<ModelReader>()
+            .FindCallerWarningAsync(
+                model,
+                input.Text("alias") ?? "champion",
+                ModelActionPages.ReadVersion(input, model).Version,
+                context.RequestAborted
+            );
+
+        CallerConfirmation.Require(warning, input.Flag(CallerConfirmation.Field.Name));
+        return plan with { Warnings = warning is null ? [] : [warning] };
+    }
+
+    private static async Task<ActionPlan> PlanQuantizationAsync(
+        HttpContext context,
+        ActionInput input,
+        ModelSnapshot model
+    )
+    {
+        var version = await context
+            .RequestServices.GetRequiredService<ModelReader>()
+            .FindVersionAsync(
+                Caller.Of(context),
+                model.Name,
+                ModelActionPages.ReadVersion(input, model).Version,
+                context.RequestAborted
+            );
+
+        return QuantizationObstacles.Find(version) is { } obstacle
+            ? throw new InvalidInputException(obstacle)
+            : Plan(context, input, model, QuantizeDocument.Kind);
+    }
 
     private static FormField Rules(string label, string example) =>
         new("when", label, FormFieldKind.Lines)
@@ -85,7 +129,11 @@ internal static class ModelTaskForms
         var version = $"{ModelActionPages.ReadVersion(input, model)}";
         var command = new ShellCommand($"oml model {kind}").Add(version);
         var keys = new Dictionary<string, object>(StringComparer.Ordinal) { ["model"] = version };
-        foreach (var field in input.Form.Fields.Where(each => each.Name != "version"))
+        foreach (
+            var field in input.Form.Fields.Where(each =>
+                each.Name != "version" && each != CallerConfirmation.Field
+            )
+        )
         {
             if (input.Text(field.Name) is not { } text)
                 continue;

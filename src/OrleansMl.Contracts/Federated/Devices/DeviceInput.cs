@@ -39,6 +39,15 @@ public sealed record DeviceInput
     /// <summary>For tensors: whether the value is a date, which the graph takes as INT64 microseconds since 1970-01-01 UTC.</summary>
     public bool Date { get; init; }
 
+    /// <summary>For tensors: true if the column holds booleans, so that words such as <c>yes</c> are accepted whatever the datatype.</summary>
+    public bool? Boolean { get; init; }
+
+    /// <summary>For strings: the known categories, to whose spelling a value is converted; null if they are not listed.</summary>
+    public IReadOnlyList<string>? Values { get; init; }
+
+    /// <summary>For strings: true to normalize a value that matches none of <see cref="Values"/>.</summary>
+    public bool? Normalized { get; init; }
+
     /// <summary>For tensors: the value that pads each dimension to the batch's longest example in training and evaluation, or null. Requires format 3.</summary>
     public double? PadValue { get; init; }
 

@@ -15,8 +15,11 @@ public sealed record DeviceManifest
     /// <summary>The format that adds <see cref="BatchLoss"/> and <see cref="DeviceInput.LossOnly"/>.</summary>
     public const int OwnLossFormat = 3;
 
-    /// <summary>The format that adds <see cref="DeviceInput.Encoding"/>; the newest that this release reads.</summary>
+    /// <summary>The format that adds <see cref="DeviceInput.Encoding"/>.</summary>
     public const int EncodingFormat = 4;
+
+    /// <summary>The format that adds <see cref="TokenEncoding.JoinsCompounds"/>; the newest that this release reads.</summary>
+    public const int CompoundsFormat = 5;
 
     /// <summary>The name of the output that holds the batch's mean loss.</summary>
     public const string Loss = "loss";
@@ -79,6 +82,7 @@ public sealed record DeviceManifest
             .Select(input =>
                 input switch
                 {
+                    { Encoding.JoinsCompounds: true } => CompoundsFormat,
                     { Encoding: not null } => EncodingFormat,
                     { LossOnly: true } => OwnLossFormat,
                     { Prompt: not null } or { Strip: true } => PromptFormat,

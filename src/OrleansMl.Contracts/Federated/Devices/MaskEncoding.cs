@@ -17,4 +17,7 @@ public sealed record MaskEncoding
 
     /// <summary>The mask value that becomes <see cref="IgnoredClass"/>, or null. Any other value is an error.</summary>
     public int? IgnoreIndex { get; init; }
+
+    /// <summary>True if there are two classes, and every value that is neither the first class's nor ignored belongs to the second.</summary>
+    public bool? MergesInstances { get; init; }
 }

@@ -5,8 +5,10 @@ public sealed record TokenEncoding
 {
     /// <summary>
     /// The <see cref="Type"/> for next-token prediction, whose columns are a text, or a prompt and a completion. The tokens are the tokenizer's
-    /// leading special tokens, each column tokenized on its own, and <see cref="EndId"/>, truncated at the end. A token's label is its own
-    /// ID, except for the leading special tokens and the prompt.
+    /// leading special tokens, the prompt tokenized on its own, the completion and <see cref="EndId"/>, truncated at the end. A text that
+    /// has the leading tokens or the end token does not get them again. The completion's tokens are those that follow the prompt's when both
+    /// are tokenized together; failing that, those after a line break; failing that, or if both sides of the boundary are characters that
+    /// continue a word, its own. A token's label is its own ID, except for the leading special tokens and the prompt.
     /// </summary>
     public const string CausalLmType = "causal_lm";
 
@@ -52,4 +54,10 @@ public sealed record TokenEncoding
 
     /// <summary>For <see cref="TokenClassificationType"/>: the tags in the order of the model's scores, such as <c>O</c> and <c>B-person</c>.</summary>
     public IReadOnlyList<string>? Tags { get; init; }
+
+    /// <summary>
+    /// For <see cref="TokenClassificationType"/>: true if a word also continues through ASCII punctuation other than the apostrophe between
+    /// two of its parts, and begins with a preceding @, # or $, as the words of CoNLL files do. Requires format 5.
+    /// </summary>
+    public bool? JoinsCompounds { get; init; }
 }

@@ -39,4 +39,8 @@ public sealed record LimitRenewal
     /// <summary>The silo's usage report, or null if the silo defers the report to a later renewal.</summary>
     [Id(7)]
     public UsageReport? Report { get; init; }
+
+    /// <summary>With <see cref="Release"/>: the unused burst, as the seconds in which the rate refills it.</summary>
+    [Id(8)]
+    public double UnusedSeconds { get; init; }
 }

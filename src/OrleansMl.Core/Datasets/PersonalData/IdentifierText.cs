@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using OrleansMl.Core.Datasets.Normalization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Datasets.PersonalData;
 
@@ -30,7 +31,7 @@ public static partial class IdentifierText
             return value;
 
         var letters = PlainText.Of(value).ToCharArray();
-        PlainText.Narrow(letters);
+        ValueText.NarrowNumber(letters);
         return new(letters);
     }
 

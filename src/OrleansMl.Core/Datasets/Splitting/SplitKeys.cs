@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Datasets.Splitting;
 
@@ -77,7 +78,7 @@ public sealed class SplitKeys
     {
         ArgumentNullException.ThrowIfNull(column);
         if (column.Texts is { } texts)
-            return texts[row] is { } text ? HashOf(text) : null;
+            return texts[row] is { } text ? HashOf(ValueText.Normalize(text)) : null;
         if (column.Numbers is { } numbers)
             return double.IsNaN(numbers[row]) ? null : HashOf(numbers[row]);
         if (column.Missing?[row] == true)

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Features.Corrections;
 
@@ -40,6 +41,7 @@ internal sealed class EventIdHasher(CorrectionRule rule)
     {
         if (column.Texts?[row] is { } text)
         {
+            text = ValueText.ToKey(text);
             Append(text.Length);
             _hash.Append(MemoryMarshal.AsBytes(text.AsSpan()));
         }

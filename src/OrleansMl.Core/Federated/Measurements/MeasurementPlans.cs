@@ -2,9 +2,9 @@ using System.Numerics;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Updates.Measurements;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Federated.Measurements;
 
@@ -119,7 +119,7 @@ public static class MeasurementPlans
         };
 
     /// <summary>Returns a category as devices spell it.</summary>
-    internal static string Normalize(string value) => Accents.Join(value.Trim());
+    internal static string Normalize(string value) => ValueText.Normalize(value);
 
     private static DeviceScoring ScoreNumber(
         FederatedEvaluationSpec evaluation,

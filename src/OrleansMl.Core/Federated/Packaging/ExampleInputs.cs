@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
@@ -56,7 +57,7 @@ public sealed class ExampleInputs
 
     private ExampleColumn BindFeature(InputPlan feature)
     {
-        var served = PlanSignature.Input(feature);
+        var served = PlanSignature.Served(feature);
         if (_preprocessing.TryGetValue(feature.Name, out var preprocessing))
             return BindPreprocessed(feature, preprocessing, served.AllowsMissing);
 
@@ -64,7 +65,14 @@ public sealed class ExampleInputs
             ? DeclarePixels(feature, image)
             : Declare(feature, served.Datatype, [.. served.Shape.Skip(1)], served.AllowsMissing);
         _writer.Node("Identity", [column.Input.Tensor!], output: feature.Name);
-        return column;
+        return column with
+        {
+            Input = column.Input with
+            {
+                Values = served is { Datatype: "BYTES", Values.Count: > 0 } ? served.Values : null,
+                Normalized = served.Normalized ? true : null,
+            },
+        };
     }
 
     private List<ExampleColumn> BindGraphInput(GraphInput input, List<InputPlan> features)
@@ -256,6 +264,9 @@ public sealed class ExampleInputs
                 Shape = shape,
                 Optional = isOptional,
                 Date = feature.Transform is DateTransform,
+                Boolean = datatype is "BOOL" or "BYTES"
+                    ? null
+                    : feature.Source?.Kind is ColumnKind.Boolean,
             }
         );
     }

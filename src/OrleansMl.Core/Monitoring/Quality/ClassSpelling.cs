@@ -1,4 +1,5 @@
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -17,7 +18,10 @@ internal static class ClassSpelling
                 (bool.TryParse(predicted, out _) || bool.TryParse(label, out _))
                 && BooleanText.Read(predicted) is not null
                 && BooleanText.Read(predicted) == BooleanText.Read(label);
-            return isSame || WithoutZeroFraction(label) == predicted || IsSameWord(predicted, label)
+            return
+                isSame
+                || ValueText.ToKey(label) == ValueText.ToKey(predicted)
+                || IsSameWord(predicted, label)
                 ? predicted
                 : label;
         }
@@ -34,20 +38,10 @@ internal static class ClassSpelling
     /// <param name="isComplete">Whether the model has no other classes.</param>
     public static string? Find(IReadOnlyList<string> classes, string label, bool isComplete = true)
     {
-        if (classes.Contains(label))
-            return label;
-        if (
-            classes is [var first, var second]
-            && BooleanText.Read(label) is { } value
-            && BooleanText.Read(first) is { } isFirstTrue
-            && BooleanText.Read(second) == !isFirstTrue
-        )
-            return value == isFirstTrue ? first : second;
+        if (Vocabulary.Of(classes).Find(label) is { } known)
+            return known;
 
-        var integer = WithoutZeroFraction(label);
-        if (classes.Contains(integer))
-            return integer;
-
+        label = ValueText.Normalize(label);
         var matches = classes
             .Where(name => name.Equals(label, StringComparison.OrdinalIgnoreCase))
             .ToList();
@@ -57,8 +51,4 @@ internal static class ClassSpelling
     // Where some classes are unknown, 'a' and 'A' may be two of them.
     private static bool IsSameWord(string name, string label) =>
         label.Length > 1 && name.Equals(label, StringComparison.OrdinalIgnoreCase);
-
-    // pandas turns 1 into 1.0 in a column with missing values.
-    private static string WithoutZeroFraction(string label) =>
-        label.EndsWith(".0", StringComparison.Ordinal) ? label[..^2] : label;
 }

@@ -9,6 +9,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Reports.Rows;
 
@@ -240,7 +241,9 @@ internal sealed class OutputReader
         if (_indices.TryGetValue(label, out var index))
             return index;
 
-        index = _classes.IndexOf(_signature.LabelOf(label));
+        index = Vocabulary
+            .Of([.. _classes.Take(ModelClassCount)])
+            .IndexOf(_signature.LabelOf(label));
         if (index < 0 && ModelClassCount == 2 && ReadFlag(label) is { } flag)
             index = _classes.FindIndex(0, 2, name => ReadFlag(name) == flag);
         if (index < 0 && ReadNumber(label) is { } number)

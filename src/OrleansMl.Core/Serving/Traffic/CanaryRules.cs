@@ -40,6 +40,11 @@ public static class CanaryRules
         ArgumentNullException.ThrowIfNull(evidence);
         if (status.Phase is not (CanaryPhase.Running or CanaryPhase.Watching))
             return new(CanaryMove.Hold, "");
+        if (status.Phase is CanaryPhase.Running && evidence.Aliased == status.Candidate)
+            return new(
+                CanaryMove.Settle,
+                $"it was given the alias '{policy.Alias}' before the rollout ended"
+            );
         if (!ControlsRouting(status, evidence.Aliased))
             return new(
                 CanaryMove.GiveWay,

@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -120,7 +121,11 @@ internal static class HeadPlanner
             ClassWeights = ClassWeights(
                 output.Loss,
                 classes,
-                [.. classes.Select(c => column.TrainCounts.GetValueOrDefault(c))],
+                [
+                    .. classes.Select(c =>
+                        column.TrainCounts.GetValueOrDefault(column.FormatValue(c))
+                    ),
+                ],
                 column
             ),
         };
@@ -137,6 +142,7 @@ internal static class HeadPlanner
         var labels = column
             .Splits.SelectMany(s => s.Values)
             .Select(v => column.FormatValue(v.Value))
+            .Where(label => !known || Vocabulary.Of(then!.Classes).IndexOf(label) < 0)
             .Concat(known ? then!.Classes : [])
             .Distinct();
         return

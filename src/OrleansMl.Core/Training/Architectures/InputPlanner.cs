@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -167,7 +168,9 @@ internal static class InputPlanner
     {
         var vocabulary = (CategoryPreprocessing)input.Preprocessing;
         var values = column
-            .TrainCounts.Where(v => v.Value >= vocabulary.MinCount && v.Key.Length > 0)
+            .TrainCounts.Where(v =>
+                v.Value >= vocabulary.MinCount && !string.IsNullOrWhiteSpace(v.Key)
+            )
             .OrderByDescending(v => v.Value)
             .ThenBy(v => v.Key, StringComparer.Ordinal)
             .Take(vocabulary.MaxValues)
@@ -175,13 +178,17 @@ internal static class InputPlanner
             .ToList();
         var complete =
             !column.Train.ValuesTruncated
-            && values.Count == column.TrainCounts.Keys.Count(v => v.Length > 0);
+            && values.Count == column.TrainCounts.Keys.Count(v => !string.IsNullOrWhiteSpace(v));
         if (values.Count == 0)
             return column.Reading.Reject<CategoryTransform>(
                 column.Path + ".preprocessing",
                 "min_count",
                 $"no value of '{column.Name}' occurs in at least {vocabulary.MinCount:N0} training rows, so every value would be treated as unknown."
             );
+        // Without a listed vocabulary, serving can only normalize a value.
+        if (!complete || !PlanSignature.CanList(values))
+            values = values.ConvertAll(ValueText.Normalize);
+
         // Missingness can be informative. Networks still map it to the unknown index, because their weight shapes must stay compatible for
         // resuming and federation.
         if (knowsMissing && column.Train.Missing > 0)

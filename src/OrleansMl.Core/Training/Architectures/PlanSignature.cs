@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -40,17 +41,7 @@ public static class PlanSignature
                 ?? plan.Inputs.Any(input => input.FindEncoder() is { IsRowByRow: true }),
             Inputs =
             [
-                .. plan.Graph?.Inputs.Select(input => input.Tensor)
-                    ?? plan.Inputs.Select(input =>
-                        Input(input) with
-                        {
-                            Column = input.Column == input.Name ? null : input.Column,
-                            Kind = input.Source?.Kind,
-                            Values = Values(input.Transform),
-                            Feature = input.Source?.Feature,
-                            ImputedValue = input.ImputedValue,
-                        }
-                    ),
+                .. plan.Graph?.Inputs.Select(input => input.Tensor) ?? plan.Inputs.Select(Served),
             ],
             Outputs =
             [
@@ -87,6 +78,29 @@ public static class PlanSignature
         };
     }
 
+    /// <summary>Returns a network's input with all that determines how raw values are read.</summary>
+    public static TensorSignature Served(InputPlan input) =>
+        Input(input) with
+        {
+            Column = input.Column == input.Name ? null : input.Column,
+            Kind = input.Source?.Kind,
+            Values = Values(input.Transform),
+            Feature = input.Source?.Feature,
+            ImputedValue = input.ImputedValue,
+            Normalized = input.Transform switch
+            {
+                // A vocabulary that an earlier release began may have other spellings.
+                CategoryTransform { FromInteger: false } category => category.Values.All(value =>
+                    value == ValueText.Normalize(value)
+                ),
+                var other => other is TextTransform or TagsTransform,
+            },
+        };
+
+    /// <summary>Returns whether a signature has room for a complete vocabulary.</summary>
+    internal static bool CanList(IReadOnlyList<string> values) =>
+        values.Count <= MaxListedValues && values.Sum(value => value.Length) <= MaxListedCharacters;
+
     /// <summary>Returns the outputs of the exported graph. They are those of the signature, unless a step after the graph converts one.</summary>
     public static IReadOnlyList<TensorSignature> GraphOutputsOf(ModelPlan plan)
     {
@@ -113,11 +127,7 @@ public static class PlanSignature
         if (transform is not CategoryTransform { Complete: true } category)
             return [];
         List<string> values = [.. category.Values.Where(value => value.Length > 0)];
-        return
-            values.Count <= MaxListedValues
-            && values.Sum(value => value.Length) <= MaxListedCharacters
-            ? values
-            : [];
+        return CanList(values) ? values : [];
     }
 
     /// <summary>Returns an input's name, datatype and shape.</summary>

@@ -66,7 +66,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             return reading.Reject<PlannedColumn>(
                 path,
                 "type",
-                $"type {Word(type)} requires a column of {string.Join(" or ", Kinds(type).Select(Describe))}, but '{column}' contains {Describe(found.Kind)}; {Advice(found.Kind)}."
+                $"type {Word(type)} requires a column of {string.Join(" or ", Kinds(type).Select(Describe))}, but '{column}' contains {Describe(found.Kind)}; {(type is FeatureType.Text && found.Shape.Count == 0 ? $"if its values are meant as text, import the dataset again with --column {column}=text; otherwise " : "")}{Advice(found.Kind)}."
             );
         if (train.Count == 0)
             return reading.Reject<PlannedColumn>(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -32,14 +33,17 @@ public static class TagTexts
     public static IEnumerable<string> Read(string text, char separator)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return text.Split(separator)
+        return ValueText
+            .Normalize(text)
+            .Split(separator)
             .Select(tag => tag.Trim(TrimCharacters))
             .Where(tag => tag != "");
     }
 
     public static bool Has(string text, char separator, string tag)
     {
-        var rest = text.AsSpan();
+        tag = ValueText.Normalize(tag);
+        var rest = ValueText.Normalize(text).AsSpan();
         while (true)
         {
             var end = rest.IndexOf(separator);

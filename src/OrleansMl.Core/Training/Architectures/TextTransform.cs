@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Serialization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -110,7 +111,7 @@ public sealed record TextTransform(int Width, bool AllowsMissing = false) : Inpu
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal void AddTerms(string? text, List<long> words, List<long> characters)
     {
-        var bytes = Encoding.UTF8.GetBytes(text ?? "");
+        var bytes = Encoding.UTF8.GetBytes(ValueText.Normalize(text ?? ""));
         foreach (ref var code in bytes.AsSpan())
         {
             if (char.IsAsciiLetterUpper((char)code))

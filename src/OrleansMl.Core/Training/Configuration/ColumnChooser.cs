@@ -258,6 +258,22 @@ public static class ColumnChooser
     private static bool IsIdentifier(string name, ColumnStatistics train) =>
         train.Values is [{ Count: 1 }, ..] && Words(name).Any(NamesOfIds.Contains);
 
+    /// <summary>Returns whether a column of integers has a name such as <c>customer_id</c> or <c>zip</c>, although its values repeat.</summary>
+    internal static bool LooksLikeKey(DatasetManifest dataset, string column) =>
+        dataset.Schema.Any(each => each.Name == column && each.Kind is ColumnKind.Integer)
+        && (
+            column == dataset.Splits.Group
+            || Words(column).LastOrDefault()
+                is "id"
+                    or "key"
+                    or "nr"
+                    or "code"
+                    or "zip"
+                    or "zipcode"
+                    or "postcode"
+                    or "sku"
+        );
+
     /// <summary>Splits names such as <c>customerID</c> and <c>Customer_Id</c> into customer, id.</summary>
     internal static IEnumerable<string> Words(string name)
     {

@@ -31,9 +31,12 @@ public static class TrainingCheck
                 : new() { ["train (declared)"] = dataset.Rows },
             Inputs =
             [
-                .. plan.Model.Inputs.Select(input =>
-                    Feature(input.Name, input.Column, types[input.Name], input.Width)
-                ),
+                // A task adds its target, such as a mask, to the plan's inputs.
+                .. plan
+                    .Model.Inputs.Where(input => types.ContainsKey(input.Name))
+                    .Select(input =>
+                        Feature(input.Name, input.Column, types[input.Name], input.Width)
+                    ),
             ],
             Outputs =
             [

@@ -302,7 +302,7 @@ internal static class GraphPlanner
         var adapters = graph.Adapters is [var first, ..]
             ? $", with adapters of rank {first.Rank} on {Plurals.Count(graph.Adapters.Count, "matrix", "matrices")}"
             : "";
-        yield return $"Fine-tuning the ONNX graph of {start.Version}, which has {total:N0} parameters: {ParameterCount.Of(model):N0} are trained{adapters}.";
+        yield return $"Fine-tuning the ONNX graph of {start.Version}, which has {total:N0} parameters: {ParameterCount.Of(model):N0} are trained{adapters}{(model.Heads.Any(head => head.Layers.Count > 0) ? ", counting the new layer" : "")}.";
 
         if (model.Inputs.Any(input => input.Transform is ImageTransform { Resize: null }))
             yield return "The graph gets pixel values from 0 to 255, in training and when it is served.";

@@ -5,6 +5,7 @@ using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Core.Training.FineTuning;
 
@@ -59,7 +60,11 @@ internal static class PreprocessedInputs
         var length =
             ids.Shape[1] > 0 ? (int)Math.Min(ids.Shape[1], text.MaxTokens) : text.MaxTokens;
         return Connect(
-            new TokenTransform(length) { Tokenizer = tokenizer },
+            new TokenTransform(length)
+            {
+                Tokenizer = tokenizer,
+                Chat = LanguageModelInfo.Find(source.Model)?.Chat,
+            },
             [length],
             new(ids, Declare(text.Mask), Declare(text.TypeIds), tokenizer.PadId)
         );

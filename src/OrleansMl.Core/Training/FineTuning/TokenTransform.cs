@@ -20,6 +20,10 @@ public sealed record TokenTransform(int MaxTokens) : InputTransform
     [JsonIgnore]
     public TextTokenizer? Tokenizer { get; init; }
 
+    /// <summary>The model's template for conversations. Stored plans omit it too.</summary>
+    [JsonIgnore]
+    public IChatTemplate? Chat { get; init; }
+
     /// <summary>How a task encodes its columns; null for a plain text. A row then has <see cref="EncodedBlocks"/> blocks of the maximum length.</summary>
     public TokenEncoding? Encoding { get; init; }
 
@@ -48,7 +52,11 @@ public sealed record TokenTransform(int MaxTokens) : InputTransform
     public void Write(string? text, Span<float> destination)
     {
         destination[..MaxTokens].Fill(NoToken);
-        foreach (var (position, id) in Tokenizer!.Encode(text ?? "", MaxTokens).Index())
+        var ids =
+            Encoding?.Type is TokenEncoding.CausalLmType
+                ? Prompts.Encode(Tokenizer!, Chat, text ?? "", MaxTokens)
+                : Tokenizer!.Encode(text ?? "", MaxTokens);
+        foreach (var (position, id) in ids.Index())
             destination[position] = id;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -105,7 +106,7 @@ public static class BaselineNotes
         )
             yield break;
 
-        yield return $"After {Count(steps)} steps, the model is no better than before training on the {Count(judge.Examples)} {judge.Split} rows ({metric} {score:0.####}, before training {baseline:0.####}). If the training loss was still decreasing, increase the epochs; otherwise, change the learning rate or add rows.";
+        yield return $"After {Plurals.Count(steps, "step")}, the model is no better than before training on the {Count(judge.Examples)} {judge.Split} rows ({metric} {score:0.####}, before training {baseline:0.####}). If the training loss was still decreasing, increase the epochs; otherwise, change the learning rate or add rows.";
     }
 
     private static IEnumerable<string> ClassNotes(HeadPlan head, Evaluation judge, int heads)

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Updates.Images;
@@ -26,6 +27,9 @@ internal sealed record MaskClasses(
 
     /// <summary>Whether the values were taken from the masks, but do not look like class indices.</summary>
     private bool IsDoubtful { get; init; }
+
+    /// <inheritdoc cref="MaskEncoding.MergesInstances"/>
+    public bool MergesInstances { get; init; }
 
     /// <summary>Combines the configuration, the data and the model.</summary>
     /// <param name="output">The output feature.</param>

@@ -107,8 +107,44 @@ internal static class SegmentationPlanner
     {
         var found = column.MaskValues ?? [];
         var isFineTuned = request.Start.Plan.Graph?.Objective is SemanticSegmentation;
-        var classes = MaskClasses.Choose(request.Output, found, own, layer.Channels, isFineTuned);
-        if (classes.FindProblem(request.Output) is var (key, message))
+        var merges =
+            request.Output.MergeInstances ?? column.Annotations is ColumnAnnotations.BlackAndWhite;
+        var output =
+            merges || isFineTuned
+                ? request.Output
+                : WithReducedLabels(request, found, layer.Channels);
+        int[] merged =
+            found.Contains(byte.MaxValue) && output.IgnoreIndex != byte.MaxValue
+                ? [0, byte.MaxValue]
+                : [0, 1];
+        var classes = MaskClasses.Choose(
+            output,
+            merges ? merged : found,
+            own,
+            layer.Channels,
+            isFineTuned
+        ) with
+        {
+            MergesInstances = merges,
+        };
+        if (merges)
+            request.Notes.Add(
+                $"Every value of '{column.Name}' other than {classes.Values[0]} is the foreground (merge_instances)."
+            );
+        else if (
+            request.Output.MergeInstances is null
+            && column.Annotations is ColumnAnnotations.Instances
+        )
+            request.Notes.Add(
+                $"Warning: the values of '{column.Name}' appear to number each image's objects, but each is trained as a class. For one foreground class, set merge_instances: true; otherwise set it to false."
+            );
+
+        if (merges && classes.Values.Count != 2)
+            request.Reject(
+                "merge_instances",
+                $"merged instances give two classes, but {classes.Values.Count} are listed."
+            );
+        else if (classes.FindProblem(output) is var (key, message))
             request.Reject(key, message);
         else if (SegmentationMask.FindUnknown(found, EncodingOf(request, classes)) is { } problem)
             request.Reject("column", $"a mask in '{column.Name}' {problem}");
@@ -118,12 +154,44 @@ internal static class SegmentationPlanner
         return null;
     }
 
+    /// <summary>With <c>do_reduce_labels</c>, 0 is unlabeled and 1 is the first class. That holds only for masks with the model's own classes.</summary>
+    private static OutputFeatureConfig WithReducedLabels(
+        ObjectiveRequest request,
+        IReadOnlyList<int> found,
+        int classes
+    )
+    {
+        var output = request.Output;
+        if (
+            request.Graph.Source.Model.FindMetadata(MaskOutput.ReducedLabelsKey) is null
+            || output is not { MaskValues: [], IgnoreIndex: null }
+        )
+            return output;
+
+        var largest = found.LastOrDefault(value => value < byte.MaxValue);
+        var isReduced =
+            output.Classes.Count == 0 && largest <= classes && largest > Math.Max(1, classes / 2);
+        request.Notes.Add(
+            isReduced
+                ? "The model's processor has do_reduce_labels, so 0 is unlabeled and 1 is the first class. If the masks hold class indices instead, set mask_values."
+                : "The model's processor has do_reduce_labels, but the masks do not appear to have its classes, so 0 is a class. If 0 is unlabeled, set ignore_index: 0."
+        );
+        return isReduced
+            ? output with
+            {
+                MaskValues = [.. Enumerable.Range(1, classes)],
+                IgnoreIndex = 0,
+            }
+            : output;
+    }
+
     private static MaskEncoding EncodingOf(ObjectiveRequest request, MaskClasses classes) =>
         new()
         {
             Image = request.Features[0].Column,
             Values = classes.Values,
             IgnoreIndex = classes.IgnoreIndex,
+            MergesInstances = classes.MergesInstances ? true : null,
         };
 
     /// <summary>Adds the mask as the second input, and gives it and the image the same geometry.</summary>

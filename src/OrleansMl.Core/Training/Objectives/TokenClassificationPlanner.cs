@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets.Arrays;
@@ -49,7 +50,13 @@ internal static class TokenClassificationPlanner
             input,
             SpanOutput.Logits,
             keepsLayer ? own!.Tags : TagScheme.Bio(types)
-        );
+        )
+        {
+            JoinsCompounds = request.Columns.HasRows
+                ? request.Columns.Peek(request.Output.Column)!.Column.Annotations
+                    is ColumnAnnotations.TaggedWords
+                : own is { JoinsCompounds: true },
+        };
         var objective = keepsLayer
             ? new(own!.Tensor, spans, tokens.MaxTokens)
             : WithNewLayer(request, own, spans, tokens.MaxTokens);
@@ -64,11 +71,12 @@ internal static class TokenClassificationPlanner
             {
                 Type = TokenEncoding.TokenClassificationType,
                 Columns = [text.Column, request.Output.Column],
-                Tags = spans.Tags,
+                Tags = new TagScheme(spans.Tags).StandardTags,
+                JoinsCompounds = spans.JoinsCompounds ? true : null,
             }
         );
         request.Notes.Add(
-            $"{(keepsLayer ? "The model's own layer" : $"A new layer on '{objective.Tensor}'")} tags the words of '{text.Column}' as {GraphText.Names(types)}. A span that cuts a word is widened to all of it. Training and its metrics read the first {tokens.MaxTokens:N0} tokens of a text; predictions read all."
+            $"{(keepsLayer ? "The model's own layer" : $"A new layer on '{objective.Tensor}'")} tags the words of '{text.Column}' as {GraphText.Names(types)}.{(spans.JoinsCompounds ? " As in the imported file, @name, #tag, URLs and hyphenated words are single words." : "")} Training and its metrics read the first {tokens.MaxTokens:N0} tokens of a text; predictions read all."
         );
 
         var logits = new TensorSignature

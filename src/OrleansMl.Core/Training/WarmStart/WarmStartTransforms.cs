@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -31,7 +32,7 @@ internal static class WarmStartTransforms
             },
             (CategoryTransform a, CategoryTransform b) when a.FromInteger == b.FromInteger => a with
             {
-                Values = [.. b.Values, .. a.Values.Except(b.Values)],
+                Values = Extend(b.Values, a),
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
             },
             (VectorTransform a, VectorTransform b)
@@ -84,12 +85,24 @@ internal static class WarmStartTransforms
             _ => [0],
         };
 
+    /// <summary>Appends the new categories. Only a listed vocabulary can match a value to another spelling than its normalized one.</summary>
+    private static List<string> Extend(IReadOnlyList<string> known, CategoryTransform now)
+    {
+        List<string> values =
+        [
+            .. known,
+            .. now.Values.ExceptBy(known.Select(ValueText.Normalize), ValueText.Normalize),
+        ];
+        if (now.Complete && PlanSignature.CanList(values))
+            return values;
+
+        var normalized = values.ConvertAll(ValueText.Normalize);
+        return normalized.Distinct().Count() == values.Count ? normalized : values;
+    }
+
     /// <summary>Maps categories to their base indices. A new category starts from the weights for unknown values.</summary>
     private static int[] Values(CategoryTransform now, CategoryTransform then)
     {
-        var places = then
-            .Values.Select((value, i) => (value, i))
-            .ToDictionary(pair => pair.value, pair => pair.i + 1);
-        return [0, .. now.Values.Select(value => places.GetValueOrDefault(value))];
+        return [0, .. now.Values.Select(value => Vocabulary.Of(then.Values).IndexOf(value) + 1)];
     }
 }

@@ -1,77 +1,64 @@
-using System.Text;
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Tasks;
 
 namespace OrleansMl.Data.Datasets.Conll;
 
 /// <summary>Splits a CoNLL file into sentences at its blank lines. Not thread-safe.</summary>
-/// <param name="text">The reader, which this instance disposes.</param>
-/// <param name="name">The file's name, for messages.</param>
-/// <param name="longest">The most characters of a sentence's lines.</param>
-internal sealed class ConllSentences(TextReader text, string name, int longest) : IDisposable
+/// <param name="lines">The lines, which this instance disposes.</param>
+/// <param name="knownTags">The tags of the file's first words.</param>
+internal sealed class ConllSentences(
+    ConllLines lines,
+    ConllLayout layout,
+    IReadOnlySet<string> knownTags
+) : IDisposable
 {
-    private readonly char[] _buffer = new char[1 << 14];
-    private readonly StringBuilder _line = new();
-    private int _start;
-    private int _end;
-    private long _lines;
-
     /// <summary>The line, from 1, on which the current sentence begins.</summary>
     public long Line { get; private set; }
 
+    /// <summary>The number of comments so far.</summary>
+    public long Comments { get; private set; }
+
+    /// <summary>The number of lines so far whose word is blank.</summary>
+    public long BlankWords { get; private set; }
+
     /// <summary>Returns the next sentence, which is empty at the end.</summary>
     /// <exception cref="InvalidInputException">A line lacks its tag, or the sentence is too long.</exception>
-    public List<ConllLine> Read()
+    public List<(string Word, string Tag)> Read()
     {
-        List<ConllLine> words = [];
-        for (var left = longest; ReadLine(left) is { } line; )
+        List<(string Word, string Tag)> words = [];
+        while (lines.Read() is { } line && (line.Length > 0 || words.Count == 0))
         {
-            var fields = ConllLine.Split(line);
-            if (fields.Length == 0 && words.Count > 0)
-                break;
-
-            // A word may be '#' or a hashtag, so a comment is recognized by its form.
-            if (
-                fields.Length == 0
-                || (
-                    words.Count == 0
-                    && fields is ["#", _, "=", ..] or ["#", "newdoc" or "newpar" or "id", ..]
-                )
-            )
+            if (line.Length == 0 || layout.IsPlaceholder(line))
                 continue;
-            if (fields.Length == 1)
-                throw new InvalidInputException(
-                    $"{name}, line {_lines}: expected a word and its tag, separated by a space or tab, got one field."
-                );
 
-            if (words.Count == 0)
-                Line = _lines;
-            words.Add(new(fields[0], fields[^1]));
-            left -= line.Length;
+            var word = layout.Read(line);
+            if (line[0] == '#' && IsComment(word, isFirst: words.Count == 0))
+                Comments++;
+            else if (
+                word is { Word: var text } && string.IsNullOrWhiteSpace(text)
+                || (word is null && char.IsWhiteSpace(line[0]) && knownTags.Contains(line.Trim()))
+            )
+                BlankWords++;
+            else if (word is not { Tag.Length: > 0 })
+                throw new InvalidInputException(
+                    $"{lines.Place}: expected a word and its tag among {layout.Fields} fields, separated by spaces or tabs, got '{line[..Math.Min(line.Length, 40)]}'."
+                );
+            else
+            {
+                Line = words.Count == 0 ? lines.Line : Line;
+                words.Add(word.Value);
+            }
         }
 
         return words;
     }
 
-    public void Dispose() => text.Dispose();
+    public void Dispose() => lines.Dispose();
 
-    private string? ReadLine(int limit)
-    {
-        _line.Clear();
-        _lines++;
-        while (true)
-        {
-            if (_start == _end)
-                (_start, _end) = (0, text.Read(_buffer.AsSpan()));
-            if (_end == 0)
-                return _line.Length == 0 ? null : _line.ToString();
-
-            var letter = _buffer[_start++];
-            if (letter == '\n')
-                return _line.ToString();
-            if (_line.Append(letter).Length > limit)
-                throw new InvalidInputException(
-                    $"{name}, line {_lines}: a sentence exceeds the limit of {longest} characters (Data:{nameof(DataOptions.MaxRecordLength)}). Separate sentences with blank lines."
-                );
-        }
-    }
+    // A word may be '#' or a hashtag, so a comment is a line that does not fit the others.
+    private bool IsComment((string Word, string Tag)? word, bool isFirst) =>
+        word is not var (text, tag)
+        || layout.Word > 0
+        || text.Contains(' ')
+        || (isFirst && !knownTags.Contains(tag) && !TagScheme.LooksLikeTag(tag));
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Data.Datasets.Images;
 
@@ -15,7 +16,7 @@ internal sealed class MaskFolderSource : IRowSource
     private readonly DatasetImportRequest _request;
     private readonly ImageCollector _collector;
     private readonly int _batchRows;
-    private readonly List<(FolderImage Image, FolderImage Mask)> _pairs = [];
+    private readonly List<(FolderImage Image, List<FolderImage> Masks)> _pairs = [];
     private readonly List<string> _notes = ["paired images and masks by file name"];
 
     public MaskFolderSource(
@@ -49,6 +50,11 @@ internal sealed class MaskFolderSource : IRowSource
             throw new InvalidInputException(
                 $"{request.Files[0].Name}: with predefined splits, the images must be below the folders train, val or test."
             );
+        if (_pairs.Count(pair => pair.Masks.Count > 1) is > 0 and var merged)
+            _notes.Add(
+                $"{Plurals.Count(merged, "image has", "images have")} one mask per object, merged into one foreground class"
+            );
+
         if (layout.Others.Count > 0)
             _notes.Add(
                 $"skipped {Plurals.Count(layout.Others.Count, "other file")}: {ImageNames.List(layout.Others)}"
@@ -85,11 +91,11 @@ internal sealed class MaskFolderSource : IRowSource
         foreach (var chunk in split.Chunk(_batchRows))
         {
             var rows = 0;
-            foreach (var (image, mask) in chunk)
+            foreach (var (image, masks) in chunk)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 BytesRead += image.File.Entry.Length;
-                if (Store(image, mask) is not ({ } imageHash, { } maskHash))
+                if (Store(image, masks) is not ({ } imageHash, { } maskHash))
                     continue;
 
                 buffer.Columns[0].Texts![rows] = imageHash;
@@ -111,8 +117,14 @@ internal sealed class MaskFolderSource : IRowSource
         foreach (var images in layout.Images)
         {
             List<FolderImage> masks = [.. layout.Masks[images.Key]];
-            if (images.ToList() is [var image] && masks is [var mask])
-                _pairs.Add((image, mask));
+            if (
+                images.ToList() is [var image]
+                && masks.Count > 0
+                && masks.DistinctBy(mask => Path.ChangeExtension(mask.Name, null)).Count()
+                    == masks.Count
+                && masks.DistinctBy(mask => Path.GetDirectoryName(mask.Name)).Count() == 1
+            )
+                _pairs.Add((image, masks));
             else if (masks.Count == 0)
                 _collector.Reject($"'{images.First().Name}' has no mask of the same name.");
             else
@@ -126,26 +138,58 @@ internal sealed class MaskFolderSource : IRowSource
     }
 
     /// <summary>Checks a pair before either file is stored. Returns the hashes, or nulls if it was rejected.</summary>
-    private (string? Image, string? Mask) Store(FolderImage image, FolderImage mask)
+    private (string? Image, string? Mask) Store(FolderImage image, List<FolderImage> masks)
     {
         if (
             _collector.Read(image.File, image.Name) is not { } photo
-            || _collector.Read(mask.File, mask.Name) is not { } values
+            || ReadMask(masks, photo) is not { } values
         )
             return default;
 
+        return _collector.Add(photo, image.Name, $"'{image.Name}'") is { } hash
+            ? (hash, _collector.Add(values, masks[0].Name, $"'{masks[0].Name}'"))
+            : default;
+    }
+
+    /// <summary>Returns an image's mask file, or the union of its objects' masks; null if one was rejected.</summary>
+    private byte[]? ReadMask(List<FolderImage> files, byte[] photo)
+    {
+        byte[]? union = null;
+        var (height, width) = (0, 0);
+        foreach (var file in files)
+        {
+            if (
+                _collector.Read(file.File, file.Name) is not { } content
+                || Decode(content, file, photo) is not { } mask
+            )
+                return null;
+
+            if (files.Count == 1)
+                return content;
+
+            (union, height, width) = (
+                union ?? new byte[mask.Values.Length],
+                mask.Height,
+                mask.Width
+            );
+            var values = mask.Values.Span;
+            for (var i = 0; i < union.Length; i++)
+                union[i] |= values[i] == 0 ? byte.MinValue : byte.MaxValue;
+        }
+
+        return PngEncoder.Encode(union, height, width, channels: 1);
+    }
+
+    private SegmentationMask? Decode(byte[] content, FolderImage file, byte[] photo)
+    {
         try
         {
-            MaskFiles.Decode(values, $"'{mask.Name}'", photo);
+            return MaskFiles.Decode(content, $"'{file.Name}'", photo);
         }
         catch (InvalidInputException error)
         {
             _collector.Reject(error.Message);
-            return default;
+            return null;
         }
-
-        return _collector.Add(photo, image.Name, $"'{image.Name}'") is { } hash
-            ? (hash, _collector.Add(values, mask.Name, $"'{mask.Name}'"))
-            : default;
     }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Data.Datasets.Json;
 
-/// <summary>Streams JSON text in chunks, replacing the <c>NaN</c> that Python writes for missing numbers with <c>null</c>. Not thread-safe.</summary>
+/// <summary>Streams JSON text in chunks, replacing the <c>NaN</c> that Python writes for missing numbers with <c>null</c>, and the byte order marks of joined files with spaces. Not thread-safe.</summary>
 /// <param name="text">The reader, which this instance disposes.</param>
 internal sealed class JsonCharacterStream(TextReader text) : IDisposable
 {
@@ -22,6 +22,8 @@ internal sealed class JsonCharacterStream(TextReader text) : IDisposable
         {
             if (_skipped > 0)
                 _skipped--;
+            else if (letter == '\uFEFF' && !_isInText)
+                _letters[count++] = ' ';
             else if (letter == 'N' && !_isInText)
             {
                 "null".CopyTo(_letters.AsSpan(count));

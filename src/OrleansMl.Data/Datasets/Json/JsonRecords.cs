@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Contracts;
 
@@ -12,6 +13,11 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
 {
     // A UTF-16 code unit takes at most three bytes in UTF-8.
     private const int MaxBytes = 3 * JsonCharacterStream.Longest;
+
+    private static readonly JsonSerializerOptions Unescaped = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     private readonly JsonCharacterStream _text = new(text);
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
@@ -31,6 +37,24 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
 
     /// <summary>The line, from 1, on which the current object begins.</summary>
     public long Line { get; private set; }
+
+    /// <summary>The next object as a layout flattens it; null at the end.</summary>
+    public JsonDocument? Read(ITaskLayout? layout)
+    {
+        if (layout is null)
+            return Read();
+
+        while (Read() is { } nested)
+        {
+            using (nested)
+            {
+                if (layout.Flatten(nested.RootElement) is { } flat)
+                    return JsonSerializer.SerializeToDocument(flat, Unescaped);
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>The next object; null at the end. The caller disposes it before the next call.</summary>
     /// <exception cref="InvalidInputException">The JSON is malformed or contains records that are not objects.</exception>
@@ -77,8 +101,12 @@ internal sealed class JsonRecords(TextReader text, string name, int longest) : I
         }
         catch (JsonException e)
         {
+            // The parser's own position counts from 0.
+            var cause = e.Message.StartsWith("'I' ", StringComparison.Ordinal)
+                ? "JSON has no Infinity, although Python writes it. Write null for a missing value."
+                : e.Message.Split(" LineNumber:")[0];
             throw new InvalidInputException(
-                $"{name}, line {e.LineNumber + 1}: invalid JSON ({e.Message})",
+                $"{name}, line {e.LineNumber + 1}: invalid JSON ({cause})",
                 e
             );
         }

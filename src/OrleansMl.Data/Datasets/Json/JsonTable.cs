@@ -12,29 +12,38 @@ namespace OrleansMl.Data.Datasets.Json;
 internal sealed class JsonTable : IForeignTable
 {
     private const string Nested = "it contains nested arrays or objects";
+    private const string Layouts =
+        " (lists can be numbers, spans with start, end and label, messages with role and content, or tokens with ner_tags)";
 
     private readonly Dictionary<string, int> _places = [];
     private readonly Dictionary<string, string> _nested = [];
     private readonly Dictionary<string, int> _ranks = [];
     private readonly HashSet<string> _scalars = [];
     private readonly HashSet<string> _spans = [];
+    private readonly HashSet<string> _chats = [];
     private readonly TensorBuilder _builder = new();
 
     private readonly Func<JsonRecords> _open;
 
     /// <summary>Scans all objects in a file.</summary>
     public JsonTable(DatasetSourceFile file, TableOptions options, DataOptions limits)
-        : this(Opener(file, options, limits), file.Name, limits) { }
+        : this(Opener(file, options, limits), file.Name, limits, file.TagNames) { }
 
     /// <param name="open">Opens the records from the start.</param>
-    public JsonTable(Func<JsonRecords> open, string name, DataOptions options)
+    public JsonTable(
+        Func<JsonRecords> open,
+        string name,
+        DataOptions options,
+        IReadOnlyList<string>? tagNames = null
+    )
     {
         _open = open;
+        Layout = FindLayout(name, tagNames ?? []);
         using var records = open();
         var order = new List<string>();
         var known = new HashSet<string>();
         var count = 0L;
-        for (; records.Read() is { } record; count++)
+        for (; records.Read(Layout) is { } record; count++)
             using (record)
                 foreach (var value in record.RootElement.EnumerateObject())
                 {
@@ -48,7 +57,6 @@ internal sealed class JsonTable : IForeignTable
                             $"{name}: expected at most {options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), but the objects have more distinct keys than that."
                         );
                 }
-        KeepsSpaces = _spans.Except(_nested.Keys).Any();
         Names = [.. order.Where(n => !_nested.ContainsKey(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
@@ -58,25 +66,73 @@ internal sealed class JsonTable : IForeignTable
             _places[Names[i]] = i;
     }
 
-    /// <summary>The columns: all names but those that hold objects, or lists that are neither tensors nor spans.</summary>
+    /// <summary>The columns: all names but those that hold objects, or lists that are no tensors, spans or conversations.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>Whether strings keep their surrounding spaces.</summary>
-    public bool KeepsSpaces { get; private set; }
+    /// <summary>The layout of nested records, or null.</summary>
+    public ITaskLayout? Layout { get; }
 
-    /// <summary>Notes for the user about skipped properties.</summary>
-    public IEnumerable<string> Notes => _nested.Select(n => $"'{n.Key}' was skipped: {n.Value}");
+    /// <summary>Notes for the user about the layout and skipped properties.</summary>
+    public IEnumerable<string> Notes =>
+        [
+            .. Layout?.Notes ?? [],
+            .. _nested.Select(
+                (n, i) =>
+                    $"'{n.Key}' was skipped: {n.Value}{(i == 0 && n.Value is Nested ? Layouts : "")}"
+            ),
+        ];
 
     public bool HoldsTensors(string column) => _ranks.ContainsKey(column);
 
     public bool HoldsSpans(string column) => _spans.Contains(column);
 
-    public void KeepSpaces() => KeepsSpaces = true;
+    public bool HoldsTaggedWords(string column) =>
+        Layout is TokenLists lists && lists.Spans == column;
+
+    public bool IsDerived(string column) =>
+        _chats.Contains(column) || Layout?.Derives(column) == true;
 
     public RecordText Read() => new JsonText(_open(), this);
 
     /// <summary>Returns a name's index in <see cref="Names"/>; null if it is skipped.</summary>
     public int? IndexOf(string name) => _places.TryGetValue(name, out var place) ? place : null;
+
+    /// <summary>Recognizes a layout by the first record, and lets it inspect all records.</summary>
+    private ITaskLayout? FindLayout(string name, IReadOnlyList<string> tagNames)
+    {
+        using var records = _open();
+        ITaskLayout? layout = null;
+        while (records.Read() is { } record)
+        {
+            using (record)
+            {
+                var root = record.RootElement;
+                layout ??= LabelStudioTasks.Matches(root)
+                    ? new LabelStudioTasks()
+                    : TokenLists.Find(
+                        name,
+                        [.. root.EnumerateObject().Select(member => member.Name)],
+                        key => IsTokenList(key, root.GetProperty(key)),
+                        _ => tagNames
+                    );
+                if (layout is null)
+                    break;
+
+                layout.Inspect(root, $"{name}, line {records.Line}");
+            }
+        }
+
+        return layout;
+
+        // Other files have token IDs, objects for tokens, or spans under these keys.
+        static bool IsTokenList(string key, JsonElement list) =>
+            list.ValueKind is JsonValueKind.Array
+            && list.EnumerateArray()
+                .All(item =>
+                    item.ValueKind is JsonValueKind.String
+                    || (item.ValueKind is JsonValueKind.Number && !TokenLists.IsWordKey(key))
+                );
+    }
 
     /// <summary>Returns why a value keeps its property from being a column, or null.</summary>
     private string? FindProblem(JsonProperty property)
@@ -87,10 +143,26 @@ internal sealed class JsonTable : IForeignTable
         if (kind is not (JsonValueKind.Array or JsonValueKind.Object))
         {
             _scalars.Add(name);
-            return _ranks.ContainsKey(name) || _spans.Contains(name) ? Nested : null;
+            return _ranks.ContainsKey(name) || _spans.Contains(name) || _chats.Contains(name)
+                ? Nested
+                : null;
         }
 
         var text = property.Value.GetRawText();
+        if (
+            !_scalars.Contains(name)
+            && _ranks.GetValueOrDefault(name) == 0
+            && Conversation.Parse(text) is not null
+        )
+        {
+            _ranks.Remove(name);
+            _chats.Add(name);
+            return null;
+        }
+
+        if (_chats.Contains(name))
+            return "a value that is not a list of messages with role and content";
+
         if (_spans.Contains(name))
             return SpanText.Parse(text) is null
                 ? "a value that is not a list of spans with start, end and label"

@@ -12,7 +12,7 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
 
     protected override bool Write(StringBuilder record)
     {
-        using var next = records.Read();
+        using var next = records.Read(table.Layout);
         if (next is null)
             return false;
         for (_line++; _line < records.Line; _line++)
@@ -38,22 +38,22 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
         base.Dispose(disposing);
     }
 
-    private void Append(StringBuilder record, JsonElement value)
+    private static void Append(StringBuilder record, JsonElement value)
     {
         switch (value.ValueKind)
         {
             case JsonValueKind.String:
-                AppendText(
-                    record,
-                    table.KeepsSpaces ? value.GetString()! : value.GetString()!.Trim(),
-                    inQuotes: true
-                );
+                AppendText(record, value.GetString()!, inQuotes: true);
                 break;
             case JsonValueKind.Number:
                 AppendNumber(record, value.GetRawText());
                 break;
             case JsonValueKind.Array:
-                AppendText(record, value.GetRawText().ReplaceLineEndings(" "), inQuotes: true);
+                AppendText(
+                    record,
+                    value.GetRawText().Replace('\r', ' ').Replace('\n', ' '),
+                    inQuotes: true
+                );
                 break;
             case JsonValueKind.True:
                 record.Append("true");

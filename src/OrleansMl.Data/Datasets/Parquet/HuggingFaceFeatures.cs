@@ -38,9 +38,14 @@ internal sealed class HuggingFaceFeatures
 
     public bool IsImage(string column) => Find(_features, column, "_type").ToString() == "Image";
 
-    /// <summary>Returns the names of a <c>ClassLabel</c> column's classes, or null for another column.</summary>
+    /// <summary>Returns the names of a <c>ClassLabel</c> column's classes, also for a list of them, or null for another column.</summary>
     public string[]? FindClassNames(string column) =>
-        Find(_features, column, "names") is { ValueKind: JsonValueKind.Array } names
+        new[]
+        {
+            Find(_features, column, "names"),
+            Find(_features, column, "feature", "names"),
+        }.FirstOrDefault(found => found.ValueKind is JsonValueKind.Array)
+            is { ValueKind: JsonValueKind.Array } names
             ? [.. names.EnumerateArray().Select(name => name.ToString())]
             : null;
 

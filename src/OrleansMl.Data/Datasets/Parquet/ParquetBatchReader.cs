@@ -17,6 +17,7 @@ internal sealed class ParquetBatchReader : IDisposable
     private readonly TableBuffer _buffer;
     private readonly DataOptions _options;
     private readonly ParquetCells[] _cells;
+    private readonly IEnumerator<string?>?[] _composed;
     private readonly short[] _levels;
     private readonly Dictionary<string, long> _rounded = [];
     private RowGroupReader? _group;
@@ -41,6 +42,7 @@ internal sealed class ParquetBatchReader : IDisposable
         _buffer = buffer;
         _options = options;
         _cells = [.. columns.Select((c, i) => new ParquetCells(c, buffer.Columns[i]))];
+        _composed = [.. columns.Select(c => c.Composed?.GetEnumerator())];
         _levels = new short[buffer.Capacity];
     }
 
@@ -79,7 +81,9 @@ internal sealed class ParquetBatchReader : IDisposable
                     );
                 _readers =
                 [
-                    .. _columns.Select(c => c.Range is null ? _group.Column(c.Ordinal) : null),
+                    .. _columns.Select(c =>
+                        c is { Range: null, Composed: null } ? _group.Column(c.Ordinal) : null
+                    ),
                 ];
                 _pathReaders =
                 [
@@ -96,6 +100,8 @@ internal sealed class ParquetBatchReader : IDisposable
             {
                 if (_columns[c].Column.Kind is ColumnKind.ImageFile)
                     ReadImages(c, rows);
+                else if (_composed[c] is { } texts)
+                    ReadComposed(texts, c, rows);
                 else if (_lists[c] is { } lists)
                     ReadTensors(lists, c, rows);
                 else
@@ -111,7 +117,12 @@ internal sealed class ParquetBatchReader : IDisposable
         }
     }
 
-    public void Dispose() => Close();
+    public void Dispose()
+    {
+        Close();
+        foreach (var texts in _composed)
+            texts?.Dispose();
+    }
 
     private void Close()
     {
@@ -149,6 +160,22 @@ internal sealed class ParquetBatchReader : IDisposable
             _buffer.Columns[index].Tensors![row] = lists.ReadRow();
             if (lists.Problem is { } problem)
                 throw CreateError(_columns[index], row, $"has {problem}");
+        }
+    }
+
+    private void ReadComposed(IEnumerator<string?> texts, int index, int rows)
+    {
+        for (var row = 0; row < rows; row++)
+        {
+            var text = texts.MoveNext() ? texts.Current : null;
+            if (text?.Length > _options.MaxTextLength)
+                throw CreateError(
+                    _columns[index],
+                    row,
+                    $"has more than {_options.MaxTextLength} characters (Data:{nameof(DataOptions.MaxTextLength)})"
+                );
+
+            _buffer.Columns[index].Texts![row] = text is "" ? null : text;
         }
     }
 

@@ -19,6 +19,9 @@ internal sealed record ParquetColumn(
     /// <summary>The source of the values of a column that the file does not store.</summary>
     public PandasRangeIndex? Range { get; init; }
 
+    /// <summary>The values of a text column that is composed from nested ones.</summary>
+    public IEnumerable<string?>? Composed { get; init; }
+
     /// <summary>The number of the column with the file names of embedded images, if there is one.</summary>
     public int? PathOrdinal { get; init; }
 

@@ -29,7 +29,7 @@ internal sealed class ParquetFile : IDisposable
             using var properties = ReaderProperties.GetDefaultReaderProperties();
             properties.EnableBufferedStream();
             Reader = reader = new ParquetFileReader(file.Path, properties);
-            Columns = WithMetadata(file.Path, Find());
+            Columns = WithMetadata(file.Path, Find(file));
         }
         catch (Exception e) when (IsFromFile(e))
         {
@@ -50,6 +50,9 @@ internal sealed class ParquetFile : IDisposable
     /// <summary>The columns with supported types.</summary>
     public IReadOnlyList<ParquetColumn> Columns { get; }
 
+    /// <summary>Notes for the user about composed columns.</summary>
+    public IEnumerable<string> Notes { get; private set; } = [];
+
     /// <summary>The skipped columns, with reasons.</summary>
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
@@ -62,7 +65,7 @@ internal sealed class ParquetFile : IDisposable
 
     public void Dispose() => Reader.Dispose();
 
-    private List<ParquetColumn> Find()
+    private List<ParquetColumn> Find(DatasetSourceFile file)
     {
         var schema = Reader.FileMetaData.Schema;
         var leaves = new List<(string[] Path, int Ordinal)>();
@@ -106,6 +109,14 @@ internal sealed class ParquetFile : IDisposable
             if (reason is not null)
                 _leftOut[column.Key] = reason;
         }
+        var tasks = new ParquetTaskColumns(file, schema, leaves.ToLookup(leaf => leaf.Path[0]));
+        foreach (var (replaced, column) in tasks.Find(features))
+        {
+            _leftOut.Remove(replaced);
+            found.Add(column);
+        }
+
+        Notes = tasks.Notes;
         return WithClassNames(found, features);
     }
 

@@ -15,7 +15,7 @@ internal sealed class ParquetPlan
     private readonly Dictionary<string, string> _leftOut = [];
     private readonly Dictionary<string, ParquetColumn> _columns = [];
     private readonly Dictionary<string, string> _becameText = [];
-    private readonly List<string> _durations = [];
+    private readonly List<string> _notes = [];
 
     /// <param name="isWhole">Whether to scan all values and skip columns whose values contradict their type.</param>
     public ParquetPlan(DatasetImportRequest request, DataOptions options, bool isWhole)
@@ -28,6 +28,7 @@ internal sealed class ParquetPlan
             using var file = new ParquetFile(source, options);
             if (order.Count == 0)
                 order = [.. file.Columns.Select(c => c.Column.Name)];
+            _notes.AddRange(file.Notes);
             foreach (var (name, reason) in file.LeftOut)
                 LeaveOut(file, name, reason);
             foreach (var column in file.Columns)
@@ -50,7 +51,7 @@ internal sealed class ParquetPlan
         _leftOut
             .Select(l => $"'{l.Key}' was skipped: {l.Value}")
             .Concat(_becameText.Select(t => $"'{t.Key}' was read as text, because {t.Value}"))
-            .Concat(_durations.Distinct());
+            .Concat(_notes.Distinct());
 
     /// <summary>The columns of a file in the schema's order.</summary>
     public ParquetColumn[] Match(ParquetFile file)
@@ -100,7 +101,7 @@ internal sealed class ParquetPlan
         }
         if (
             (
-                column.Range is not null
+                column is { Range: not null } or { Composed: not null }
                 || column.Column.Kind is ColumnKind.ImageFile or ColumnKind.Tensor
             )
             && _request.AppendTo is not null
@@ -110,7 +111,7 @@ internal sealed class ParquetPlan
             LeaveOut(
                 file,
                 name,
-                $"it {(column.Range is not null ? "is a pandas index" : column.Column.Kind is ColumnKind.Tensor ? "holds tensors" : "holds images")}, and the dataset has no such column"
+                $"it {(column.Range is not null ? "is a pandas index" : column.Column.Kind is ColumnKind.Tensor ? "holds tensors" : column.Composed is null ? "holds images" : "holds lists")}, and the dataset has no such column"
             );
             return;
         }
@@ -130,7 +131,7 @@ internal sealed class ParquetPlan
             _becameText.TryAdd(name, "the file's metadata names its classes");
         }
         if (column.Type.Coding is ParquetCoding.Duration)
-            _durations.Add(ArrowDurations.Describe(column));
+            _notes.Add(ArrowDurations.Describe(column));
         column = UnifyLists(column);
         // A column may be empty in one file, or integer in one and floating-point in another.
         if (

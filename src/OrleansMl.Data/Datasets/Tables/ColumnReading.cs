@@ -17,6 +17,15 @@ internal sealed record ColumnReading
     /// <summary>Whether the column is dropped, pseudonymized or redacted, so that no note may quote its cells.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>Whether strings are stored exactly as they are written. Otherwise they are <see cref="Core.Datasets.Normalization.PlainText"/>.</summary>
+    public bool IsExact { get; init; }
+
+    /// <summary>Whether the spaces around an unquoted string belong to it.</summary>
+    public bool KeepsSpaces { get; init; }
+
+    /// <summary>Whether a numeric column takes true and false, as a model's input does.</summary>
+    public bool AcceptsBooleans { get; init; }
+
     /// <summary>The decimal mark.</summary>
     public char Mark { get; init; } = NumberText.Point;
 

@@ -11,6 +11,8 @@ internal sealed class ColumnTypeEvidence
 {
     private const int DigitsOfLong = 19;
     private const int PhonesPerPlaceholder = 9;
+    private const int LongestName = 40;
+    private const int SentenceSpaces = 3;
 
     private static readonly SearchValues<char> CodeLetters = SearchValues.Create(
         "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-/_#."
@@ -132,6 +134,9 @@ internal sealed class ColumnTypeEvidence
     /// <summary>Whether any value is a list of labeled spans.</summary>
     public bool HasSpans { get; private set; }
 
+    /// <summary>Whether any value is a sentence, or has several lines.</summary>
+    public bool HasFreeText { get; private set; }
+
     public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
     {
         cell = cell.Trim();
@@ -252,6 +257,11 @@ internal sealed class ColumnTypeEvidence
 
     private void AddOther(ReadOnlySpan<char> cell, TableFile file)
     {
+        HasFreeText =
+            HasFreeText
+            || cell.Length > LongestName
+            || cell.Contains('\n')
+            || cell.Count(' ') >= SentenceSpaces;
         CountsUp = false;
         NoNumber ??= CellPlace.Of(file, cell);
         if (OthersAreCodes)

@@ -62,7 +62,7 @@ internal static class FileFormats
         first.StartsWith("PK\u0003\u0004"u8) && OfficeFiles.IsWorkbook(file.Path);
 
     private static bool IsConll(DatasetSourceFile file) =>
-        ConllLine.IsConll(file.Name, Begin(file, ConllLine.DetectionBytes));
+        ConllLayout.IsConll(file.Name, Begin(file, ConllLayout.DetectionBytes));
 
     private static byte[] Begin(DatasetSourceFile file, int bytes = DetectionBytes)
     {

@@ -15,8 +15,11 @@ internal interface IForeignTable
     /// <summary>Returns whether a column holds lists of spans, whose offsets refer to the exact characters of another column.</summary>
     bool HoldsSpans(string column) => false;
 
-    /// <summary>Makes later reads keep the spaces around strings.</summary>
-    void KeepSpaces() { }
+    /// <summary>Returns whether a column's spans come from one tag per word.</summary>
+    bool HoldsTaggedWords(string column) => false;
+
+    /// <summary>Returns whether a column is text that the reader composed from lists or objects.</summary>
+    bool IsDerived(string column) => false;
 
     /// <summary>Opens the text from the start. The caller disposes it.</summary>
     RecordText Read();

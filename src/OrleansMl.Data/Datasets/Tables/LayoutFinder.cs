@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -46,6 +47,19 @@ internal static class LayoutFinder
             throw foreign is null
                 ? Empty(file, form, separator, skipped)
                 : new InvalidInputException($"{file.Name}: expected a table, got no rows.");
+        // Joined files repeat their header, which would make every column look like text.
+        var first = records[0].Cells;
+        if (
+            options is { Header: not false, Names: null }
+            && first.Length > 1
+            && !first.Any(cell => NumberText.IsNumber(cell))
+        )
+            records =
+            [
+                records[0],
+                .. records.Skip(1).Where(record => !record.Cells.SequenceEqual(first)),
+            ];
+
         var finder = new HeaderFinder(records);
         finder.Find(options, expected);
         var names = Names(file.Name, records, finder, options);
@@ -60,6 +74,10 @@ internal static class LayoutFinder
             FirstLine = finder.FirstRow == 0 ? 1 : records[finder.FirstRow - 1].Line + 1,
             Names = names,
             HasHeader = finder.Header >= 0,
+            Header =
+                finder.Header >= 0 && records[finder.Header].Filled > 1
+                    ? records[finder.Header].Cells
+                    : [],
             Notes = [.. foreign?.Notes ?? [], .. Notes(records, finder, options, names, quoteLine)],
         };
     }

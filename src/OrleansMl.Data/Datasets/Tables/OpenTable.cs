@@ -15,13 +15,14 @@ internal sealed class OpenTable : ITable
     private readonly TextTable _table;
     private readonly DataOptions _limits;
     private readonly bool _isVerbatim;
+    private readonly bool _keepsSpaces;
     private readonly List<string> _columnNotes = [];
     private readonly List<string> _warnings = [];
 
     public OpenTable(TableRequest request, DataOptions limits)
     {
         _limits = limits;
-        _isVerbatim = request.IsVerbatim;
+        (_isVerbatim, _keepsSpaces) = (request.IsVerbatim, request.KeepsSpaces);
         _table = new TextTable(
             [request.File],
             request.Options,
@@ -59,7 +60,7 @@ internal sealed class OpenTable : ITable
         var (file, all) = _table.Open(0);
         using var closed = file;
         var places = columns.Select(c => all[Find(file.Name, c.Name)]).ToArray();
-        var pool = new TextPool(_isVerbatim);
+        var pool = new TextPool();
         var cells = columns.Select(c => Reader(file.Name, c, pool)).ToArray();
         DatasetColumn[] schema =
         [
@@ -88,10 +89,8 @@ internal sealed class OpenTable : ITable
                     var cell = file[places[c]];
                     letters += cell.Length;
                     if (cells[c] is not { } reader)
-                        buffer.Columns[c].Texts![rows] = pool.Get(cell);
-                    else if (
-                        !reader.TryStore(cell, file.IsQuoted(places[c]), buffer.Columns[c], rows)
-                    )
+                        buffer.Columns[c].Texts![rows] = pool.Get(cell, _isVerbatim);
+                    else if (!reader.TryStore(file, places[c], buffer.Columns[c], rows))
                         unread.Add(
                             new UnreadCell(
                                 rows,
@@ -111,18 +110,13 @@ internal sealed class OpenTable : ITable
     public void Dispose() { }
 
     // A workbook's empty rows are mostly formatted cells below the table.
-    private static TableLayout Adjust(TableLayout layout, TableRequest request)
-    {
-        if (request.KeepsSpaces)
-            layout.Foreign?.KeepSpaces();
-
-        return layout with
+    private static TableLayout Adjust(TableLayout layout, TableRequest request) =>
+        layout with
         {
             KeepsEmptyRows = request.KeepsAllRows && (layout.HasRecords || layout.Foreign is null),
             KeepsTotals = request.KeepsAllRows && layout.HasRecords,
             IsVerbatim = request.IsVerbatim && layout.HasRecords,
         };
-    }
 
     private string? FindUnitWarning(TableRequest request, string name, int column)
     {
@@ -138,7 +132,12 @@ internal sealed class OpenTable : ITable
             && FileFormats.Of(request.File) == "parquet"
         )
             return null;
-        return UnitWarnings.Find(name, evidence, trained, "the training data");
+        return UnitWarnings.Find(
+            name,
+            evidence,
+            trained is { Unit: null } ? trained with { Unit = "" } : trained,
+            "the training data"
+        );
     }
 
     // Defer ambiguity errors until the column is actually read.
@@ -162,7 +161,12 @@ internal sealed class OpenTable : ITable
             throw new InvalidInputException(
                 $"{file}, column '{column.Name}': kind {kind} is not supported for text files."
             );
-        var reading = _table.Decisions.Decide(column.Name, Find(file, column.Name), kind);
+        var reading = _table.Decisions.Decide(column.Name, Find(file, column.Name), kind) with
+        {
+            IsExact = _isVerbatim,
+            KeepsSpaces = _keepsSpaces && !_table.IsPadded,
+            AcceptsBooleans = true,
+        };
         return new CellReader(reading, _table.Missing, _table.QuotesMarkStrings, pool);
     }
 

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Datasets.Normalization;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -12,6 +12,7 @@ internal sealed class RecordReader : IDisposable
     /// <summary>No separator: each line is one value.</summary>
     public const char None = '\0';
 
+    private const char FullWidth = '\uFF00';
     private const int InitialBufferSize = 1 << 16;
 
     private readonly TextReader _text;
@@ -82,6 +83,15 @@ internal sealed class RecordReader : IDisposable
 
     public bool IsQuoted(int field) => _fields[field].IsQuoted;
 
+    /// <summary>A field with the spaces around it. Those outside quotes never belong to the value.</summary>
+    public ReadOnlySpan<char> Untrimmed(int field) =>
+        _fields[field] is { IsQuoted: false, Length: > 0 } found
+            ? _buffer.AsSpan(found.Start - found.Before, found.Before + found.Length + found.After)
+            : this[field];
+
+    /// <summary>Whether spaces separate a field from the separator before it.</summary>
+    public bool IsIndented(int field) => _fields[field].Before > 0;
+
     /// <summary>Advances to the next non-empty record. Returns false at the end.</summary>
     public bool Read() => TryRead(out var problem) ?? throw new InvalidInputException(problem!);
 
@@ -149,22 +159,29 @@ internal sealed class RecordReader : IDisposable
         var hasValue = false;
         var escaped = false;
         Count = 0;
+
+        // Files that were joined keep their byte order marks.
+        if (text[at..].StartsWith('\uFEFF'))
+            at++;
+
         while (true)
         {
+            var begin = at;
             at = SkipSpaces(text, at);
+            var before = _separator == ' ' ? 0 : at - begin;
             if (Count == _fields.Length)
                 Array.Resize(ref _fields, 2 * Count);
             ref var field = ref _fields[Count];
             if (at < text.Length && text[at] == '"' && !IgnoresQuotes)
             {
-                field = new Field(at + 1, 0, IsQuoted: true, IsEscaped: false);
+                field = new Field(at + 1, 0, IsQuoted: true, IsEscaped: false, before, After: 0);
                 if (!FindClosingQuote(text, ref field, ref lines))
                     return _ended ? Parsed.Malformed : Parsed.Cut;
                 at = SkipSpaces(text, field.Start + field.Length + 1);
                 if (at == text.Length ? !_ended : !EndsField(text, at))
                     return at == text.Length ? Parsed.Cut : Parsed.Malformed;
-                if (!IsVerbatim && field.Length > 0 && PlainText.MayBeWide(text[field.Start]))
-                    PlainText.Narrow(text.Slice(field.Start, field.Length));
+                if (!IsVerbatim && field.Length > 0 && text[field.Start] > FullWidth)
+                    ValueText.NarrowNumber(text.Slice(field.Start, field.Length));
                 escaped |= field.IsEscaped;
                 hasValue |= IsVerbatim || field.Length > 0;
             }
@@ -183,9 +200,16 @@ internal sealed class RecordReader : IDisposable
                 var value = length;
                 while (value > 0 && IsSpace(text[at + value - 1]))
                     value--;
-                if (value > 0 && PlainText.MayBeWide(text[at]))
-                    PlainText.Narrow(text.Slice(at, value));
-                field = new Field(at, value, IsQuoted: false, IsEscaped: false);
+                if (value > 0 && text[at] > FullWidth)
+                    ValueText.NarrowNumber(text.Slice(at, value));
+                field = new Field(
+                    at,
+                    value,
+                    IsQuoted: false,
+                    IsEscaped: false,
+                    before,
+                    length - value
+                );
                 hasValue |= value > 0;
                 at += length;
             }
@@ -301,5 +325,12 @@ internal sealed class RecordReader : IDisposable
         return true;
     }
 
-    private readonly record struct Field(int Start, int Length, bool IsQuoted, bool IsEscaped);
+    private readonly record struct Field(
+        int Start,
+        int Length,
+        bool IsQuoted,
+        bool IsEscaped,
+        int Before,
+        int After
+    );
 }

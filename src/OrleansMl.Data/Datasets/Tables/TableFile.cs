@@ -11,6 +11,7 @@ internal sealed class TableFile : IDisposable
     private readonly TableLayout _layout;
     private readonly TextReader _text;
     private readonly RecordReader _reader;
+    private readonly HashSet<string> _headerNames;
     private readonly int _named;
     private bool _keepsTotals;
 
@@ -20,6 +21,7 @@ internal sealed class TableFile : IDisposable
         _file = file;
         _options = options;
         _layout = layout;
+        _headerNames = new(layout.Header, StringComparer.OrdinalIgnoreCase);
         _keepsTotals = layout.KeepsTotals;
         FileLength = new FileInfo(file.Path).Length;
         _text = layout.Foreign?.Read() ?? (TextReader)new DecodedText(file, layout.Text);
@@ -68,6 +70,19 @@ internal sealed class TableFile : IDisposable
     /// <summary>The number of rows without any value that were skipped so far, and the line of the first.</summary>
     public (long Count, long FirstLine) SkippedRows { get; private set; }
 
+    /// <summary>The number of repeated headers that were skipped so far, and the line of the first.</summary>
+    public (long Count, long FirstLine) RepeatedHeaders { get; private set; }
+
+    /// <summary>Whether the header's names have spaces around them, as in a file whose columns are aligned.</summary>
+    public bool HasPaddedHeader { get; private set; }
+
+    /// <inheritdoc cref="RecordReader.Untrimmed"/>
+    public ReadOnlySpan<char> Untrimmed(int column) =>
+        column < _reader.Count ? _reader.Untrimmed(column) : default;
+
+    /// <inheritdoc cref="RecordReader.IsIndented"/>
+    public bool IsIndented(int column) => column < _reader.Count && _reader.IsIndented(column);
+
     public bool IsQuoted(int column) => column < _reader.Count && _reader.IsQuoted(column);
 
     /// <summary>Goes to the next row; false at the end.</summary>
@@ -75,7 +90,7 @@ internal sealed class TableFile : IDisposable
     {
         do if (SumsLine > 0 || !_reader.Read())
             return false;
-        while (_reader.Line < _layout.FirstLine || IsFence() || SkipIfEmpty());
+        while (SkipIfHeader() || IsFence() || SkipIfEmpty());
         if (_reader.Count != _layout.Names.Count)
             CheckCount();
         return _keepsTotals || !TotalsRow.IsNamed(Label) || !IsSums();
@@ -85,6 +100,57 @@ internal sealed class TableFile : IDisposable
     {
         _reader.Dispose();
         _text.Dispose();
+    }
+
+    /// <summary>Skips the lines before the first row, and the headers of files that were joined.</summary>
+    private bool SkipIfHeader()
+    {
+        if (Line < _layout.FirstLine)
+        {
+            HasPaddedHeader |=
+                HasHeaderNames()
+                && Enumerable
+                    .Range(0, _reader.Count)
+                    .Any(i => IsIndented(i) || Untrimmed(i).Length > this[i].Length);
+            return true;
+        }
+
+        if (!HasHeaderNames())
+            return false;
+
+        if (
+            _layout
+                .Header.Where(
+                    (name, i) => !_reader[i].Trim().Equals(name, StringComparison.OrdinalIgnoreCase)
+                )
+                .Any()
+        )
+            throw new InvalidInputException(
+                $"{Name}, line {Line}: this line repeats the header's names in another order. Import the joined files as separate files instead."
+            );
+
+        RepeatedHeaders = (
+            RepeatedHeaders.Count + 1,
+            RepeatedHeaders.Count == 0 ? Line : RepeatedHeaders.FirstLine
+        );
+        return true;
+    }
+
+    private bool HasHeaderNames()
+    {
+        if (_reader.Count != _layout.Header.Count)
+            return false;
+
+        // Nearly every row is ruled out by its first cell.
+        for (var i = 0; i < _reader.Count; i++)
+        {
+            if (!_headerNames.GetAlternateLookup<ReadOnlySpan<char>>().Contains(_reader[i].Trim()))
+                return false;
+        }
+
+        return _headerNames.SetEquals(
+            Enumerable.Range(0, _reader.Count).Select(i => _reader[i].Trim().ToString())
+        );
     }
 
     private bool SkipIfEmpty()

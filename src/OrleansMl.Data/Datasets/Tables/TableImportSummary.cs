@@ -122,14 +122,19 @@ internal sealed class TableImportSummary(
         if (Last is ({ } label, var line) && TotalsRow.IsNamed(label))
             yield return $"line {line} is labeled '{label}' and was imported as a row; delete it from the file if it is a totals row";
         for (var c = 0; c < readings.Count; c++)
-            if (readings[c] is { IsLeftOut: true, Kind: ColumnKind.Tensor })
+            if (readings[c] is { IsLeftOut: true } && !table.IsUnnamed(c))
                 yield return $"'{table.Names[c]}' was skipped: it holds lists, and the dataset has no such column";
             else if (readings[c].IsLeftOut && table.GetEvidence(c).Values > 0)
                 yield return $"column {c + 1} is an unnamed row index and was skipped";
             else if (!readings[c].IsLeftOut && table.IsUnnamed(c))
                 yield return $"column {c + 1} has no header and was named '{table.Names[c]}'";
         foreach (var c in kept.Where(c => cells[c].Spaced > 0))
-            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {FormatOccurrences(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept as part of the value, so remove them if they are unintended";
+            yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {FormatOccurrences(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept, but categories and keys ignore them";
+        foreach (var c in kept.Where(c => !table.IsPadded && cells[c].Trimmed.Count > 0))
+            yield return $"the spaces around unquoted values of '{table.Names[c]}' were removed {FormatOccurrences(cells[c].Trimmed.Count)} ('{cells[c].Trimmed.First}'); quote the values to keep them";
+        foreach (var c in kept)
+            if (cells[c].MergedNumbers is var (first, second))
+                yield return $"{first} and {second} in '{table.Names[c]}' are the same number; if they are versions or codes, import the column with --column {table.Names[c]}=text";
         foreach (var c in kept.Where(c => readings[c].Kind == ColumnKind.Text))
             if (cells[c].MissingText is { } word)
                 yield return $"'{word}' in '{table.Names[c]}' was treated as missing {FormatOccurrences(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";

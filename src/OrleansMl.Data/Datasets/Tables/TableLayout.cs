@@ -25,6 +25,9 @@ internal sealed record TableLayout
 
     public bool HasHeader { get; init; }
 
+    /// <summary>The cells of a header line; empty if there is none, or if a value could not be told from it.</summary>
+    public IReadOnlyList<string> Header { get; init; } = [];
+
     /// <summary>Whether a record whose fields are all empty is a row of missing values. Otherwise it is skipped and counted.</summary>
     public bool KeepsEmptyRows { get; init; }
 

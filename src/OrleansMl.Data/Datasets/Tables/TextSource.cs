@@ -50,11 +50,14 @@ internal sealed class TextSource : IRowSource
                 Encoding = _table.Layout.Text.Name,
                 Separator = SeparatorFinder.ToWords(_table.Layout.Separator),
             };
-        var readings = _table.Names.Select(Decide).ToArray();
+        // Joining an accent with its letter, or removing a space, would shift the offsets of spans.
+        var hasSpans = _table.Names.Any(_table.HoldsSpans);
+        var readings = _table
+            .Names.Select((name, c) => WithSpelling(Decide(name, c), c, hasSpans))
+            .ToArray();
         _kept = [.. Enumerable.Range(0, readings.Length).Where(c => !readings[c].IsLeftOut)];
 
-        // Joining an accent with its letter would shift the offsets of spans.
-        var pool = new TextPool(isVerbatim: _table.Names.Any(_table.HoldsSpans));
+        var pool = new TextPool();
         _cells =
         [
             .. readings.Select(r => new CellReader(
@@ -74,6 +77,9 @@ internal sealed class TextSource : IRowSource
                 Shape = readings[c].Kind is ColumnKind.Tensor ? [TensorColumns.Variable] : [],
                 TruthWords = readings[c].TruthWords,
                 Unit = readings[c].Sign ?? readings[c].Unit,
+                Annotations = _table.Layout.Foreign?.HoldsTaggedWords(_table.Names[c]) is true
+                    ? ColumnAnnotations.TaggedWords
+                    : null,
             }),
         ];
         BytesTotal = request.Files.Sum(f => new FileInfo(f.Path).Length);
@@ -172,10 +178,7 @@ internal sealed class TextSource : IRowSource
                 var column = _kept[c];
                 var place = places[column];
                 var cell = place < 0 ? default : file[place];
-                if (
-                    !_cells[column]
-                        .TryStore(cell, place >= 0 && file.IsQuoted(place), buffer.Columns[c], rows)
-                )
+                if (!_cells[column].TryStore(file, place, buffer.Columns[c], rows))
                     throw CreateError(file, cell, c);
                 if (buffer.Columns[c].Tensors?[rows] is { } tensor)
                     letters += CheckSize(tensor, file, c);
@@ -208,7 +211,10 @@ internal sealed class TextSource : IRowSource
         if (kind is ColumnKind.Vector or ColumnKind.Tensor)
             return new() { Kind = ColumnKind.Tensor };
 
-        if (kind is null && _table.HoldsSpans(name))
+        if (
+            kind is null
+            && (_table.HoldsSpans(name) || _table.Layout.Foreign?.IsDerived(name) is true)
+        )
             return new() { Kind = ColumnKind.Text, IsLeftOut = _request.AppendTo is not null };
 
         return kind is null && _table.Layout.Foreign?.HoldsTensors(name) is true
@@ -239,6 +245,18 @@ internal sealed class TextSource : IRowSource
         int row,
         long[] lines
     ) => (columns.FirstOrDefault(c => c.Texts is not null)?.Texts![row], lines[row]);
+
+    // Pseudonyms are stored, so protected columns keep the spelling from which they were always computed.
+    private ColumnReading WithSpelling(ColumnReading reading, int column, bool hasSpans)
+    {
+        var isExact =
+            hasSpans
+            || (
+                !reading.IsProtected
+                && (_table.Layout.HasRecords || _table.GetEvidence(column).HasFreeText)
+            );
+        return reading with { IsExact = isExact, KeepsSpaces = isExact && !_table.IsPadded };
+    }
 
     private ColumnReading Decide(string name, int column)
     {

@@ -63,6 +63,9 @@ internal sealed class TextTable
     /// <summary>Whether only strings are quoted.</summary>
     public bool QuotesMarkStrings => _hasUnquoted || Layout.HasRecords;
 
+    /// <summary>Whether the files put spaces around their cells, so that these are not part of the values.</summary>
+    public bool IsPadded { get; private set; }
+
     public TableLayout Layout => _layouts[0];
 
     public ColumnTypeEvidence GetEvidence(int column) => _evidence[column];
@@ -99,6 +102,11 @@ internal sealed class TextTable
     {
         if (file.SumsLine > 0)
             yield return $"line {file.SumsLine} is a totals row and was skipped, along with all lines after it";
+
+        if (file.RepeatedHeaders is (> 0 and var headers, var first))
+            yield return headers == 1
+                ? $"line {first} repeats the header and was skipped"
+                : $"{headers} lines repeat the header and were skipped, the first on line {first}";
 
         var (count, line) = file.SkippedRows;
         if (count == 1)
@@ -180,6 +188,13 @@ internal sealed class TextTable
                 continue;
             var cell = file[places[c]];
             _hasUnquoted |= !cell.IsEmpty && !file.IsQuoted(places[c]);
+            IsPadded =
+                IsPadded
+                || file.HasPaddedHeader
+                || (
+                    file.IsIndented(places[c])
+                    && (file.IsQuoted(places[c]) || NumberText.IsNumber(cell))
+                );
             _evidence[c].Add(cell, file, Missing);
         }
     }

@@ -55,6 +55,8 @@ internal sealed class SpanDecoder(SpanOutput output, TextFeed feed, bool roundsU
                     );
         }
 
-        return texts.Select(text => Encoding.UTF8.GetBytes(SpanText.Write(text.Decode(_scheme))));
+        return texts.Select(text =>
+            Encoding.UTF8.GetBytes(SpanText.Write(text.Decode(_scheme, output.JoinsCompounds)))
+        );
     }
 }

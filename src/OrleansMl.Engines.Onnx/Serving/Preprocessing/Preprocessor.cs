@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Engines.Onnx.Serving.Postprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
@@ -45,7 +46,12 @@ internal sealed class Preprocessor
         ];
         _texts =
         [
-            .. preprocessing.Inputs.OfType<TextInput>().Select(input => new TextFeed(input, graph)),
+            .. preprocessing
+                .Inputs.OfType<TextInput>()
+                .Select(input => new TextFeed(input, graph)
+                {
+                    LanguageModel = FindLanguageModel(session),
+                }),
         ];
         _preprocessed =
         [
@@ -110,6 +116,14 @@ internal sealed class Preprocessor
             ),
         ];
     }
+
+    // A classifier that was fine-tuned from a language model keeps its metadata.
+    private static LanguageModelInfo? FindLanguageModel(InferenceSession session) =>
+        session.OutputNames.Contains(LanguageModelInfo.Output)
+            ? LanguageModelInfo.Parse(
+                session.ModelMetadata.CustomMetadataMap.GetValueOrDefault(LanguageModelInfo.Key)
+            )
+            : null;
 
     private IOutputDecoder CreateDecoder(OutputPostprocessing step) =>
         step switch

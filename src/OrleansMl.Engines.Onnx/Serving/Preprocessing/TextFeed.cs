@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Devices;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Engines.Onnx.Serving.Sharing;
 using OrleansMl.Updates.Tasks;
 using OrleansMl.Updates.Tokenizers;
@@ -25,6 +26,9 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
     private readonly int _fixedLength = graph[input.Ids].Dimensions[1];
 
     public string Name => input.Name;
+
+    /// <summary>Set if the texts are prompts of a causal language model.</summary>
+    public LanguageModelInfo? LanguageModel { get; init; }
 
     /// <summary>Whether a text's result stays the same when it is padded to the length of another text.</summary>
     public bool AllowsPadding => input.Mask is not null || _fixedLength > 0;
@@ -51,7 +55,14 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
             :
             [
                 .. Read(request[Name])
-                    .Select(text => (_tokenizer.Encode(text, MaxTokens), Array.Empty<int>())),
+                    .Select(text =>
+                        (
+                            LanguageModel is null
+                                ? _tokenizer.Encode(text, MaxTokens)
+                                : Prompts.Encode(_tokenizer, LanguageModel.Chat, text, MaxTokens),
+                            Array.Empty<int>()
+                        )
+                    ),
             ];
 
     /// <summary>Divides each text into windows, instead of truncating it.</summary>

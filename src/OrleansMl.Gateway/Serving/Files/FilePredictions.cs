@@ -33,7 +33,9 @@ internal sealed class FilePredictions(
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
-        var returnsSpans = SpanOutput.IsReturnedBy(callers);
+        var isTokenized = callers.Inputs.Any(input =>
+            input is { Preprocessed: true, Kind: not ColumnKind.ImageFile }
+        );
         var request = await TableUpload.ReceiveAsync(spool, folder, context) with
         {
             ExpectedNames = TableInputs.Names(callers),
@@ -46,12 +48,12 @@ internal sealed class FilePredictions(
             Inherited = training.Options,
             TrainingColumns = training.Columns,
             KeepsAllRows = true,
-            // Strings must reach the model as they did in training, and only the import of a text file normalizes them.
+            // A version of an earlier release does not normalize its own inputs, although the import of a text file did.
             IsVerbatim =
                 training.IsVerbatim
                 || callers.Inputs.Any(input => input.Dimensions is not null)
-                || returnsSpans,
-            KeepsSpaces = returnsSpans,
+                || isTokenized,
+            KeepsSpaces = isTokenized,
         };
         using var table = await ScoringCalls.OffPoolAsync(
             () => reader.Open(request),

@@ -192,7 +192,7 @@ internal sealed class InstanceColumn
                 return _input.TryWrite(false, "false"u8, target, out written);
             case JsonTokenType.Number:
                 return _input.TryWriteNumber(reader.ValueSpan, target, out written);
-            case JsonTokenType.String when _size == 0 && !_input.KnowsValues:
+            case JsonTokenType.String when _size == 0 && !_input.Respells:
                 written = TensorElements.TryWriteText(ref reader, target) ?? 0;
                 return written > 0;
             case JsonTokenType.String:

@@ -110,6 +110,15 @@ internal static class CanaryTransitions
                 },
                 "promoting"
             ),
+            CanaryMove.Settle when status.Phase == CanaryPhase.Running => (
+                next with
+                {
+                    Phase = CanaryPhase.Promoted,
+                    Step = policy.Steps.Count,
+                    Share = 1,
+                },
+                "promoted"
+            ),
             CanaryMove.Settle => (next with { Phase = CanaryPhase.Promoted }, "settled"),
             CanaryMove.GiveWay => RolledBackWithoutAliasMove(next),
             // The alias has not moved before promotion, so there is nothing to restore.

@@ -174,7 +174,10 @@ internal sealed partial class ModelTrafficGrain
         catch (ConflictException error)
         {
             // A concurrent alias move takes precedence and ends the canary.
-            phase = CanaryPhase.RolledBack;
+            var aliased = (await FindModelAsync(cancellationToken)).Aliases.GetValueOrDefault(
+                policy.Alias
+            );
+            phase = promotes && aliased == to ? CanaryPhase.Promoted : CanaryPhase.RolledBack;
             reason = $"alias '{policy.Alias}' was moved by someone else: {error.Message}";
             await TryRecordAuditAsync(
                 audit.RecordRejectedAsync(auditEntry, reason, CancellationToken.None),

@@ -160,8 +160,14 @@ public sealed class CanaryRulesTests
     public void A_finished_or_advancing_canary_is_not_evaluated(CanaryPhase phase) =>
         Assert.Equal(CanaryMove.Hold, Judge(phase: phase, errors: 100).Move);
 
+    [Fact]
+    public void A_canary_whose_own_version_gets_the_alias_ends_as_promoted() =>
+        Assert.Equal(
+            CanaryMove.Settle,
+            Judge(phase: CanaryPhase.Running, seconds: 1, aliased: 2).Move
+        );
+
     [Theory]
-    [InlineData(CanaryPhase.Running, 2)]
     [InlineData(CanaryPhase.Running, 3)]
     [InlineData(CanaryPhase.Watching, 1)]
     [InlineData(CanaryPhase.Watching, 0)]

@@ -107,7 +107,10 @@ internal static class AllInputs
                 InputFeatures = inputs,
             },
             [new ChosenKey(Key, DocumentWriter.Flow(list))],
-            left.Count == 0 ? [] : [$"Excluded from the inputs: {Named(left)}."]
+            [
+                .. left.Count == 0 ? [] : (string[])[$"Excluded from the inputs: {Named(left)}."],
+                .. Warn(config, choices, dataset),
+            ]
         );
 
         DocumentNode Feature(ColumnChoice choice)
@@ -124,6 +127,40 @@ internal static class AllInputs
                 new(line, column, key, Quoted: false),
                 new ScalarNode(line, column, value, Quoted: true)
             );
+    }
+
+    private static IEnumerable<string> Warn(
+        TrainingConfig config,
+        IReadOnlyList<ColumnChoice> choices,
+        DatasetManifest dataset
+    )
+    {
+        var texts = ColumnChooser
+            .Choose(dataset, [], [], takesRemarks: true)
+            .Where(choice => choice.Type is FeatureType.Text);
+        if (
+            !config.LearnsRepresentation
+            && choices
+                .Where(choice => choice.Type is null)
+                .IntersectBy(texts.Select(text => text.Column), choice => choice.Column)
+                .ToList()
+                is [_, ..] dropped
+        )
+            yield return $"Warning: the model ignores the free text in {Quoted(dropped)}. To use it, set input_features: {{ text: true }}, or list it with type: text.";
+
+        if (
+            choices
+                .Where(choice =>
+                    choice.Type is FeatureType.Number
+                    && ColumnChooser.LooksLikeKey(dataset, choice.Column)
+                )
+                .ToList()
+            is [_, ..] keys
+        )
+            yield return $"Warning: {Quoted(keys)} {(keys.Count == 1 ? "looks like an ID, but is" : "look like IDs, but are")} read as a number, so the model learns from their order. Exclude such a column with input_features: {{ except: [{keys[0].Column}] }}, or list it with type: category.";
+
+        static string Quoted(List<ColumnChoice> columns) =>
+            string.Join(", ", columns.Take(MaxListed).Select(choice => $"'{choice.Column}'"));
     }
 
     /// <summary>Gives an input the type that it has in a warm start's version, if the column allows it.</summary>

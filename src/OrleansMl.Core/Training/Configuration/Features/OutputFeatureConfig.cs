@@ -88,6 +88,13 @@ public sealed record OutputFeatureConfig
     [Range(0, 255)]
     public int? IgnoreIndex { get; init; }
 
+    [Key(
+        "Whether every mask value other than 0 is one foreground class, as for masks that number their objects.",
+        For = "semantic_segmentation",
+        Unset = "only if some black and white masks have 1 for white and others 255"
+    )]
+    public bool? MergeInstances { get; init; }
+
     /// <summary>The output's positive weight in the total loss.</summary>
     [Key("Weight of this output's loss in the total loss.")]
     [Range(0, 1_000_000, Above = true)]

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -28,7 +29,7 @@ internal static class BooleanWords
     /// <summary>Reads any of the words, and 1 and 0.</summary>
     public static bool TryParse(ReadOnlySpan<char> cell, out bool value)
     {
-        var read = cell is "0" or "1" ? BooleanText.Read(cell) : BooleanText.ReadWord(cell);
+        var read = BooleanText.Read(cell) ?? ValueText.ToBoolean(cell.ToString());
         value = read == true;
         return read is not null;
     }

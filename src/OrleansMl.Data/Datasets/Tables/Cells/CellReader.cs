@@ -20,8 +20,12 @@ internal sealed class CellReader(
     // If so many long numbers of a column are printed floats, the others are too, and the check is slow.
     private const int MaxCheckedNumbers = 10_000;
 
+    private const int MaxComparedNumbers = 500;
+
+    private readonly Dictionary<double, string> _spellings = [];
     private readonly TensorBuilder? _tensor = reading.Kind is ColumnKind.Tensor ? new() : null;
     private int _checkedNumbers;
+    private long _comparedNumbers;
     private long _values;
     private long _digits;
 
@@ -38,6 +42,12 @@ internal sealed class CellReader(
 
     public string? SpacedText { get; private set; }
 
+    /// <summary>The number of unquoted strings that lost the spaces around them, and the first of them.</summary>
+    public (long Count, string? First) Trimmed { get; private set; }
+
+    /// <summary>Two spellings of one number, such as the versions 1.1 and 1.10.</summary>
+    public (string First, string Second)? MergedNumbers { get; private set; }
+
     /// <summary>The first appended code, such as 02345 or a phone number, that an existing numeric column stored as a number.</summary>
     public string? LostCode { get; private set; }
 
@@ -51,9 +61,38 @@ internal sealed class CellReader(
     public bool IsMostlyNumeric =>
         reading.MayBecomeNumbers && _values > 0 && _digits * 5 > _values * 4;
 
+    /// <summary>Stores a cell of a file's current row, or a missing value for the column -1. See the other overload.</summary>
+    public bool TryStore(TableFile file, int column, ColumnBatch values, int row)
+    {
+        if (column < 0)
+            return TryStore([], isQuoted: false, values, row);
+
+        var cell = file[column];
+        if (
+            reading.Kind is ColumnKind.Text
+            && file.Untrimmed(column) is var untrimmed
+            && untrimmed.Length > cell.Length
+            && !missing.AmongTexts(cell)
+        )
+        {
+            if (reading.KeepsSpaces)
+                cell = untrimmed;
+            else
+                Trimmed = (Trimmed.Count + 1, Trimmed.First ?? CellPlace.Shorten(untrimmed));
+        }
+
+        return TryStore(cell, file.IsQuoted(column), values, row);
+    }
+
     /// <summary>Stores a cell. If it does not match the column's kind, stores it as missing and returns false.</summary>
     public bool TryStore(ReadOnlySpan<char> cell, bool isQuoted, ColumnBatch values, int row)
     {
+        if (
+            reading is { AcceptsBooleans: true, Kind: ColumnKind.Number or ColumnKind.Integer }
+            && bool.TryParse(cell, out var flag)
+        )
+            cell = flag ? "1" : "0";
+
         if (reading.Kind != ColumnKind.Text)
             cell = cell.Trim();
         switch (reading.Kind)
@@ -68,6 +107,7 @@ internal sealed class CellReader(
                 {
                     FindLostCode(cell);
                     FindRounding(cell, number);
+                    FindMerging(cell, number);
                 }
                 return isNumber || IsMissing(cell);
             case ColumnKind.Integer:
@@ -110,6 +150,25 @@ internal sealed class CellReader(
             RoundedNumber = CellPlace.Shorten(cell);
     }
 
+    private void FindMerging(ReadOnlySpan<char> cell, double number)
+    {
+        if (
+            _comparedNumbers++ >= MaxComparedNumbers
+            || reading.IsSet
+            || double.IsInteger(number)
+            || MergedNumbers is not null
+        )
+            return;
+
+        if (!_spellings.TryGetValue(number, out var first))
+            _spellings[number] = cell.ToString();
+        else if (
+            first.Length != cell.Length
+            && cell.TrimEnd('0').SequenceEqual(first.AsSpan().TrimEnd('0'))
+        )
+            MergedNumbers = (first, cell.ToString());
+    }
+
     private bool IsValue(ReadOnlySpan<char> cell) =>
         !cell.IsEmpty && !(missing.MayBeNumbers && missing.IsCustomMarker(cell));
 
@@ -136,12 +195,16 @@ internal sealed class CellReader(
         _values++;
         if (char.IsAsciiDigit(cell[0]))
             _digits++;
-        if (isQuoted && (char.IsWhiteSpace(cell[0]) || char.IsWhiteSpace(cell[^1])))
+        if (
+            isQuoted
+            && !reading.IsExact
+            && (char.IsWhiteSpace(cell[0]) || char.IsWhiteSpace(cell[^1]))
+        )
         {
             Spaced++;
             SpacedText ??= CellPlace.Shorten(cell);
         }
-        values.Texts![row] = pool.Get(cell);
+        values.Texts![row] = pool.Get(cell, reading.IsExact);
     }
 
     // The unit is optional if the kind was set explicitly.

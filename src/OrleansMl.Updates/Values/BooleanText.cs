@@ -1,6 +1,9 @@
-namespace OrleansMl.Core.Tensors;
+using System.ComponentModel;
+
+namespace OrleansMl.Updates.Values;
 
 /// <summary>The spellings of true and false that imports, predictions and evaluations accept.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BooleanText
 {
     private static readonly (string False, string True)[] Words =
