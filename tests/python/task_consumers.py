@@ -85,5 +85,7 @@ def check(silo, client, task, folder, kinds=None):
 
     oml("flow", "from-run", name, run.id)
     oml("flow", "run", name)
-    assert metrics_of(client.get_model(f"{name}@2"), "test") == pytest.approx(metrics_of(version, "test"), rel=TOLERANCE)
+    assert metrics_of(client.get_model(f"{name}@2"), "test") == pytest.approx(
+        metrics_of(version, "test"), rel=TOLERANCE
+    )
     oml("flow", "delete", name, "--force")

@@ -69,7 +69,9 @@ def test_a_ddp_script_survives_the_loss_of_either_silo_and_its_model_is_served(d
     # Rank 0's silo dies.
     task = Task(
         silos["two"],
-        silos["two"].oml("script", "run", ROOT / "examples/code/ddp_train.py", "--workers", 2, "--detach").stdout.strip(),
+        silos["two"]
+        .oml("script", "run", ROOT / "examples/code/ddp_train.py", "--workers", 2, "--detach")
+        .stdout.strip(),
     )
     until(lambda: "checkpoint/checkpoint.pt" in task.files() or task.get().get("endedAt"), "a checkpoint")
     assert task.get()["attempts"][-1]["slot"] == "one/cpu:0", task.log()

@@ -196,7 +196,9 @@ def test_a_restricted_sandbox_reaches_only_the_gateway_and_its_own_ranks(local):
     check_restricted_network(local, "closed", open_environment="box")
 
 
-@pytest.mark.parametrize(("launcher", "network", "expected"), [("None", "Host", "warning"), ("Bubblewrap", "Restricted", "ok")])
+@pytest.mark.parametrize(
+    ("launcher", "network", "expected"), [("None", "Host", "warning"), ("Bubblewrap", "Restricted", "ok")]
+)
 def test_the_doctor_recommends_a_restricted_network_on_a_cluster_with_keys(local, folder, launcher, network, expected):
     settings = [f"--Security:ApiKeys=root:{'0' * 64}", "--Code:Enabled=true", "--roles=gateway,serve"]
     settings += [f"--Code:Launcher={launcher}", f"--Code:Environments:default:Network={network}"]

@@ -25,6 +25,9 @@ _TYPES = {
     "date": pa.timestamp("us"),
     "text": pa.string(),
 }
+# The cluster joins such lists to a text with spans.
+_WORD_LISTS = ("tokens", "words")
+_TOKEN_LISTS = (*_WORD_LISTS, "ner_tags", "tags", "labels", "ner", "bio_tags", "label", "upos", "pos_tags")
 _NULLABLE: dict[Any, Any] = {pa.int64(): pd.Int64Dtype(), pa.bool_(): pd.BooleanDtype()}
 
 
@@ -34,7 +37,8 @@ def to_dataset(frame: pd.DataFrame, kinds: Mapping[str, str]) -> bytes:
     A column without any value has no reliable dtype, so it gets its kind from `kinds`.
     """
     changes: list[str] = []
-    columns = {name: _to_arrow(name, values, changes) for name, values in columns_of(frame).items()}
+    tokens = _TOKEN_LISTS if any(name in _WORD_LISTS for name in frame.columns) else ()
+    columns = {name: _to_arrow(name, values, changes, tokens) for name, values in columns_of(frame).items()}
     for name, column in columns.items():
         if column.null_count == len(column) and kinds.get(name) in _TYPES:
             columns[name] = pa.nulls(len(column), _TYPES[kinds[name]])
@@ -55,7 +59,7 @@ def to_scoring_table(frame: pd.DataFrame) -> tuple[Any, list[str]]:
     columns, left_out = {}, []
     for name, values in columns_of(frame).items():
         try:
-            columns[name] = _to_arrow(name, values, [])
+            columns[name] = _to_arrow(name, values, [], ())
         except InvalidInputError as error:
             left_out.append(str(error))
             continue
@@ -112,13 +116,13 @@ def _name_of(name: object) -> str:
     return str(name)
 
 
-def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
+def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str], tokens: tuple[str, ...]) -> Any:
     if isinstance(values.dtype, pd.SparseDtype):
         values = pd.Series(np.asarray(values))
     try:
-        if values.dtype == object and _holds_spans(values):
-            changes.append(f"Column {name!r} holds spans, which are stored as JSON strings.")
-            values = values.map(lambda spans: json.dumps(spans, default=_to_plain), na_action="ignore")
+        if values.dtype == object and (records := _records_of(values)):
+            changes.append(f"Column {name!r} holds {records}, which are stored as JSON strings.")
+            values = values.map(lambda items: json.dumps(items, default=_to_plain), na_action="ignore")
         if values.dtype == object and any(getattr(value, "ndim", 0) for value in values.dropna().head(1)):
             values = values.map(_to_nested)
         column = pa.array(values, from_pandas=True)
@@ -136,6 +140,8 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
         return column.cast(pa.float32())
     if pa.types.is_timestamp(kind):
         return _to_microseconds(name, column, changes)
+    if name in tokens:
+        return column
     if not _is_supported(column):
         raise _unsupported(name, values)
 
@@ -154,14 +160,18 @@ def _to_arrow(name: str, values: "pd.Series[Any]", changes: list[str]) -> Any:
     return column
 
 
-def _holds_spans(values: "pd.Series[Any]") -> bool:
-    """Returns whether the first list that is not empty starts with a labeled span."""
+def _records_of(values: "pd.Series[Any]") -> str | None:
+    """Returns "spans" or "messages" if the first list that is not empty starts with one."""
     lists = takewhile(lambda value: isinstance(value, list | tuple | np.ndarray), values.dropna())
     match next((value[0] for value in lists if getattr(value, "ndim", 1) and len(value)), None):
         case {"start": _, "end": _, "label": str()} | [Integral(), Integral(), str()]:
-            return True
+            return "spans"
+        case {"start_offset": _, "end_offset": _, "label": str()}:
+            return "spans"
+        case {"role": str(), "content": _} | {"from": str(), "value": _}:
+            return "messages"
         case _:
-            return False
+            return None
 
 
 def _to_plain(value: object) -> Any:

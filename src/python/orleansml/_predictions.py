@@ -218,6 +218,8 @@ def _score_frame(call: _Call, frame: pd.DataFrame, chunk_rows: int) -> Iterator[
         # Numbered columns are as positional as an array's, but named columns suggest that their order does not matter.
         if start == 0 and reading.startswith(_MATCHED_BY_POSITION) and not isinstance(frame.columns, pd.RangeIndex):
             warn(reading.partition("\n")[0], DataWarning)
+        for warning in (line for line in reading.splitlines() if start == 0 and line.startswith("warning: ")):
+            warn(warning.removeprefix("warning: "), DataWarning)
         if call.wants_ids:
             call.version = next((line["id"][0].partition("-")[0] for line in lines if line.get("id")), None)
         missing_features += features.get("missingRows", 0)

@@ -274,7 +274,9 @@ class Device:
         elif training is None or measure:
             update = self._evaluate(plan)
         else:
-            update, state = train_update(assignment, self._model.received(), self._model.state(), training, interruption)
+            update, state = train_update(
+                assignment, self._model.received(), self._model.state(), training, interruption
+            )
             self._round.write("state", save(state))
 
         self._round.write("update", update)

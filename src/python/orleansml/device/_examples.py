@@ -10,16 +10,18 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._bodies import plain_time
 from .._transport import Json
-from ..errors import InvalidInputError
+from .._warnings import warn
+from ..errors import DataWarning, InvalidInputError
 from ._images import resize_image, resize_mask
-from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError, for_prediction
+from ._tasks import IGNORED_LABEL, TASK_ENCODERS, InvalidColumnError, encode_prompt, for_prediction
 from ._text import TextTokenizer
 from ._training import Array, Tensors
+from ._values import Vocabulary, format_date, normalize, to_boolean, to_date, to_integer, to_number
 
 Examples = Sequence[Mapping[str, Any]]
 
+_EPOCH = datetime.datetime.fromisoformat("1970-01-01")
 _DTYPES = {"FP16": "float16", "FP32": "float32", "FP64": "float64", "BYTES": "object"}
 _MISSING = {"float32": np.nan, "float64": np.nan, "int64": -(2**63), "object": ""}
 
@@ -36,7 +38,9 @@ class ExampleEncoder:
     def __init__(self, manifest: Json, path_of: Callable[[Json], Path]) -> None:
         self._inputs: list[Json] = manifest["inputs"]
         self._targets: list[Json] = manifest["targets"]
-        self._classes = {target["tensor"]: _class_indices(target.get("classes") or []) for target in self._targets}
+        self._classes = {target["tensor"]: Vocabulary(target.get("classes") or []) for target in self._targets}
+        self._categories = {column["name"]: Vocabulary(column.get("values") or []) for column in self._inputs}
+        self._warned: set[str] = set()
 
         texts = [column for column in self._inputs if column["type"] == "text"]
         self._tokenizers = {text["ids"]: TextTokenizer(text, path_of(text["tokenizer"])) for text in texts}
@@ -114,6 +118,8 @@ class ExampleEncoder:
 
         datatype = column.get("datatype") or "FP32"
         dtype = np.dtype(_DTYPES.get(datatype, datatype.lower()))
+        if dtype.kind != "O" and column.get("type", "tensor") == "tensor":
+            value = parse(value, is_boolean=dtype.kind == "b" or bool(column.get("boolean")))
         if "type" not in column:
             return {column["tensor"]: _tensor(value, dtype, column.get("shape") or [], is_optional=False)}
         if column.get("date") and not is_missing(value):
@@ -124,14 +130,31 @@ class ExampleEncoder:
             return {column["tensor"]: resize_mask(value, example[column["maskEncoding"]["image"]], column)}
         if column["type"] == "image":
             return {column["tensor"]: resize_image(value, column["resize"]).astype(dtype)}
-        return {column["tensor"]: _tensor(value, dtype, column["shape"], column.get("optional", False))}
+
+        tensor = _tensor(value, dtype, column["shape"], column.get("optional", False))
+        if dtype.kind == "O":
+            tensor = np.vectorize(lambda text: self._spell(column, text), otypes=[object])(tensor)
+        return {column["tensor"]: tensor}
+
+    def _spell(self, column: Json, text: str) -> str:
+        """Returns the string that the graph receives."""
+        name, known = column["name"], self._categories[column["name"]]
+        if (index := known.index(text)) is not None:
+            return known.values[index]
+
+        if known.values and normalize(text) and name not in self._warned:
+            self._warned.add(name)
+            warn(f"Column {name!r} has values that the model does not know, such as {reprlib.repr(text)}.", DataWarning)
+        return normalize(text) if column.get("normalized") else text
 
     def _tokenize(self, column: Json, value: Any, dtype: np.dtype[Any]) -> Tensors:
         text = "" if column.get("optional") and is_missing(value) else value
         if not isinstance(text, str):
             raise InvalidInputError("expected a text")
 
-        ids = np.array(self._tokenizers[column["ids"]].encode(text).ids, dtype)
+        tokenizer = self._tokenizers[column["ids"]]
+        is_prompt = (column.get("encoding") or {}).get("type") == "causal_lm"
+        ids = np.array(encode_prompt(tokenizer, text) if is_prompt else tokenizer.encode(text).ids, dtype)
         return _named(column, ids=ids, mask=np.ones_like(ids), typeIds=np.zeros_like(ids))
 
     def _encode_task(self, column: Json, encoding: Json, example: Mapping[str, Any]) -> Tensors:
@@ -156,26 +179,28 @@ def _named(text: Json, **roles: Any) -> dict[str, Any]:
     return {text[role]: value for role, value in roles.items() if text.get(role)}
 
 
-def _class_indices(classes: list[str]) -> dict[str, int]:
-    if classes in (["false", "true"], ["0", "1"]):
-        return {"false": 0, "true": 1, "0": 0, "1": 1}
-    return {name: index for index, name in enumerate(classes)}
+def parse(value: Any, *, is_boolean: bool) -> Any:
+    """Returns the number that a string stands for in a tensor, or None if it is blank. Other values are unchanged."""
+    if not isinstance(value, str):
+        return value
+    if not normalize(value):
+        return None
+
+    readings = (to_boolean(value) if is_boolean else None, to_integer(value), to_number(value))
+    return next((reading for reading in readings if reading is not None), value)
 
 
 def _microseconds(value: Any) -> int:
-    try:
-        if not isinstance(value, str | datetime.date | np.datetime64):
-            raise TypeError
-        moment = pd.Timestamp(datetime.datetime.fromisoformat(value) if isinstance(value, str) else value)
-    except (TypeError, ValueError):
-        raise InvalidInputError("expected a date, or a text such as 2026-03-01T12:00:00Z") from None
-    return int(moment.as_unit("us").asm8.astype(np.int64))
+    moment = to_date(value) if isinstance(value, str) else value
+    if not isinstance(moment, datetime.date | np.datetime64):
+        raise InvalidInputError("expected a date, or a text such as 2026-03-01T12:00:00Z")
+    return int(pd.Timestamp(moment).as_unit("us").asm8.astype(np.int64))
 
 
-def _label(classes: dict[str, int], value: Any) -> Array:
-    if is_missing(value) or (label := as_text(value)) not in classes:
-        raise InvalidInputError(f"expected one of the classes {reprlib.repr(list(classes))}")
-    return np.array(classes[label], np.int64)
+def _label(classes: Vocabulary, value: Any) -> Array:
+    if is_missing(value) or (index := classes.index(as_text(value))) is None:
+        raise InvalidInputError(f"expected one of the classes {reprlib.repr(classes.values)}")
+    return np.array(index, np.int64)
 
 
 def _tensor(value: Any, dtype: np.dtype[Any], shape: list[int], is_optional: bool) -> Array:
@@ -221,7 +246,7 @@ def as_text(value: Any) -> str:
     if isinstance(value, numbers.Real):
         return str(value).removesuffix(".0")
     if isinstance(value, datetime.date | np.datetime64):
-        return str(plain_time(value))
+        return format_date(_EPOCH + datetime.timedelta(microseconds=_microseconds(value)))
     raise InvalidInputError("expected a text, a number or a boolean")
 
 

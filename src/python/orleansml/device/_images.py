@@ -40,11 +40,14 @@ def resize_mask(value: Any, image: Any, column: Json) -> Array:
         raise InvalidInputError(f"expected a mask of its upright image's {width} × {height} pixels")
 
     known, ignored = encoding["values"], encoding.get("ignoreIndex")
-    for unknown in sorted(set(np.unique(values).tolist()) - {*known, ignored}):
+    accepted = range(256) if encoding.get("mergesInstances") else [*known, ignored]
+    for unknown in sorted(set(np.unique(values).tolist()) - set(accepted)):
         allowed = reprlib.repr(known) + ("" if ignored is None else f" or the ignored {ignored}")
         raise InvalidInputError(f"expected the job's mask_values {allowed}, but not {unknown}")
 
-    indices = np.full(256, _IGNORED_CLASS, np.uint8)
+    indices = np.ones(256, np.uint8)
+    if ignored is not None:
+        indices[ignored] = _IGNORED_CLASS
     indices[known] = range(len(known))
     rows, columns = (
         (2 * np.arange(size) + 1) * source // (2 * size)

@@ -19,7 +19,7 @@ from ._tasks import TASK_ENCODERS
 from ._training import Tensors
 from ._update import local_weights
 
-_MANIFEST_FORMATS = (1, 2, 3, 4)
+_MANIFEST_FORMATS = (1, 2, 3, 4, 5)
 _PREDICTION_BATCH = 16
 
 
@@ -106,7 +106,7 @@ class LocalModel:
 
 def _files_of(manifest: Json) -> list[Json]:
     if manifest["format"] not in _MANIFEST_FORMATS:
-        raise Declined(f"The model has format {manifest['format']}, expected 1 to 4. Upgrade orleansml.")
+        raise Declined(f"The model has format {manifest['format']}, expected 1 to 5. Upgrade orleansml.")
     for column in manifest["inputs"]:
         if (encoding := column.get("encoding")) and encoding["type"] not in TASK_ENCODERS:
             known = ", ".join(TASK_ENCODERS)

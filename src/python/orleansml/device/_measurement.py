@@ -1,8 +1,8 @@
 """The sums of a statistics or evaluation round. docs/reference/device-protocol.md gives their layout."""
 
+import datetime
 import math
 import numbers
-import unicodedata
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -10,11 +10,12 @@ import numpy as np
 from safetensors.numpy import save
 
 from .._transport import Json
-from ._examples import Examples, as_text, is_missing
+from ._examples import Examples, as_text, is_missing, parse
 from ._graphs import Graphs
 from ._interruption import Declined, Interruption
 from ._privacy import add_noise
 from ._training import Array, Tensors
+from ._values import Vocabulary
 
 _BATCH = 16
 _MAX_LOGIT = 16
@@ -78,24 +79,26 @@ def _as_update(plan: Json, examples: int, sums: list[Array]) -> bytes:
 
 
 def _count_column(column: Json, cells: list[Any]) -> Array:
-    present = [cell for cell in cells if not (is_missing(cell) or (isinstance(cell, str) and not cell.strip()))]
+    present = [cell for cell in cells if not is_missing(parse(cell, is_boolean=False))]
     missing = len(cells) - len(present)
 
     if column.get("min") is None:
-        indices = {value: index for index, value in enumerate(column["values"], start=1)}
-        found = np.array([indices.get(_category(cell), 0) for cell in present], np.int64)
-        return np.concatenate([[missing], np.bincount(found, minlength=len(indices) + 1)])
+        known = Vocabulary(column["values"])
+        found = np.array([_category(known, cell) for cell in present], np.int64)
+        return np.concatenate([[missing], np.bincount(found, minlength=len(known.values) + 1)])
 
-    values = np.array([cell for cell in present if isinstance(cell, numbers.Real | np.bool_)], np.float64)
+    parsed = (parse(cell, is_boolean=False) for cell in present)
+    values = np.array([cell for cell in parsed if isinstance(cell, numbers.Real | np.bool_)], np.float64)
     values = values[np.isfinite(values)]
     low, high = column["min"], column["max"]
     histogram = _histogram((values - low) / (high - low), column["bins"])
     return np.concatenate([[missing, len(present) - len(values)], _moments(values, low, high), histogram])
 
 
-def _category(cell: Any) -> str | None:
-    is_scalar = isinstance(cell, str | numbers.Real | np.bool_)
-    return unicodedata.normalize("NFC", as_text(cell).strip()) if is_scalar else None
+def _category(known: Vocabulary, cell: Any) -> int:
+    """Returns the position of a value's count, where 0 stands for all other values."""
+    index = known.index(as_text(cell)) if isinstance(cell, str | numbers.Real | np.bool_ | datetime.date) else None
+    return 0 if index is None else index + 1
 
 
 def _predict(

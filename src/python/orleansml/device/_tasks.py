@@ -8,7 +8,7 @@ import numpy as np
 
 from .._transport import Json
 from ..errors import InvalidInputError
-from ._spans import label_tokens
+from ._spans import joins, label_tokens
 from ._text import TextTokenizer
 
 IGNORED_LABEL = -100
@@ -37,16 +37,33 @@ TaskEncoder = Callable[[Json, TextTokenizer, Sequence[Any]], EncodedTokens]
 
 def _causal_lm(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
     texts = _texts(encoding, ["" if prompt is None else prompt for prompt in values[:-1]] + [values[-1]])
+    prompt, completion = "".join(texts[:-1]), texts[-1]
+
+    def tokenize(text: str) -> list[int]:
+        return list(tokenizer.encode(text, special_tokens=False).ids)
 
     # The prompt is tokenized on its own, because that is how the model sees it when it generates.
-    *prompts, completion = (tokenizer.encode(text, special_tokens=False).ids for text in texts)
-    given = tokenizer.template[0] + (prompts[0] if prompts else [])
-    learned = completion + ([] if encoding.get("endId") is None else [encoding["endId"]])
+    prefix, given, learned = tokenizer.template[0], tokenize(prompt), tokenize(completion)
+    if not (prompt and completion and joins(prompt[-1]) and joins(completion[0])):
+        # On its own, a completion would get the space that SentencePiece puts before every text.
+        pairs = ((tokenize(before), tokenize(before + completion)) for before in (prompt, "\n"))
+        learned = next((both[len(own) :] for own, both in pairs if both[: len(own)] == own), learned)
+
+    if (given or learned)[: len(prefix)] != prefix:
+        given = prefix + given
+    if encoding.get("endId") is not None and tokenize(completion.rstrip())[-1:] != [encoding["endId"]]:
+        learned = [*learned, encoding["endId"]]
     if len(given) + len(learned) > tokenizer.max_tokens:
         tokenizer.warn_of_truncation()
 
-    ids = (given + learned)[: tokenizer.max_tokens]
-    return EncodedTokens(ids, ([IGNORED_LABEL] * len(given) + learned)[: len(ids)], [0] * len(ids))
+    ids, ignored = (given + learned)[: tokenizer.max_tokens], max(len(prefix), len(given))
+    return EncodedTokens(ids, [IGNORED_LABEL if i < ignored else token for i, token in enumerate(ids)], [0] * len(ids))
+
+
+def encode_prompt(tokenizer: TextTokenizer, text: str) -> list[int]:
+    """Returns the tokens from which a causal language model predicts, with the start token only once."""
+    prefix, own = tokenizer.template[0], tokenizer.encode(text, special_tokens=False).ids
+    return list(own if prefix and own[: len(prefix)] == prefix else tokenizer.encode(text).ids)
 
 
 def _token_classification(encoding: Json, tokenizer: TextTokenizer, values: Sequence[Any]) -> EncodedTokens:
@@ -56,7 +73,7 @@ def _token_classification(encoding: Json, tokenizer: TextTokenizer, values: Sequ
 
     ids, ranges = tokenizer.encode_with_ranges(text)
     try:
-        labels = label_tokens(text, ranges, values[1], encoding["tags"])
+        labels = label_tokens(text, ranges, values[1], encoding)
     except InvalidInputError as expected:
         raise InvalidColumnError(encoding["columns"][1], str(expected)) from None
     return EncodedTokens(ids, [labels.get(token, IGNORED_LABEL) for token in range(len(ids))], [0] * len(ids))

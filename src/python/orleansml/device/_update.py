@@ -95,7 +95,9 @@ def _for_masking(plan: Json, delta: Array, trained: Trained) -> bytes:
 
     weight = 1 if plan.get("privacy") else min(trained.examples, plan["work"]["maxExamples"])
     if not plan.get("privacy") and weight < trained.examples:
-        warn(f"This site's {trained.examples} examples count as the job's work.max_examples, {weight}.", TrainingWarning)
+        warn(
+            f"This site's {trained.examples} examples count as the job's work.max_examples, {weight}.", TrainingWarning
+        )
     return save({"values": delta, "weight": np.array(weight), "steps": np.array(trained.steps)})
 
 

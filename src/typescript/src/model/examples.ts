@@ -3,6 +3,7 @@ import { describe } from "../errors.js";
 import type { Target, TensorInput } from "../protocol/messages.js";
 import type { DecodedImage } from "./images.js";
 import { createTensor, type Element, type Tensor } from "./tensors.js";
+import { formatDate, indexIn, normalize, toBoolean, toInteger, toMicroseconds, toNumber } from "./values.js";
 
 /** A labeled range of a text. Offsets count code points, unlike the indices of a string, and the end is exclusive. */
 export interface Span {
@@ -35,16 +36,6 @@ export type Prediction = Record<string, Output>;
 export type Reject = (expected: string, received: string) => never;
 
 const MISSING: Record<string, Element> = { FP32: Number.NaN, FP64: Number.NaN, BYTES: "", INT64: -(1n << 63n) };
-const BOOLEANS = new Map([
-    ["true", 1],
-    ["yes", 1],
-    ["1", 1],
-    ["false", 0],
-    ["no", 0],
-    ["0", 0],
-]);
-const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
-const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/;
 
 export function countExamples(examples: Examples): number {
     const isCollection =
@@ -63,6 +54,7 @@ export function readTensor(input: TensorType, value: Value, reject: Reject): Ten
     const { datatype, shape, optional } = input;
     // An absent column is more likely a misspelling than a missing value.
     if (value === undefined && optional) reject("a value, or null if it is missing", describe(value));
+    const isMissing = datatype === "BYTES" ? isAbsent : isBlank;
     if (isMissing(value) && optional && datatype in MISSING && !shape.includes(-1)) {
         return createTensor(datatype, shape, new Array(elementCount(shape)).fill(MISSING[datatype]));
     }
@@ -75,7 +67,7 @@ export function readTensor(input: TensorType, value: Value, reject: Reject): Ten
         reject(expected, isList(value) ? `shape [${received.join(", ")}]` : describe(value));
 
     const elements: Element[] = [];
-    const readElement = input.date ? dateReader(reject) : elementReader(datatype, reject);
+    const readElement = input.date ? dateReader(reject) : elementReader(input, reject);
     const visit = (part: Value, depth: number) => {
         if (depth === received.length) {
             elements.push(optional && isMissing(part) && datatype in MISSING ? MISSING[datatype] : readElement(part));
@@ -90,12 +82,15 @@ export function readTensor(input: TensorType, value: Value, reject: Reject): Ten
 
 export function readTarget({ classes, datatype, shape }: Target, value: Value, reject: Reject): Tensor {
     if (shape) return readTensor({ datatype: datatype ?? "FP32", shape }, value, reject);
-    if (!classes) return createTensor(datatype ?? "FP32", [], [elementReader(datatype ?? "FP32", reject)(value)]);
+    if (!classes)
+        return createTensor(
+            datatype ?? "FP32",
+            [],
+            [elementReader({ datatype: datatype ?? "FP32", shape: [] }, reject)(value)],
+        );
 
-    let index = isScalar(value) ? classes.indexOf(String(value)) : -1;
-    if (index < 0 && classes.length === 2 && toBoolean(value) !== undefined) {
-        index = classes.map(toBoolean).indexOf(toBoolean(value));
-    }
+    const label = toText(value);
+    const index = label === undefined ? -1 : indexIn(classes, label);
     if (index < 0) {
         reject(
             `one of the ${classes.length} classes ${classes.slice(0, 10).join(", ")}${classes.length > 10 ? ", …" : ""}`,
@@ -121,13 +116,44 @@ function fitShape(shape: number[], received: number[]): number[] | undefined {
         : undefined;
 }
 
+/** Returns a single value as a string; undefined for anything else. */
+export function toText(value: Value): string | undefined {
+    if (value instanceof Date)
+        return Number.isNaN(value.getTime()) ? undefined : formatDate(BigInt(value.getTime()) * 1000n);
+    return ["string", "number", "bigint", "boolean"].includes(typeof value) && !Number.isNaN(value)
+        ? String(value)
+        : undefined;
+}
+
+export function isBlank(value: Value): boolean {
+    return isAbsent(value) || (typeof value === "string" && !normalize(value));
+}
+
+function isAbsent(value: Value): boolean {
+    return value === undefined || value === null || Number.isNaN(value);
+}
+
 /** Values are read as in the cluster's prediction requests. */
-function elementReader(datatype: string, reject: Reject): (value: Value) => Element {
-    if (datatype === "BYTES") return (value) => (isScalar(value) ? String(value) : reject("a string", describe(value)));
-    if (datatype === "BOOL") return (value) => toBoolean(value) ?? reject("true or false", describe(value));
+function elementReader(input: TensorType, reject: Reject): (value: Value) => Element {
+    const { datatype, values, normalized } = input;
+    if (datatype === "BYTES") {
+        return (value) => {
+            const text = toText(value) ?? reject("a string", describe(value));
+            return values?.[indexIn(values, text)] ?? (normalized ? normalize(text) : text);
+        };
+    }
+    if (datatype === "BOOL")
+        return (value) => Number(toBoolean(toText(value) ?? "") ?? reject("true or false", describe(value)));
+
+    // The manifests of earlier releases do not say which columns are booleans.
+    const spell = (value: Value) => {
+        const text = toText(value) ?? "";
+        return String((input.boolean === false ? undefined : toBoolean(text)) ?? text);
+    };
     if (datatype.startsWith("FP")) {
         return (value) => {
-            const number = datatype === "FP32" ? Math.fround(toNumber(value)) : toNumber(value);
+            const exact = typeof value === "number" ? value : (toNumber(spell(value)) ?? Number.NaN);
+            const number = datatype === "FP32" ? Math.fround(exact) : exact;
             return Number.isFinite(number) ? number : reject(`a finite number (${datatype})`, describe(value));
         };
     }
@@ -135,7 +161,10 @@ function elementReader(datatype: string, reject: Reject): (value: Value) => Elem
     const range = 2 ** Number(datatype.replace(/\D/g, ""));
     const lowest = datatype.startsWith("U") ? 0 : -range / 2;
     return (value) => {
-        const integer = toInteger(value);
+        const integer =
+            typeof value === "bigint" || Number.isSafeInteger(value)
+                ? (value as number | bigint)
+                : toInteger(spell(value));
         if (integer !== undefined && integer >= lowest && integer < lowest + range) return integer;
         return reject(
             datatype === "INT64" ? "an integer" : `an integer from ${lowest} to ${lowest + range - 1}`,
@@ -146,40 +175,7 @@ function elementReader(datatype: string, reject: Reject): (value: Value) => Elem
 
 /** Numbers are rejected, because their unit is unknown. */
 function dateReader(reject: Reject): (value: Value) => Element {
-    return (value) => toMicroseconds(value) ?? reject("a Date or an ISO 8601 string", describe(value));
-}
-
-function toBoolean(value: Value): number | undefined {
-    return isScalar(value) ? BOOLEANS.get(String(value).toLowerCase()) : undefined;
-}
-
-function toNumber(value: Value): number {
-    if (typeof value === "number") return value;
-    return isScalar(value) && DECIMAL.test(String(value)) ? Number(value) : (toBoolean(value) ?? Number.NaN);
-}
-
-function toInteger(value: Value): number | bigint | undefined {
-    if (typeof value === "bigint" || (typeof value === "string" && /^-?\d+$/.test(value))) return BigInt(value);
-    const number = toNumber(value);
-    return Number.isSafeInteger(number) ? number : undefined;
-}
-
-function toMicroseconds(value: Value): bigint | undefined {
-    if (value instanceof Date) return Number.isNaN(value.getTime()) ? undefined : BigInt(value.getTime()) * 1000n;
-
-    const match = typeof value === "string" && TIMESTAMP.exec(value);
-    if (!match) return undefined;
-    // JavaScript would read a time without a zone as local, and February 30 as a day in March.
-    const [, day, time = "00:00", zone = "Z"] = match;
-    return new Date(day).toJSON()?.startsWith(day) ? toMicroseconds(new Date(`${day}T${time}${zone}`)) : undefined;
-}
-
-function isMissing(value: Value): boolean {
-    return value === undefined || value === null || value === "" || Number.isNaN(value);
-}
-
-function isScalar(value: Value): boolean {
-    return ["string", "number", "bigint", "boolean"].includes(typeof value) && !Number.isNaN(value);
+    return (value) => toMicroseconds(toText(value) ?? "") ?? reject("a Date or an ISO 8601 string", describe(value));
 }
 
 function isList(value: Value): value is ArrayLike<Value> & object {

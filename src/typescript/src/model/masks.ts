@@ -22,7 +22,7 @@ export function resizeMask(mask: DecodedImage, image: DecodedImage, input: MaskI
 
 function readClasses(
     { width, height, data }: DecodedImage,
-    { values, ignoreIndex }: MaskInput["maskEncoding"],
+    { values, ignoreIndex, mergesInstances }: MaskInput["maskEncoding"],
     reject: Reject,
 ): Uint8Array {
     const indices = new Map(values.map((value, index) => [value, index]));
@@ -40,6 +40,7 @@ function readClasses(
         }
         classes[pixel] =
             indices.get(value) ??
+            (mergesInstances ? 1 : undefined) ??
             reject(`the job's mask_values or ignore_index (${[...indices.keys()].join(", ")})`, `${value}`);
     }
     return classes;

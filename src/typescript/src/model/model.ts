@@ -9,7 +9,7 @@ import { resizeMask } from "./masks.js";
 import type { Provider } from "./provider.js";
 import { RowCache } from "./row-cache.js";
 import { type SessionOptions, Sessions } from "./sessions.js";
-import { type Cell, IGNORED_LABEL, predictionColumns, readText, TASK_ENCODERS } from "./tasks.js";
+import { type Cell, encodeText, IGNORED_LABEL, predictionColumns, TASK_ENCODERS } from "./tasks.js";
 import { createTensor, rowOf, stack, type Tensors, tensorOf } from "./tensors.js";
 
 type ColumnReader = (cellOf: (column: string) => Cell, withTargets: boolean) => Tensors;
@@ -106,7 +106,7 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
     return (cellOf, withTargets) => {
         const columns = encoding && (withTargets ? encoding.columns : predictionColumns(encoding));
         const task = columns && encodeTask?.(input, encoding, tokenizer, columns.map(cellOf));
-        const ids = task?.ids ?? tokenizer.encode(readText(input, cellOf(input.name), input.optional), input.maxTokens);
+        const ids = task?.ids ?? encodeText(input, tokenizer, cellOf(input.name));
         // Without a mask, padding would change the result, except for the loss of a causal model.
         const isPadded = input.mask || task;
 

@@ -30,9 +30,9 @@ export function findShortfall(
 }
 
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
-    if (![1, 2, 3, 4].includes(manifest.format)) {
+    if (![1, 2, 3, 4, 5].includes(manifest.format)) {
         throw new DeclinedError(
-            `The job's model has format ${manifest.format}, expected 1 to 4. Update @orleansml/device.`,
+            `The job's model has format ${manifest.format}, expected 1 to 5. Update @orleansml/device.`,
         );
     }
 

@@ -11,12 +11,27 @@ export interface Word {
 
 const JOINING = String.raw`(?![\u{E00}-\u{EFF}\u{3000}-\u{9FFF}\u{F900}-\u{FAFF}\u{20000}-\u{3FFFF}])[\p{L}\p{Nd}\p{M}]`;
 const PIECE = new RegExp(String.raw`(?:${JOINING})+|\P{White_Space}\p{M}*`, "gu");
+const COMPOUND = new RegExp(
+    String.raw`[@#$]?(?:${JOINING})+(?:[!-&(-/:-@\[-\x60{-~]+(?:${JOINING})+)*|\P{White_Space}\p{M}*`,
+    "gu",
+);
+const ONE_WORD = new RegExp(`^(?:${JOINING}){2}$`, "u");
+
+/** Returns whether the end of one text and the start of another continue a word. */
+export function areOneWord(before: string, after: string): boolean {
+    return ONE_WORD.test(`${[...before.slice(-2)].at(-1) ?? ""}${[...after.slice(0, 2)][0] ?? ""}`);
+}
 
 /**
  * Groups a text's tokens into words. The tokenizer has no offsets, but a token begins at a position exactly if the
  * tokens of the text before it are the first ones of the whole text.
  */
-export function findWords(text: string, ids: number[], tokenize: (text: string) => number[]): Word[] {
+export function findWords(
+    text: string,
+    ids: number[],
+    tokenize: (text: string) => number[],
+    joinsCompounds: boolean,
+): Word[] {
     const countBefore = (position: number) => {
         const before = tokenize(text.slice(0, position));
         return before.every((id, i) => id === ids[i]) ? before.length : undefined;
@@ -24,7 +39,7 @@ export function findWords(text: string, ids: number[], tokenize: (text: string) 
 
     const words: Word[] = [];
     let [position, offset] = [0, 0];
-    for (const { 0: piece, index } of text.matchAll(PIECE)) {
+    for (const { 0: piece, index } of text.matchAll(joinsCompounds ? COMPOUND : PIECE)) {
         const start = offset + lengthOf(text.slice(position, index));
         // The space before a word may be a token of its own, or a part of the word's first token.
         let token = countBefore(index);
@@ -95,10 +110,13 @@ export function readSpans(value: Value, text: string, reject: Reject): Span[] {
 }
 
 function toSpan(item: unknown): Span | undefined {
-    const span = (
-        Array.isArray(item) && item.length === 3 ? { start: item[0], end: item[1], label: item[2] } : item
-    ) as Span | null;
-    return span && Number.isInteger(span.start) && Number.isInteger(span.end) && typeof span.label === "string"
+    // doccano and Label Studio have their own names for the keys.
+    const given = (
+        Array.isArray(item) && item.length === 3 ? { start: item[0], end: item[1], label: item[2] } : (item ?? {})
+    ) as Record<string, unknown>;
+    const label = Array.isArray(given.labels) && given.labels.length === 1 ? given.labels[0] : undefined;
+    const span = { start: given.start_offset, end: given.end_offset, label, ...given } as Span;
+    return Number.isInteger(span.start) && Number.isInteger(span.end) && typeof span.label === "string"
         ? span
         : undefined;
 }

@@ -3,7 +3,7 @@ import type { TextInput, TokenEncoding } from "../protocol/messages.js";
 import { strip } from "../text/config.js";
 import type { Tokenizer } from "../text/tokenizer.js";
 import type { Reject, Value } from "./examples.js";
-import { findWords, labelWords, readSpans } from "./spans.js";
+import { areOneWord, findWords, labelWords, readSpans } from "./spans.js";
 
 export const IGNORED_LABEL = -100;
 const RELEVANCE_SCALE = 1_000_000;
@@ -37,15 +37,28 @@ export function predictionColumns({ type, columns }: TokenEncoding): string[] | 
 }
 
 /** Returns the text that the tokenizer reads. */
-export function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
+function readText(input: TextInput, { value, reject }: Cell, isOptional?: boolean): string {
     const text = isOptional && value === null ? "" : value;
     const prompted = typeof text === "string" ? (input.prompt ?? "") + text : reject("a string", describe(value));
     return input.strip ? strip(prompted) : prompted;
 }
 
+/** Returns the tokens of a plain text. The prompt of a causal language model gets its start token only once. */
+export function encodeText(input: TextInput, tokenizer: Tokenizer, cell: Cell): number[] {
+    const text = readText(input, cell, input.optional);
+    const own = input.encoding?.type === "causal_lm" ? tokenizer.encodePlain(text, input.maxTokens) : [];
+    return tokenizer.prefix.length > 0 && startsWith(own, tokenizer.prefix)
+        ? own
+        : tokenizer.encode(text, input.maxTokens);
+}
+
+function startsWith(ids: number[], first: number[]): boolean {
+    return first.every((id, i) => id === ids[i]);
+}
+
 function encodeSpans(
     input: TextInput,
-    { tags = [] }: TokenEncoding,
+    { tags = [], joinsCompounds }: TokenEncoding,
     tokenizer: Tokenizer,
     cells: Cell[],
 ): EncodedTokens {
@@ -60,7 +73,7 @@ function encodeSpans(
 
     const own = tokenize(text);
     const tagged = labelWords(
-        findWords(text, own, tokenize),
+        findWords(text, own, tokenize, joinsCompounds ?? false),
         readSpans(spans.value, text, spans.reject),
         tags,
         spans.reject,
@@ -96,11 +109,23 @@ function encodeCausalLm(
     tokenizer: Tokenizer,
     cells: Cell[],
 ): EncodedTokens {
-    const tokenize = (cell: Cell, isOptional: boolean) =>
-        tokenizer.encodePlain(readText(input, cell, isOptional), input.maxTokens);
+    const prompt = cells.length > 1 ? readText(input, cells[0], true) : "";
+    const completion = readText(input, cells[cells.length - 1]);
+    const tokenize = (text: string) => tokenizer.encodePlain(text, input.maxTokens);
+
+    // On its own, a completion would get the space that SentencePiece puts before every text.
+    const after = (before: string) => {
+        const [own, both] = [tokenize(before), tokenize(before + completion)];
+        return startsWith(both, own) ? both.slice(own.length) : undefined;
+    };
+    const learned =
+        (areOneWord(prompt, completion) ? undefined : (after(prompt) ?? after("\n"))) ?? tokenize(completion);
 
     // The prompt is tokenized on its own, because that is how the model sees it when it generates.
-    const given = tokenizer.prefix.concat(cells.length > 1 ? tokenize(cells[0], true) : []);
-    const ids = given.concat(tokenize(cells[cells.length - 1], false), endId ?? []).slice(0, input.maxTokens);
-    return { ids, labels: ids.map((id, i) => (i < given.length ? IGNORED_LABEL : id)), typeIds: ids.map(() => 0) };
+    const own = tokenize(prompt);
+    const given = startsWith(own.length > 0 ? own : learned, tokenizer.prefix) ? own : tokenizer.prefix.concat(own);
+    const end = tokenize(completion.trimEnd()).at(-1) === endId ? [] : (endId ?? []);
+    const ids = given.concat(learned, end).slice(0, input.maxTokens);
+    const ignored = Math.max(tokenizer.prefix.length, given.length);
+    return { ids, labels: ids.map((id, i) => (i < ignored ? IGNORED_LABEL : id)), typeIds: ids.map(() => 0) };
 }

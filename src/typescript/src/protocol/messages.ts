@@ -124,6 +124,12 @@ export interface TensorInput {
     optional?: boolean;
     /** Whether the values are microseconds since 1970. */
     date?: boolean;
+    /** Whether the column holds booleans, so that words such as "yes" are accepted whatever the datatype. */
+    boolean?: boolean | null;
+    /** For strings: the known categories, to whose spelling a value is converted. */
+    values?: string[] | null;
+    /** For strings: whether a value that matches no category is normalized. */
+    normalized?: boolean | null;
     /** The value that pads each dimension to the batch's longest example in training and evaluation. */
     padValue?: number | null;
     /** With `padValue`: a name for each dimension, or "". Dimensions of one name must be equal in an example. */
@@ -155,6 +161,8 @@ export interface TokenEncoding {
     endId?: number;
     /** For `token_classification`: the tags in the order of the model's scores. */
     tags?: string[];
+    /** For `token_classification`: whether a word continues through punctuation, as the words of CoNLL files do. */
+    joinsCompounds?: boolean | null;
 }
 
 export interface ImageInput {
@@ -173,7 +181,7 @@ export interface MaskInput {
     /** The height and width that the graph takes. */
     shape: number[];
     /** The column with the mask's image, the mask value of each class, and that of unlabeled pixels. */
-    maskEncoding: { image: string; values: number[]; ignoreIndex?: number | null };
+    maskEncoding: { image: string; values: number[]; ignoreIndex?: number | null; mergesInstances?: boolean | null };
 }
 
 export interface ImageResize {

@@ -4,10 +4,11 @@ import { bytesOf } from "../encoding/bytes.js";
 import { Safetensors } from "../encoding/safetensors.js";
 import { DeclinedError } from "../errors.js";
 import { Dataset } from "../model/dataset.js";
-import type { Example, Examples, Value } from "../model/examples.js";
+import { type Example, type Examples, isBlank, toText, type Value } from "../model/examples.js";
 import type { Model } from "../model/model.js";
 import { predict } from "../model/prediction.js";
 import { type Tensors, tensorOf } from "../model/tensors.js";
+import { indexIn, toNumber } from "../model/values.js";
 import type { Measure, Plan, Scoring, StatisticsColumn } from "../protocol/messages.js";
 import type { Checkpoint } from "../scheduling.js";
 import { addNoise } from "../updates/privacy.js";
@@ -90,17 +91,17 @@ export class Measurement {
 }
 
 function countValue(sums: Float64Array, { min, max, bins, values }: StatisticsColumn, value: Value): void {
-    if (value == null || Number.isNaN(value) || (typeof value === "string" && !value.trim())) {
+    if (isBlank(value)) {
         sums[0]++;
         return;
     }
     if (min == null || max == null || bins == null) {
-        sums[2 + (typeof value === "object" ? -1 : values.indexOf(String(value).trim().normalize()))]++;
+        sums[2 + indexIn(values, toText(value) ?? "")]++;
         return;
     }
 
-    const number = typeof value === "object" || typeof value === "string" ? Number.NaN : Number(value);
-    if (!Number.isFinite(number)) {
+    const number = toNumber(toText(value) ?? "");
+    if (number === undefined) {
         sums[1]++;
         return;
     }
