@@ -27,10 +27,12 @@ internal static class UsageErrors
             result.Invoke(new() { Output = text, Error = text });
         }
 
+        // Options alone get the list of commands, which is no error message.
         if (
-            result.Tokens.Any(token =>
-                token.Type is TokenType.Option && token.Value == GlobalOptions.Json.Name
-            )
+            (result.CommandResult != result.RootCommandResult || result.UnmatchedTokens.Count > 0)
+            && result.GetResult(GlobalOptions.Json) is { } json
+            && !json.Errors.Any()
+            && json.GetValueOrDefault<bool>()
         )
             CliAction.Report(
                 environment,
