@@ -44,7 +44,7 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
                 s =>
                     s.Noise is null
                         ? ""
-                        : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}"
+                        : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}{(s.Loss is null ? "" : $" ({s.Loss})")}"
             )
         );
         foreach (var whole in result.Slices.DistinctBy(slice => slice.Output))

@@ -82,7 +82,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
             "trainer: { epochs: 1, optimizer: { type: sgd, learning_rate: 0.000001 } }"
         );
         Assert.Matches(
-            "compared@1 was promoted to 'next': it beats compared@2.*pinball loss reduced by",
+            @"better \(pinball loss\)\s+compared@1 was promoted to 'next': it beats compared@2",
             (
                 await SubmitAsync(
                     "promote",
