@@ -155,6 +155,15 @@ internal sealed partial record ConllLayout(bool SplitsAtTabs, int Fields, int Wo
         if (SplitsAtTabs && fields.Length == 1)
             fields = Split(line, atTabs: false);
 
+        // A line may leave out the fields between a leading word and a final tag.
+        if (
+            fields is [var word, .., var last]
+            && fields.Length < Fields
+            && (Word, Tag) == (0, Fields - 1)
+            && TagScheme.LooksLikeTag(last)
+        )
+            return (word, last);
+
         // Without tabs, the surplus fields are the rest of a word that contains spaces.
         var surplus = SplitsAtTabs && line.Contains('\t') ? 0 : fields.Length - Fields;
         if (surplus < 0 || fields.Length <= Math.Max(Word, Tag))
