@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Work;
@@ -49,6 +50,7 @@ public sealed class FederatedClient : IFederatedClient
     /// <param name="project">The project, as in <see cref="CreateEnrolmentTokenAsync"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<string> CreateLabeledEnrolmentTokenAsync(
         TimeSpan lifetime,
         IReadOnlyDictionary<string, string>? labels,
